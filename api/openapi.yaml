@@ -8570,6 +8570,12 @@ components:
           type: string
         seekToEnd:
           type: boolean
+        skipped:
+          description: Unfinished messages that the group will not receive. Absent with dryRun.
+          examples:
+            - 310
+          format: int64
+          type: integer
         success:
           type: boolean
         targetTimestamp:
@@ -8680,6 +8686,12 @@ components:
           type: string
         seekToEnd:
           type: boolean
+        skipped:
+          description: Unfinished messages that the group will not receive. Absent with dryRun.
+          examples:
+            - 310
+          format: int64
+          type: integer
         success:
           type: boolean
         targetTimestamp:
@@ -15802,7 +15814,7 @@ paths:
       x-access-level: read-write
   /api/v1/consumer-groups/{group}/queues/{queue}/seek:
     post:
-      description: Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+      description: Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
       operationId: seek-queue
       parameters:
         - description: Name of the consumer group, percent-encoded.
@@ -15843,6 +15855,7 @@ paths:
                 seekToEnd: false
                 targetTimestamp: "2026-07-30T09:00:00Z"
                 partitionsUpdated: 8
+                skipped: 310
               schema:
                 $ref: "#/components/schemas/SeekResponse"
           description: What was moved.

@@ -77,7 +77,7 @@ func TestSkipFailsIfTheGroupHasMoved(t *testing.T) {
 
 	s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=earliest")))
 	require.Contains(t, s.text(partitions), "Offset 0")
-	s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=latest")))
+	require.Regexp(t, `Skipped [1-9]\d* messages\.`, s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=latest"))).text())
 	require.Contains(t, s.text(partitions), "The group is up to date")
 }
 

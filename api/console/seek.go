@@ -104,8 +104,10 @@ func previewSeek(r *request) (ui.Dialog, error) {
 
 func seek(r *request) (outcome, error) {
 	target, err := readSeekTarget(r.query)
-	if err == nil {
-		_, err = post[wire.SeekResponse](r, seekRoute(r), target.body)
+	if err != nil {
+		return outcome{}, err
 	}
-	return outcome{summary: "Moved " + groupName(r.group()) + " to " + target.description + " in " + seekScope(r) + "."}, err
+	result, err := post[wire.SeekResponse](r, seekRoute(r), target.body)
+	return outcome{summary: "Moved " + groupName(r.group()) + " to " + target.description + " in " + seekScope(r) + ". " +
+		"Skipped " + ui.Plural(orZero(result.Skipped), "message") + "."}, err
 }

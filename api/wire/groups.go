@@ -128,6 +128,7 @@ type SeekResponse struct {
 	SeekToEnd         bool         `json:"seekToEnd"`
 	TargetTimestamp   *time.Time   `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
 	PartitionsUpdated int64        `json:"partitionsUpdated" example:"8"`
+	Skipped           *int64       `json:"skipped,omitempty" doc:"Unfinished messages that the group will not receive. Absent with dryRun." example:"310"`
 	Preview           *SeekPreview `json:"preview,omitempty" doc:"With dryRun: what the seek would do."`
 }
 
@@ -140,6 +141,7 @@ type SeekPartitionResponse struct {
 	SeekToEnd       bool         `json:"seekToEnd"`
 	TargetTimestamp *time.Time   `json:"targetTimestamp" nullable:"true" example:"2026-07-30T09:00:00.000Z"`
 	Updated         bool         `json:"updated"`
+	Skipped         *int64       `json:"skipped,omitempty" doc:"Unfinished messages that the group will not receive. Absent with dryRun." example:"310"`
 	Preview         *SeekPreview `json:"preview,omitempty" doc:"With dryRun: what the seek would do."`
 }
 

@@ -100,11 +100,12 @@ func (h *groupHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek", Tags: []string{"groups"},
 		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
-		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.",
+		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. " +
+			"A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.",
 		RequestBody: requiredBody("Where to.", seekExample()),
 		Errors:      []int{http.StatusNotFound, http.StatusConflict},
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.SeekResponse](api, "What was moved.",
-			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8})},
+			wire.SeekResponse{Success: true, ConsumerGroup: "billing", QueueName: "orders", TargetTimestamp: exampleTime(), PartitionsUpdated: 8, Skipped: new(int64(310))})},
 	}, h.seekQueue)
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "seek-partition", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/partitions/{partition}/seek", Tags: []string{"groups"},

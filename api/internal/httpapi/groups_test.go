@@ -144,21 +144,21 @@ func TestSeekMovesCursorsOfAQueueOrPartition(t *testing.T) {
 
 	// The whole queue to the end: nothing is left, and a lease is gone.
 	lease, id, partition := popOne(ts, t, "/api/v1/pop/queue/q?consumerGroup=g&subscriptionMode=all&batch=1")
-	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": true, "targetTimestamp": nil, "partitionsUpdated": 1.0},
+	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": true, "targetTimestamp": nil, "partitionsUpdated": 1.0, "skipped": 2.0},
 		apitest.DecodeStatus(t, ts.Post(seekQ, `{"toEnd":true}`), 200))
 	require.Equal(t, 204, ts.Get("/api/v1/pop/queue/q?consumerGroup=g").Status)
 	late := ts.Post("/api/v1/ack", `{"transactionId":"`+id+`","partitionId":"`+partition+`","consumerGroup":"g","leaseId":"`+lease+`"}`)
 	require.Contains(t, string(late.Body), "invalid or expired lease", "a late ack of a lease that a seek ended")
 
 	// Back to a time, and one partition.
-	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": false, "targetTimestamp": "2020-01-01T00:00:00.000Z", "partitionsUpdated": 1.0},
+	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": false, "targetTimestamp": "2020-01-01T00:00:00.000Z", "partitionsUpdated": 1.0, "skipped": 0.0},
 		apitest.DecodeStatus(t, ts.Post(seekQ, `{"timestamp":"2020-01-01T01:00:00+01:00"}`), 200))
 	_, id, _ = popOne(ts, t, "/api/v1/pop/queue/q?consumerGroup=g&batch=1")
 	require.Equal(t, "a", id)
-	want := map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "partitionName": "p", "seekToEnd": true, "targetTimestamp": nil, "updated": true}
+	want := map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "partitionName": "p", "seekToEnd": true, "targetTimestamp": nil, "updated": true, "skipped": 2.0}
 	require.Equal(t, want, apitest.DecodeStatus(t, ts.Post(seekP, ""), 200), "no body is the end")
 	require.Equal(t, 204, ts.Get("/api/v1/pop/queue/q?consumerGroup=g").Status)
-	want["seekToEnd"], want["targetTimestamp"] = false, "2020-01-01T00:00:00.000Z"
+	want["seekToEnd"], want["targetTimestamp"], want["skipped"] = false, "2020-01-01T00:00:00.000Z", 0.0
 	require.Equal(t, want, apitest.DecodeStatus(t, ts.Post(seekP, `{"timestamp":"2020-01-01"}`), 200))
 	_, id, _ = popOne(ts, t, "/api/v1/pop/queue/q?consumerGroup=g&batch=1")
 	require.Equal(t, "a", id)
@@ -317,7 +317,7 @@ func TestLargeGroupChangesRunInSteps(t *testing.T) {
 	}
 	consume()
 	require.Equal(t, map[string]any{"success": true, "consumerGroup": "g", "queueName": "q", "seekToEnd": false,
-		"targetTimestamp": "2000-01-01T00:00:00.000Z", "partitionsUpdated": 10.0},
+		"targetTimestamp": "2000-01-01T00:00:00.000Z", "partitionsUpdated": 10.0, "skipped": 0.0},
 		apitest.DecodeStatus(t, ts.Post(group+"/queues/q/seek", `{"timestamp":"2000-01-01T00:00:00Z"}`), 200))
 	var transactions int
 	require.NoError(t, database.Pool.QueryRow(t.Context(), `SELECT count(DISTINCT xmin::text) FROM queen.log_consumers`).Scan(&transactions))

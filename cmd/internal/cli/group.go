@@ -297,6 +297,10 @@ first message stored at or after a time, or to an offset in one partition. Activ
 leases end, so messages in flight may be redelivered. An unknown group is
 created, so check its spelling.
 
+Unfinished messages before the new position are skipped, and the result has their
+number. A seek that repeats finished jobs of a task leaves the earlier ones alone
+if they are running, retrying or postponed.
+
 Requires --yes; --dry-run shows the current position and counts the messages
 that would be skipped or repeated.`,
 		Example: `  regent group seek billing orders --to "1h ago" --yes
@@ -515,7 +519,12 @@ func describeChange(text json.RawMessage, verb, group, queue string) string {
 	if n < 0 {
 		return string(text)
 	}
-	return fmt.Sprintf("%sd group %s%s: %s", verb, group, onQueue(queue), term.Count(n, "partition"))
+	summary := fmt.Sprintf("%sd group %s%s: %s", verb, group, onQueue(queue), term.Count(n, "partition"))
+	var seek struct{ Skipped *int64 } // an older server does not count them
+	if json.Unmarshal(text, &seek) == nil && seek.Skipped != nil {
+		summary += ", " + term.Count(*seek.Skipped, "message") + " skipped"
+	}
+	return summary
 }
 
 // partitionsOf returns the number of changed partitions, or -1 if unknown.

@@ -97,7 +97,8 @@ BEGIN
     c.retry_at := CASE WHEN c.lease_conflated THEN c.retry_at END; -- see _after_offset
     FOR r IN SELECT * FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, v_log_start), 10000) LOOP
         IF queen._is_canceled(c.partition_id, c.consumer_group, r.at) OR queen._expiry_of(c.partition_id, r.at) <= clock_timestamp()
-           AND NOT r.at <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count) THEN
+           AND NOT r.at <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
+           AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group) THEN
             v_outcomes := array_append(v_outcomes, queen._run_outcome(c, r.at, r.at, 'canceled'));
         ELSIF r.created_at <= p_open_before AND queen._is_held(queen._message_lock(c.partition_id, r.at)) THEN
             c.next_due := least(c.next_due, queen._store_open_message(c, r.at));

@@ -11,6 +11,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT E'\x1f'
 $$;
 
+-- Reports whether a group is the feed of a partition's queue, which copies a message whether or not its expiry has passed.
+-- The function is inlined.
+CREATE OR REPLACE FUNCTION queen._ignores_expiry(p_partition_id uuid, p_group text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN starts_with(p_group, queen._feed_group('')) THEN p_group = queen._feed_group_of(p_partition_id) ELSE false END
+$$;
+
 -- Returns the offsets after a cursor that have started. One with an expiry is always the first of its lease, unless a
 -- conflated delivery covers it. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._started(p_attempt_offset bigint, p_attempt_end bigint, p_attempt_count integer) RETURNS int8range
@@ -77,7 +84,7 @@ RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     p_from := queen._first_expiring(p_partition_id, p_from, p_to);
-    IF p_from IS NULL THEN
+    IF p_from IS NULL OR queen._ignores_expiry(p_partition_id, p_group) THEN
         RETURN NULL;
     END IF;
     UPDATE queen.log_cancellations k SET expires_at = k.expires_at
@@ -111,6 +118,7 @@ BEGIN
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
         WHERE x.partition_id = c.partition_id AND x."offset" >= lower(p_unfinished) AND x."offset" < upper(p_unfinished)
           AND x.expires_at <= p_now AND x."offset" <@ p_unfinished AND queen._is_newest(x.xmin, x.xmax)
+          AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
           AND CASE WHEN x."offset" > c.committed THEN NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
             ELSE (
                 SELECT m.attempts = 0 FROM queen.log_open_messages m
@@ -126,7 +134,7 @@ BEGIN
     SELECT x.partition_id, x."offset", x.queue_id, c.consumer_group, x.expires_at FROM queen.log_cancellations x
     WHERE x.partition_id = c.partition_id AND x."offset" BETWEEN c.committed + 1 AND p_last AND x.expires_at <= clock_timestamp()
       AND NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
-      AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset")
+      AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset") AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
       AND NOT queen._is_being_canceled(x.queue_id, c.partition_id, x."offset") -- the insert would wait for that transaction
     ON CONFLICT DO NOTHING;
 END $$;

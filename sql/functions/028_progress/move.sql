@@ -28,9 +28,10 @@ END $$;
 
 /*
  * Moves the cursors of distinct partitions for a seek, or with p_kafka_metadata for a Kafka commit, and returns their
- * number. A seek skips the messages that it passes, and all open ones, whereas a commit consumes them. Those above the
+ * number. A seek skips the messages that it passes, including open ones, whereas a commit consumes them. Those above the
  * new position start again. Even an expired lease is ended, because its late ack must not move the cursor.
- * p_kafka_offsets has the committed offsets that are outside the log.
+ * With p_keeps_earlier_open, the open messages up to that position stay as they are. p_kafka_offsets has the committed
+ * offsets that are outside the log.
  *
  * Locks:     the caller holds the cursors. Then their open messages, and as _forget_endings.
  */
@@ -40,13 +41,16 @@ CREATE OR REPLACE FUNCTION queen._move_cursors(
     p_positions bigint[],
     p_kafka_metadata bytea[] DEFAULT NULL,
     p_kafka_offsets bigint[] DEFAULT NULL,
-    p_kafka_epochs integer[] DEFAULT NULL
+    p_kafka_epochs integer[] DEFAULT NULL,
+    p_keeps_earlier_open boolean DEFAULT false
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
 BEGIN
-    PERFORM queen._skip_open(u.id, p_group, -1, 9223372036854775807) FROM unnest(p_ids) u (id)
+    PERFORM queen._skip_open(u.id, p_group, CASE WHEN p_keeps_earlier_open THEN u.position + 1 ELSE -1 END, 9223372036854775807,
+        p_skipped_to => u.position)
+    FROM unnest(p_ids, p_positions) u (id, position)
     WHERE p_kafka_metadata IS NULL AND (
         SELECT true FROM queen.log_open_messages m WHERE m.partition_id = u.id AND m.consumer_group = p_group LIMIT 1);
     WITH moved AS (
@@ -59,7 +63,7 @@ BEGIN
             batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
             batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
             isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL,
-            next_due = NULL
+            next_due = CASE WHEN p_keeps_earlier_open THEN queen._first_due(u.id, p_group, c.next_due) END
         FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position, unnest(p_kafka_metadata) AS metadata,
             unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) u
         CROSS JOIN LATERAL (SELECT x AS part, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
@@ -80,26 +84,28 @@ BEGIN
 END $$;
 
 /*
- * Skips a cursor's open messages in a range of offsets on an operator's behalf, and returns their number. They do not
- * count as consumed.
+ * Removes a cursor's open messages in a range of offsets on an operator's behalf, and returns their number. They do not
+ * count as consumed. Those up to p_skipped_to end as skipped, and the caller restarts the others or ends them in another way.
  *
  * Locks:     the caller holds the cursor. Then the rows.
  */
-CREATE OR REPLACE FUNCTION queen._skip_open(p_partition_id uuid, p_group text, p_from bigint, p_to bigint) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._skip_open(p_partition_id uuid, p_group text, p_from bigint, p_to bigint, p_skipped_to bigint)
+RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_cursor queen.log_consumers := queen._lock_cursor(p_partition_id, p_group);
     v_outcomes queen._job_outcome[];
+    v_count bigint;
 BEGIN
     WITH deleted AS (
         DELETE FROM queen.log_open_messages m
         WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" BETWEEN p_from AND p_to
         RETURNING queen._message_outcome(m, 'skipped') AS outcome
     )
-    SELECT array_agg(d.outcome) INTO v_outcomes FROM deleted d;
-    r_cursor.total_consumed := r_cursor.total_consumed - cardinality(v_outcomes);
-    PERFORM queen._record_outcomes(v_outcomes), queen._store_cursor(r_cursor) WHERE v_outcomes IS NOT NULL;
-    RETURN coalesce(cardinality(v_outcomes), 0);
+    SELECT array_agg(d.outcome) FILTER (WHERE (d.outcome).last_offset <= p_skipped_to), count(*) INTO v_outcomes, v_count FROM deleted d;
+    r_cursor.total_consumed := r_cursor.total_consumed - v_count;
+    PERFORM queen._record_outcomes(v_outcomes), queen._store_cursor(r_cursor) WHERE v_count > 0;
+    RETURN v_count;
 END $$;
 
 -- Moves a locked cursor past a message that an operator has given up on. The caller records the failure.

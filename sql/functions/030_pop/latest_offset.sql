@@ -1,5 +1,5 @@
 -- Returns the offset of the newest readable message of a partition from the batch's first offset to its head, or NULL.
--- If p_visible is given, later messages are ignored.
+-- If p_visible is given, later messages are ignored. For a task with one_run_per, it is the newest request instead.
 CREATE OR REPLACE FUNCTION queen._latest_offset(r_batch queen._batch, p_visible timestamptz, p_group text)
 RETURNS bigint
 LANGUAGE plpgsql VOLATILE AS $$
@@ -23,7 +23,9 @@ BEGIN
         FOR i IN REVERSE cardinality(v_frames)..1 LOOP
             v_offset := coalesce(r_segment.offsets[i], r_segment.base_offset + i - 1);
             CONTINUE WHEN v_offset > r_batch.head_offset OR v_frames[i] IS NULL;
-            RETURN CASE WHEN v_offset >= r_batch.first_offset THEN v_offset END;
+            RETURN CASE WHEN v_offset > r_batch.first_offset AND p_group = 'tasks'
+                    THEN queen._last_requested(r_batch.partition_id, greatest(r_batch.first_offset, r_batch.log_start), v_offset)
+                WHEN v_offset >= r_batch.first_offset THEN v_offset END;
         END LOOP;
     END LOOP;
     RETURN NULL;

@@ -120,6 +120,8 @@ BEGIN
     r_pop.queue_id := coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id));
     IF r_pop.consumer_group IN ('tasks', '__QUEUE_MODE__') AND queen._has_one_run_per(r_pop.tenant_id, p_queue) THEN
         p_conflation := r_pop.consumer_group = 'tasks'; -- the definition decides, whoever pops first
+        r_pop.subscription_mode := 'all';
+        r_pop.subscription_from := NULL;
         PERFORM queen._admit_queue_mode(r_pop.queue_id, p_queue) WHERE NOT p_conflation;
     END IF;
     PERFORM queen._register_group(r_pop, p_conflation);

@@ -16,13 +16,15 @@ DECLARE
     v_member text := CASE WHEN p_result -> 'seekToEnd' IS NULL THEN 'deletedPartitions' ELSE 'partitionsUpdated' END;
     v_queue_id uuid;
     v_count bigint;
+    v_skipped bigint;
 BEGIN
     PERFORM queen._require_read_committed();
     IF (v_group IS NOT NULL AND p_result ->> v_member ~ '^[0-9]{1,15}$') IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'p_result must be the result of a seek of a queue or of a deletion', 'p_result');
     END IF;
     v_count := p_result ->> v_member;
-    SELECT r.queue_id INTO v_queue_id FROM queen.group_resets r
+    -- The last step of a seek skips nothing, so the number from before it is complete.
+    SELECT r.queue_id, CASE WHEN r.since IS NOT NULL THEN r.skipped END INTO v_queue_id, v_skipped FROM queen.group_resets r
     WHERE r.consumer_group = v_group AND (
         SELECT q.tenant_id = v_tenant AND q.deleted_at IS NULL AND q.name = coalesce(p_result ->> 'queueName', q.name)
         FROM queen.queues q WHERE q.id = r.queue_id)
@@ -36,7 +38,7 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN p_result::jsonb - 'inProgress' || jsonb_strip_nulls(jsonb_build_object(
-        v_member, v_count, 'inProgress', nullif(v_queue_id IS NOT NULL, false)));
+        v_member, v_count, 'skipped', v_skipped, 'inProgress', nullif(v_queue_id IS NOT NULL, false)));
 END $$;
 COMMENT ON FUNCTION queen.continue_group_reset_v1(json, uuid) IS
 'Takes a result of seek_consumer_group_v1 or delete_consumer_group_v1 that has inProgress, runs the next step, and '

@@ -42,16 +42,6 @@ BEGIN
     FOR UPDATE;
 END $$;
 
--- Moves the cursors that _lock_cursors has locked to _position_before, and returns their number. Locks as _move_cursors.
-CREATE OR REPLACE FUNCTION queen._seek_cursors(p_ids uuid[], p_group text, p_since timestamptz, p_offset bigint) RETURNS integer
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    RETURN (
-        SELECT queen._move_cursors(p_group, array_agg(h.id), array_agg(t.committed))
-        FROM queen.partition_head h, queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
-        WHERE h.id = ANY (p_ids));
-END $$;
-
 /*
  * Deletes what a group has on the given queues besides its cursors, subscription and controls, after the cursors are
  * gone. p_mark is a _quiet_mark from before that if the group stays subscribed, and otherwise NULL.

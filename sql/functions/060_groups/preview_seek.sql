@@ -27,37 +27,12 @@ BEGIN
     END IF;
     RETURN (
         SELECT json_strip_nulls(json_build_object(
-            'partitions', count(*) FILTER (WHERE n.skipped > 0 OR n.repeated > 0),
-            'skipped', coalesce(sum(n.skipped), 0),
-            'repeated', coalesce(sum(n.repeated), 0),
-            'leasesEnded', count(*) FILTER (WHERE x.leased) + coalesce(sum((x.open).leases), 0),
+            'partitions', count(*) FILTER (WHERE e.skipped > 0 OR e.repeated > 0),
+            'skipped', coalesce(sum(e.skipped), 0),
+            'repeated', coalesce(sum(e.repeated), 0),
+            'leasesEnded', coalesce(sum(e.leases_ended), 0),
             'partial', nullif(v_is_partial, false)))
-        FROM (
-            SELECT
-                queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(f.committed, h.log_start - 1))
-                    - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS distance,
-                c.worker_id IS NOT NULL AND c.lease_expires_at > statement_timestamp() AS leased,
-                queen._count_open(h.id, p_group, c.next_due, statement_timestamp()) AS open,
-                CASE WHEN c.next_due IS NULL THEN 0 ELSE (
-                    SELECT count(*) FROM queen.log_open_messages m
-                    WHERE m.partition_id = h.id AND m.consumer_group = p_group AND m."offset" BETWEEN h.log_start AND t.committed)
-                    END AS open_skipped
-            FROM unnest(v_ids) u (id)
-            CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = u.id OFFSET 0) h
-            LEFT JOIN LATERAL (
-                SELECT * FROM queen.log_consumers k WHERE k.partition_id = h.id AND k.consumer_group = p_group
-                OFFSET 0 -- one key lookup per partition
-            ) c ON true
-            CROSS JOIN LATERAL (
-                SELECT coalesce(c.committed, queen._unstarted_position(r_subscription, h.id)) AS committed OFFSET 0
-            ) f
-            CROSS JOIN LATERAL queen._position_before(h.id, h.log_start, h.head_offset, p_since, p_offset) t
-            OFFSET 0
-        ) x
-        -- An open message after the target was pending anyway, so it is not repeated.
-        CROSS JOIN LATERAL (
-            SELECT greatest(x.distance, 0) + x.open_skipped AS skipped,
-                greatest(-x.distance, 0) - (coalesce((x.open).pending, 0) - x.open_skipped) AS repeated
-        ) n
+        FROM queen._seek_effects(p_queue_id, p_group, v_ids, p_since, p_offset,
+            queen._seek_keeps_started(p_queue_id, p_group, p_since, p_partition, p_offset)) e
         HAVING v_ids IS NOT NULL);
 END $$;

@@ -1,28 +1,30 @@
 /*
- * Moves the cursors and returns their number, or NULL if no partition matches. A NULL p_partition means all
- * partitions.
+ * Moves the cursors. Returns their number and that of the skipped messages, or NULLs if no partition matches. A NULL
+ * p_partition means all partitions.
  *
  * Locks:     as seek_consumer_group_v1.
  * Isolation: READ COMMITTED.
  * Bounds:    as seek_consumer_group_v1.
  * Raises:    55P03, and as _require_no_reset and _check_seek_offsets.
  */
-CREATE OR REPLACE FUNCTION queen._seek(
+CREATE OR REPLACE FUNCTION queen._seek_group(
     p_queue_id uuid,
     p_group text,
     p_since timestamptz,
     p_partition text,
     p_offset bigint,
     p_expected_offset bigint,
-    p_in_steps boolean
-) RETURNS integer
+    p_in_steps boolean,
+    OUT cursors integer,
+    OUT skipped bigint
+)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_mark timestamptz := queen._quiet_mark();
     v_watermark timestamptz;
     r_scope record;
     v_ids uuid[];
-    v_count integer;
+    v_keeps_started boolean;
 BEGIN
     PERFORM queen._lock_group_cursors(p_queue_id, p_group);
     PERFORM queen._require_no_reset(p_queue_id, p_group);
@@ -34,31 +36,37 @@ BEGIN
         AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
         AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
             (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
-        PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark);
-        RETURN 0;
+        PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark,
+            queen._seek_keeps_started(p_queue_id, p_group, p_since, NULL, NULL));
+        SELECT 0, 0 INTO cursors, skipped;
+        RETURN;
     END IF;
     r_scope := queen._seek_partitions(p_queue_id, p_group, p_since, p_partition, v_mark);
     v_ids := r_scope.ids;
     IF v_ids IS NULL THEN
-        RETURN NULL;
+        RETURN;
     END IF;
     -- A cursor that does not exist yet is compared where the group would start, and not where the seek creates it.
     PERFORM queen._lock_cursor(v_ids[1], p_group) WHERE p_partition IS NOT NULL;
     PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
     PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids, p_since, p_offset);
-    v_count := queen._seek_cursors(v_ids, p_group, p_since, p_offset);
+    v_keeps_started := queen._seek_keeps_started(p_queue_id, p_group, p_since, p_partition, p_offset);
+    SELECT * INTO cursors, skipped FROM queen._apply_seek(p_queue_id, p_group, v_ids, p_since, p_offset, v_keeps_started);
+    IF v_keeps_started AND skipped > 0 THEN
+        RAISE WARNING 'the seek back has also skipped % that had not started', queen._pluralize(skipped, 'earlier job')
+            USING HINT = 'To run them, seek to an earlier time.';
+    END IF;
     -- Messages that are pending again may be below the scan watermark, so reset it, or add the single partition to
     -- its held list. After a seek to the end, only messages that were not visible when the heads were read are
-    -- pending.
+    -- pending. Started jobs that stay can be in a partition of any age.
     IF p_partition IS NOT NULL THEN
         UPDATE queen.consumer_watermarks w SET held = ARRAY(SELECT DISTINCT x.id FROM unnest(w.held || v_ids) x (id))
         WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     ELSE
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
-        PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL;
+        PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL AND NOT v_keeps_started;
     END IF;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id], CASE WHEN p_partition IS NOT NULL THEN v_ids[1] END);
-    RETURN v_count;
 END $$;
 
 -- Raises QN409 while a seek or deletion of the group is carried out in steps, which would undo another seek.

@@ -1,8 +1,9 @@
 /*
  * Moves a group's cursors, creating missing ones. Only this and a Kafka commit move a cursor backward. Ends active
  * leases, so a late ack is rejected, resets the retry and attempt counters, and removes the group's Kafka members.
+ * seek_effects.sql describes the exception for tasks.
  *
- * Locks:     as _kafka_evict and _lock_group_cursors; then as _lock_cursors and _seek_cursors, or as _begin_reset.
+ * Locks:     as _kafka_evict and _lock_group_cursors; then as _lock_cursors and _apply_seek, or as _begin_reset.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
  * Bounds:    as _seek_partitions, and one row for each of them; for a timestamp, also a binary search.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
@@ -31,6 +32,7 @@ DECLARE
     v_queue_id uuid;
     v_since timestamptz;
     v_count integer;
+    v_skipped bigint;
     v_preview json;
 BEGIN
     PERFORM queen._require_read_committed();
@@ -57,7 +59,8 @@ BEGIN
         v_preview := queen._preview_seek(v_queue_id, p_group, v_since, p_partition, p_offset);
     ELSE
         PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
-        v_count := queen._seek(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset, p_in_steps);
+        SELECT * INTO v_count, v_skipped
+        FROM queen._seek_group(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset, p_in_steps);
     END IF;
     IF v_count IS NOT NULL THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
@@ -77,6 +80,7 @@ BEGIN
             ('targetTimestamp', coalesce(to_json(queen._utc_ms(v_since)), 'null')),
             ('updated', CASE WHEN p_partition IS NOT NULL THEN to_json(coalesce(v_count, 0) > 0) END),
             ('partitionsUpdated', CASE WHEN p_partition IS NULL THEN to_json(coalesce(v_count, 0)) END),
+            ('skipped', to_json(v_skipped)),
             ('inProgress', CASE WHEN queen._has_reset(v_queue_id, p_group) THEN to_json(true) END),
             ('preview', v_preview)
         ) m (key, value)
@@ -84,7 +88,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid, bigint, bigint, boolean, boolean) IS
 'Moves a consumer group to the end of a queue or partition, to the first message stored at or after a timestamp, or '
-'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. With '
+'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. The result has '
+'the number of skipped messages. A seek that repeats finished jobs of a task leaves the earlier started ones alone. With '
 'p_expected_offset, fails unless that is the offset of the group''s next message. p_dry_run only counts the messages '
 'that would be skipped or repeated. On an unordered queue, the next message is the oldest that is not finished. '
 'With p_in_steps, a seek among over 10,000 partitions returns inProgress; see continue_group_reset_v1.';

@@ -1,6 +1,7 @@
 /*
  * Sets a group's subscription time on all its queues, and the mode to timestamp so that the time is used. Cursors and
- * scan watermarks are unchanged: a partition without a cursor counts as pending and is still scanned.
+ * scan watermarks are unchanged: a partition without a cursor counts as pending and is still scanned. The group of a
+ * task keeps its subscription, because it would otherwise skip the jobs of every key that has not had one yet.
  *
  * Locks:     as _lock_label_subscriptions; then the registration rows of the group, by id.
  * Isolation: READ COMMITTED only.
@@ -35,7 +36,8 @@ BEGIN
     UPDATE queen.consumer_groups_metadata m
     SET subscription_mode = 'timestamp', subscription_timestamp = v_since, kafka_only = false
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
-      AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL);
+      AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL)
+      AND (p_group = 'tasks' AND queen._task_group(m.queue_id) = p_group) IS NOT TRUE; -- queue mode ignores the time
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     -- The time decides what is pending in the partitions without a cursor.
     PERFORM queen._record_queue_changes(ARRAY(
@@ -49,7 +51,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.update_subscription_v1(text, text, uuid) IS
 'Sets the time from which a consumer group starts in partitions that it has not read yet. Applies to every queue '
-'where the group is registered. Use seek_consumer_group_v1 to move existing cursors.';
+'where the group is registered, except where it runs the jobs of a task. Use seek_consumer_group_v1 to move existing cursors.';
 
 /*
  * Parses a timestamp. Callers set the time zone to UTC, which applies to input without a zone.

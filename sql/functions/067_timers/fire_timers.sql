@@ -32,6 +32,7 @@ BEGIN
             FOR UPDATE SKIP LOCKED
         ) d
     ) s;
+    v_timers := queen._settle_debounced(p_tenant_id, v_timers, p_now);
     IF v_timers IS NULL THEN
         RETURN;
     END IF;

@@ -10,7 +10,7 @@ $$;
 
 -- Returns the partition to which a timer's message goes. That is where a push would store it, with two exceptions for
 -- the jobs of a task. One whose id is only that of its timer or schedule takes a reserved partition, and one from before
--- order was added goes where it would have gone then. The function is inlined.
+-- order was added, or of a schedule from then, goes where it would have gone then. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._fired_partition(
     p_tenant_id uuid, p_queue text, p_partition text, p_id text, p_headers text, p_message_id uuid, p_stored_at timestamptz
 ) RETURNS TABLE (name text)
@@ -22,7 +22,9 @@ LANGUAGE sql STABLE AS $$
             ELSE queen._spread_target(p_partition, p_id, queen._spread_width(q.spread_partitions, o.ordered), q.numbered_partitions,
                 queen._message_key(p_headers), p_headers, CASE WHEN NOT o.ordered THEN p_queue END) END
         FROM queen.queues q
-        CROSS JOIN LATERAL (SELECT q.ordered AND (p_stored_at < q.ordered_at) IS NOT TRUE) o (ordered)
+        CROSS JOIN LATERAL (
+            SELECT q.ordered AND CASE WHEN q.ordered_at IS NULL THEN true
+                ELSE least(p_stored_at, queen._schedule_created_at(p_tenant_id, p_queue, p_headers)) >= q.ordered_at END OFFSET 0) o (ordered)
         WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL) END, p_partition)
 $$;
 

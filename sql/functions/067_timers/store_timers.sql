@@ -68,8 +68,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._store_timer(r queen.log_timers, p_sequence bigint) RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_now timestamptz := clock_timestamp();
-    v_keeps_id boolean := strpos(r.timer_key, queen._debounce_prefix()) > 0;
+    v_now timestamptz := coalesce(r.updated_at, clock_timestamp());
+    v_keeps_id boolean := queen._is_debounced(r.timer_key);
     r_out queen.timer_result_row;
 BEGIN
     PERFORM queen._check_timer(r);

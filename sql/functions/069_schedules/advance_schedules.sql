@@ -151,3 +151,16 @@ BEGIN
     WHERE s.ctid = v_ids[a.ordinality];
     RETURN least(v_rows_left, v_bytes_left) <= 0;
 END $$;
+
+-- Returns when a program or an operator created the schedule that a timer's headers name. Returns NULL for other timers, and
+-- for a schedule that the task declares, because that changes together with the task's code.
+CREATE OR REPLACE FUNCTION queen._schedule_created_at(p_tenant_id uuid, p_queue text, p_headers text) RETURNS timestamptz
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    IF strpos(p_headers, '"regent-schedule"') = 0 THEN
+        RETURN NULL;
+    END IF;
+    RETURN (
+        SELECT s.created_at FROM queen.schedules s
+        WHERE s.tenant_id = p_tenant_id AND s.queue = p_queue AND s.name = p_headers::json ->> 'regent-schedule' AND s.definition IS NULL);
+END $$;

@@ -1,5 +1,6 @@
 -- On a task with one_run_per, the last request for a key must run last. After "on" and "off", another "on" is therefore no
--- duplicate of the first, and takes its unique key. Both are in one partition, so they never run at the same time.
+-- duplicate of the first, and takes its unique key. So does a request that arrives while the first is running. Both are in one
+-- partition, so they never run at the same time.
 
 -- Returns the jobs of a call, without the unique keys that a later one of them takes in this way.
 CREATE OR REPLACE FUNCTION queen._keys_of_last_requests(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS queen._new_job[]
@@ -25,8 +26,10 @@ BEGIN
     RETURN p_jobs;
 END $$;
 
--- Returns the references of the stored jobs whose unique keys the jobs of a call take in this way, or NULL.
-CREATE OR REPLACE FUNCTION queen._outdated_holders(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS text[]
+-- Returns the references of the stored jobs whose unique keys the jobs of a call take in this way, or NULL. Only with
+-- p_or_running do they take that of a running job, because a unique schedule is meant to skip its times during a run.
+CREATE OR REPLACE FUNCTION queen._outdated_holders(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_or_running boolean DEFAULT false)
+RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
@@ -40,14 +43,17 @@ BEGIN
             FROM unnest(p_jobs) x ORDER BY x.unique_key, x.item
         ) j
         CROSS JOIN LATERAL (
-            SELECT x.reference, queen._parse_reference(x.reference) AS parts FROM queen.unique_keys x
-            WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = j.unique_key AND x.reference IS NOT NULL OFFSET 0) k
+            SELECT h.reference, queen._parse_reference(h.reference) AS parts
+            FROM queen.unique_keys x, unnest(ARRAY[x.reference, x.predecessor]) h (reference)
+            WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = j.unique_key AND h.reference IS NOT NULL OFFSET 0) k
         WHERE (k.parts).partition = j.partition AND NOT queen._is_default_or_spread(j.partition)
-          AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()), j.timer_key)));
+          AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()), j.timer_key)
+            OR p_or_running AND queen._has_worker(p_tenant_id, k.reference)));
 END $$;
 
 /*
- * Reports whether another job will have followed a job in its partition by p_until. The timer p_replaced will not fire.
+ * Reports whether another job will have followed a job in its partition by p_until, or has been requested after it and could
+ * replace it. The timer p_replaced will not fire.
  *
  * Bounds:    as _find_job, and the delayed jobs of the partition, whose timer keys begin with its name.
  */
@@ -56,10 +62,20 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_place := queen._find_job(p_tenant_id, r_ref);
     v_prefix text := replace(replace(r_ref.partition, '%', '%25'), '/', '%2F');
+    v_requested_at timestamptz := coalesce((r.timer).updated_at, (queen._request_times(r.partition_id, r."offset")).requested_at);
 BEGIN
-    RETURN EXISTS (SELECT FROM queen.partition_head h WHERE h.id = r.partition_id AND h.head_offset > r."offset") OR EXISTS (
+    IF queen._is_debounced((r.timer).timer_key) AND EXISTS (
+        SELECT FROM queen._named_queue(p_tenant_id, r_ref.queue) q, queen._named_partition(q.id, r_ref.partition) p
+        WHERE queen._later_request(p.id, v_requested_at) IS NOT NULL) THEN
+        RETURN true;
+    END IF;
+    -- The reference of a debounced job that has been replaced leads to a message with another id.
+    RETURN EXISTS (
+        SELECT FROM queen.partition_head h
+        WHERE h.id = r.partition_id AND (h.head_offset > r."offset" OR queen._id_at(h.id, 0, r."offset") <> r_ref.transaction_id COLLATE "C")
+    ) OR EXISTS (
         SELECT FROM queen.log_timers t
         WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.timer_key >= v_prefix || '/' AND t.timer_key < v_prefix || '0'
-          AND t.timer_key IS DISTINCT FROM p_replaced
-          AND (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r.timer).message_id) IS NOT TRUE); -- ids sort in firing order
+          AND t.timer_key IS DISTINCT FROM p_replaced AND (t.updated_at > v_requested_at
+            OR (t.deliver_at <= p_until) IS TRUE AND (t.message_id <= (r.timer).message_id) IS NOT TRUE)); -- ids sort in firing order
 END $$;

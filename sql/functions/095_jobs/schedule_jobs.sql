@@ -3,6 +3,7 @@ CREATE OR REPLACE FUNCTION queen._schedule_jobs(p_tenant_id uuid, p_queue text, 
 RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    v_now timestamptz := clock_timestamp(); -- the jobs of a call are requested together
     r record;
 BEGIN
     -- A loop guarantees the lock order. Sequence numbers are drawn before sorting, in input order.
@@ -11,13 +12,14 @@ BEGIN
             SELECT j AS job, nextval('queen.log_timers_id_seq') AS sequence FROM unnest(p_jobs) j WHERE j.deliver_at IS NOT NULL)
         SELECT * FROM jobs j ORDER BY (j.job).timer_key COLLATE "C"
     LOOP
-        RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r.job, p_sealed, p_producer_sub, r.sequence);
+        RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r.job, p_sealed, p_producer_sub, r.sequence, v_now);
     END LOOP;
 END $$;
 
 -- Stores one delayed job. Locks and errors are those of _store_timer.
 CREATE OR REPLACE FUNCTION queen._schedule_job(
-    p_tenant_id uuid, p_queue text, r_job queen._new_job, p_sealed boolean, p_producer_sub text, p_sequence bigint
+    p_tenant_id uuid, p_queue text, r_job queen._new_job, p_sealed boolean, p_producer_sub text, p_sequence bigint,
+    p_requested_at timestamptz DEFAULT NULL
 ) RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -39,6 +41,7 @@ BEGIN
     r.headers := r_job.headers;
     r.deliver_at := r_job.deliver_at;
     r.expires_at := r_job.expires_at;
+    r.updated_at := p_requested_at;
     r_stored := queen._store_timer(r, p_sequence);
     v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at);
     IF r_job.id IS NOT NULL THEN

@@ -4,7 +4,7 @@
  * whether a server has encrypted the payloads, and is NULL for other callers. Without p_finds_canceling, the column
  * canceling may be wrongly false, which saves a status for each duplicate id.
  *
- * Locks:     as _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
+ * Locks:     as _await_task, _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
  * Raises:    QN409 if the encryption does not match the queue's.
  */
 CREATE OR REPLACE FUNCTION queen._store_jobs(
@@ -22,7 +22,12 @@ DECLARE
     v_same integer[] := array_fill(NULL::integer, ARRAY[v_count]); -- the earlier job of the call that each repeats
     v_results queen.enqueued_job[] := array_fill(NULL::queen.enqueued_job, ARRAY[v_count]);
     v_canceling boolean[] := array_fill(NULL::boolean, ARRAY[v_count]);
+    v_in_transaction boolean := p_sealed IS NULL; -- a server commits at once
+    v_encrypted boolean;
+    v_is_task boolean;
     v_keys text[];
+    v_outdated text[];
+    v_predecessor text; -- see debounced_jobs.sql
     v_replaced text[]; -- timer keys
     v_has_ids boolean := false;
     v_has_keys boolean := false;
@@ -33,11 +38,16 @@ DECLARE
     r record;
 BEGIN
     PERFORM queen._check_timer_key(p_queue, '-');
-    IF (p_sealed IS TRUE) <> ((SELECT q.encryption_enabled FROM queen._named_queue(p_tenant_id, p_queue) q) IS TRUE) THEN
+    SELECT q.encryption_enabled, q.records_completions INTO v_encrypted, v_is_task FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
+    IF (p_sealed IS TRUE) <> (v_encrypted IS TRUE) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: enqueue its jobs over HTTP') WHERE p_sealed IS NULL;
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;
     p_sealed := p_sealed IS TRUE;
+    IF v_is_task IS NOT TRUE AND v_count > 0 THEN
+        PERFORM queen._await_task(p_tenant_id, p_queue);
+    END IF;
     -- For one job, starting a statement costs more than its work, so those that would find nothing are skipped.
     FOREACH r_job IN ARRAY p_jobs LOOP
         v_has_ids := v_has_ids OR r_job.id IS NOT NULL;
@@ -69,10 +79,16 @@ BEGIN
     END IF;
     IF v_keys <> '{}' THEN
         p_jobs := queen._keys_of_last_requests(p_tenant_id, p_queue, p_jobs);
+        v_outdated := queen._outdated_holders(p_tenant_id, p_queue, p_jobs, p_or_running => true);
+        IF queen._is_debounced(p_jobs[1].timer_key) THEN -- such a job is alone
+            v_predecessor := queen._running_holder(p_tenant_id, p_queue, v_keys[1]);
+            v_predecessor := CASE WHEN (v_predecessor = ANY (v_outdated)) IS NOT TRUE THEN v_predecessor END;
+            v_outdated := array_remove(v_outdated || v_predecessor, NULL);
+        END IF;
         FOR r IN
             SELECT k.items, h.reference, h.state
             FROM (SELECT j.unique_key COLLATE "C" AS key, array_agg(j.item ORDER BY j.item) AS items FROM unnest(p_jobs) j GROUP BY 1) k
-            FULL JOIN queen._reserve_free_keys(p_tenant_id, p_queue, v_keys, queen._outdated_holders(p_tenant_id, p_queue, p_jobs)) h
+            FULL JOIN queen._reserve_free_keys(p_tenant_id, p_queue, v_keys, v_outdated) h
                 ON h.key COLLATE "C" = k.key -- FULL rules out a nested loop
             WHERE num_nonnulls(k.key) = 1
         LOOP
@@ -95,6 +111,9 @@ BEGIN
         FOR r_out IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
             v_results[r_out.item] := r_out;
         END LOOP;
+        IF v_in_transaction AND queen._is_debounced(p_jobs[1].timer_key) THEN
+            PERFORM queen._order_debounced(p_tenant_id, p_queue, p_jobs[1]);
+        END IF;
     END IF;
     IF v_delayed < v_count AND cardinality(p_jobs) > 0 THEN
         FOR r_out IN SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
@@ -103,7 +122,7 @@ BEGIN
     END IF;
     IF v_has_keys AND cardinality(p_jobs) > 0 THEN
         -- A timer that has replaced another is a duplicate, but has been stored.
-        PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key), array_agg((v_results[j.item]).reference))
+        PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key), array_agg((v_results[j.item]).reference), v_predecessor)
         FROM unnest(p_jobs) j WHERE j.unique_key IS NOT NULL AND (j.deliver_at IS NOT NULL OR NOT (v_results[j.item]).duplicate);
     END IF;
 

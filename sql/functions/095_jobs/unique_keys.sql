@@ -1,6 +1,6 @@
 -- A row in unique_keys names the job that last took a key, and that job holds the key for as long as its status says that
 -- it is unfinished. No ending of a job therefore has to know about keys. The message carries its key in the header
--- regent-unique-key, where a redrive finds it.
+-- regent-unique-key, where a redrive finds it. The row's predecessor holds the key in the same way; see debounced_jobs.sql.
 
 CREATE OR REPLACE FUNCTION queen._is_bad_key(p_key text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -54,6 +54,18 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._is_holding(queen._holder_state(p_tenant_id, p_reference))
 $$;
 
+-- Reports whether a worker has a job, so that it may be too far along to see a change. Unlike the job's state, that includes the
+-- later jobs of an ordered batch, because the acks of the earlier ones can lag.
+CREATE OR REPLACE FUNCTION queen._has_worker(p_tenant_id uuid, p_reference text) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT
+SET enable_sort = on AS $$
+DECLARE
+    r queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, NULL);
+BEGIN
+    RETURN r.state IN ('running', 'canceling') OR r.state = 'pending' AND EXISTS (
+        SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued');
+END $$;
+
 -- Reports whether a job keeps its key only until its handler has stopped, so that it will not do the work of a duplicate.
 -- The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_canceling(p_tenant_id uuid, p_reference text) RETURNS boolean
@@ -77,16 +89,21 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free text[];
     v_ended text[];
+    v_predecessor text;
 BEGIN
     -- One statement reads the keys and the states of their jobs, so that both are from the same snapshot.
-    FOR key, reference, state IN
-        SELECT u.key, k.reference, k.state
+    FOR key, reference, state, v_predecessor IN
+        SELECT u.key, k.reference, k.state, k.predecessor
         FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
-            SELECT x.reference, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN NULL
+            SELECT x.reference, x.predecessor, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN NULL
                 ELSE queen._holder_state(p_tenant_id, x.reference) END AS state
             FROM queen.unique_keys x
             WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k ON true
     LOOP
+        IF v_predecessor IS NOT NULL AND NOT queen._is_holding(state) AND (v_predecessor = ANY (p_ended)) IS NOT TRUE THEN
+            state := queen._holder_state(p_tenant_id, v_predecessor);
+            reference := CASE WHEN queen._is_holding(state) THEN v_predecessor ELSE reference END;
+        END IF;
         IF queen._is_holding(state) THEN
             RETURN NEXT;
         ELSE
@@ -139,10 +156,11 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
 END $$;
 
 -- Gives keys that the caller has reserved to the jobs with these references.
-CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[]) RETURNS void
-LANGUAGE plpgsql VOLATILE STRICT AS $$
+CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[], p_predecessor text DEFAULT NULL)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    UPDATE queen.unique_keys k SET reference = u.reference
+    UPDATE queen.unique_keys k SET reference = u.reference, predecessor = p_predecessor
     FROM unnest(p_keys, p_references) u (key, reference)
     WHERE k.ctid = (SELECT x.ctid FROM queen.unique_keys x WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key);
 END $$;
@@ -160,7 +178,8 @@ DECLARE
         SELECT x.ctid FROM queen.unique_keys x WHERE x.check_at < now() ORDER BY x.check_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED);
 BEGIN
     IF v_rows <> '{}' THEN
-        DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.reference);
+        DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.reference)
+            AND NOT queen._holds_key(k.tenant_id, k.predecessor);
         UPDATE queen.unique_keys k
         SET checks = least(k.checks + 1, 10), check_at = now() + least(interval '10 minutes' * 2 ^ k.checks, interval '1 day')
         WHERE k.ctid = ANY (v_rows);

@@ -22,29 +22,71 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         END
 $$;
 
+-- Reports whether a queue has a limit on age or size that retentionEnabled turns on.
+CREATE OR REPLACE FUNCTION queen._has_own_limits(r_queue queen.queues) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT greatest(r_queue.retention_seconds, r_queue.retention_bytes, r_queue.retention_messages) > 0
+$$;
+
 /*
- * Reports whether a queue that no task has defined yet shows no sign of another program: no consumer, no limit on age or
- * size, and no message with a key or partition. The messages of its own schedules do not count, nor does the subscription
- * of _share_queue.
+ * Records that a queue is meant for a task, if jobs are about to become its first messages. Creates a missing queue.
  *
- * Bounds:    10,000 segments; a queue with more counts as used.
+ * Locks:     none if the queue has a task, the record or a partition. Otherwise as _ensure_queue, and the queue row FOR NO KEY
+ *            UPDATE SKIP LOCKED, so that two first jobs do not wait for each other.
+ */
+CREATE OR REPLACE FUNCTION queen._await_task(p_tenant_id uuid, p_queue text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id uuid;
+BEGIN
+    PERFORM FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
+      AND (q.records_completions OR q.awaits_task OR q.set_options IS NULL OR queen._has_partitions(q.id));
+    IF NOT FOUND THEN
+        v_id := queen._ensure_queue(p_queue, p_tenant_id);
+        UPDATE queen.queues q SET awaits_task = true
+        WHERE q.id = (SELECT x.id FROM queen.queues x WHERE x.id = v_id AND NOT queen._has_partitions(x.id) FOR NO KEY UPDATE SKIP LOCKED);
+    END IF;
+END $$;
+
+CREATE OR REPLACE FUNCTION queen._has_partitions(p_queue_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.name LIMIT 1; -- the order forces the name index
+    RETURN FOUND;
+END $$;
+
+/*
+ * Reports whether a task may take over a queue that no task has defined yet. Options and stream queries that need order rule
+ * that out. Otherwise, a queue that _await_task has recorded is the task's unless a consumer has popped from it. A feed or
+ * an archive only copies it.
+ *
+ * Without that record, it must show no sign of another program: no consumer, no limit on age or size, no feed of its messages,
+ * and no message with a key or partition. The messages of its own schedules do not count, nor does the subscription of _share_queue.
+ *
+ * Bounds:    without the record, 10,000 segments; a queue with more counts as used.
  */
 CREATE OR REPLACE FUNCTION queen._is_unclaimed(r_queue queen.queues) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_feed text := queen._feed_group(r_queue.feed_queue);
 BEGIN
-    IF r_queue.set_options IS NULL OR r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete'
-        OR r_queue.feed_queue <> '' OR greatest(r_queue.retention_seconds, r_queue.retention_bytes, r_queue.retention_messages) > 0
-        OR EXISTS (SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id AND m.consumer_group IS DISTINCT FROM (
-            SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
-            WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id))
-        OR EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = r_queue.id)
-        OR EXISTS (SELECT FROM queen.sink_queues s WHERE s.queue = r_queue.name) THEN
+    IF r_queue.set_options IS NULL OR r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete' OR EXISTS (
+        SELECT FROM queen.group_activity a
+        WHERE a.queue_id = r_queue.id AND a.consumer_group <> v_feed AND (a.popped_at IS NOT NULL OR NOT r_queue.awaits_task)) THEN
         RETURN false;
     END IF;
     IF to_regnamespace('queen_streams') IS NOT NULL THEN
         IF EXISTS (SELECT FROM queen_streams.queries s WHERE s.tenant_id = r_queue.tenant_id AND s.source_queue = r_queue.name) THEN
             RETURN false;
         END IF;
+    END IF;
+    IF r_queue.awaits_task THEN
+        RETURN true;
+    ELSIF queen._has_own_limits(r_queue) OR r_queue.feed_queue <> '' AND queen._has_partitions(r_queue.id) OR EXISTS (
+        SELECT FROM queen.consumer_groups_metadata m
+        WHERE m.queue_id = r_queue.id AND m.consumer_group <> v_feed AND m.consumer_group IS DISTINCT FROM queen._task_group(r_queue.id)) THEN
+        RETURN false;
     END IF;
     RETURN (
         SELECT count(*) <= 10000 AND bool_or(m.is_foreign) IS NOT TRUE
@@ -105,7 +147,7 @@ END $$;
 
 /*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
- * also decides about order and retention.
+ * also decides about order and retention, but it does not turn on a limit that would delete jobs which have not run.
  *
  * Locks:     the caller holds the queue row. Then as _apply_definition and _subscribe_definition.
  */
@@ -115,6 +157,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_group text := queen._definition_group(p_definition);
     v_set text[] := r_queue.set_options || CASE WHEN NOT p_owns THEN '{ordered}'::text[] END
+        || CASE WHEN queen._has_own_limits(r_queue) THEN '{retentionEnabled}'::text[] END
         || ARRAY(SELECT json_object_keys(json_strip_nulls(queen._controls_if_any(r_queue.id, v_group))));
 BEGIN
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);

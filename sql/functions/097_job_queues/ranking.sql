@@ -165,7 +165,8 @@ BEGIN
             END ORDER BY w.key COLLATE "C"), '[]')
         FROM jsonb_each(p_changes || p_wanted) w
         WHERE v_actual -> w.key <> w.value AND (p_wanted ? w.key OR w.key = ANY (queen._definition_limits()))
-    ) || CASE WHEN NOT p_owns AND NOT r_queue.retention_enabled AND NOT r_queue.set_options @> '{retentionEnabled}'
-        THEN jsonb_build_array(format('queue %s keeps its completed jobs, because another program may use it; set its options '
-            'retentionEnabled and completedRetentionSeconds', to_json(r_queue.name))) ELSE '[]' END;
+    ) || CASE WHEN NOT r_queue.retention_enabled AND NOT r_queue.set_options @> '{retentionEnabled}'
+        THEN jsonb_build_array(format('queue %s keeps its completed jobs, because %s; set its options retentionEnabled and '
+            'completedRetentionSeconds', to_json(r_queue.name),
+            CASE WHEN p_owns THEN 'its limit on age or size would also delete others' ELSE 'another program may use it' END)) ELSE '[]' END;
 END $$;

@@ -47,7 +47,7 @@ DECLARE
     v_results text[] := '{}';
 BEGIN
     PERFORM pg_temp.is(pg_temp.enqueue(q, 0, jsonb_build_array(v_on, v_off, v_on, v_on)), '0 1 2 3=2', 'one call');
-    PERFORM pg_temp.is(pg_temp.take(q), '2', q), pg_temp.is(pg_temp.enqueue(q, 4, jsonb_build_array(v_on)), '4=2', 'a running job keeps its key');
+    PERFORM pg_temp.is(pg_temp.take(q), '2', q), pg_temp.is(pg_temp.enqueue(q, 4, jsonb_build_array(v_on)), '4', 'a request follows a running job');
     PERFORM pg_temp.is(pg_temp.enqueue(q, 5, jsonb_build_array(v_off, v_on)), '5 6', 'another job comes between');
     PERFORM pg_temp.end_job(q, 2), pg_temp.is(pg_temp.run_all(q), '6', q);
     FOREACH v_options IN ARRAY ARRAY[v_on, v_on, v_off, v_on, v_on] LOOP

@@ -41,4 +41,66 @@ BEGIN
     PERFORM queen.log_cleanup_partitions_step_v1(p_now => now() + interval '91 days');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'ids'), 0, 'after the window');
 END $$;
+
+DO $$ -- the queue of the first jobs becomes the task's
+DECLARE
+    v_first text;
+    v_queue text;
+BEGIN
+    FOREACH v_first IN ARRAY ARRAY[
+        'SELECT queen.enqueue_v2($1, ''1'', ''{"partition": "k"}'')',
+        'SELECT queen.enqueue_v1($1, ''1'', ''k'')',
+        'SELECT queen.enqueue_many_v1($1, ''{1}'', ''{"partition": "k", "delayMs": 0}''), queen.log_fire_timers_step_v1()',
+        'SELECT queen.log_enqueue_v2($1, ''{1}'', ''{"partition": "k"}'', false, NULL, NULL, NULL, true)',
+        'SELECT queen.configure_queue_v1($1), queen.enqueue_v2($1, ''1'', ''{"partition": "k"}'')',
+        'SELECT queen.enqueue_v2($1, ''1''), queen.push_v1($1, ''2'', ''k''), queen.seek_consumer_group_v1($1, ''__QUEUE_MODE__'', true)',
+        'SELECT queen.set_schedule_v1($1, ''s'', ''@yearly'', ''1'', p_apply_definition => true), queen.push_v1($1, ''2'', ''k'')',
+        'SELECT queen.log_restore_v1($1, ''file'', 0, 1, ''{Default-1024}'', ''{1}'', ''{1}'', NULL, ''{k}'', NULL, NULL)',
+        'SELECT queen.log_sink_due_v1(''default'', ''server'', ARRAY[$1]), queen.push_v1($1, ''1'')'
+    ] LOOP
+        v_queue := md5(v_first);
+        EXECUTE v_first USING v_queue;
+        PERFORM pg_temp.is(queen.define_job_queue_v1(v_queue) ->> 'warnings', '[]', v_first);
+        ASSERT (SELECT NOT q.ordered AND q.retention_enabled FROM queen.queues q WHERE q.name = v_queue), v_first;
+    END LOOP;
+
+    PERFORM queen.enqueue_v2(q, '1') FROM unnest('{claimed,limited}'::text[]) q;
+    PERFORM queen.pop_v1('claimed', 1, 'audit'), queen.configure_queue_v1('limited', '{"retentionSeconds": 60}');
+    PERFORM queen.push_v1('events', '1', 'k'), queen.enqueue_v2('events', '2');
+    ASSERT queen.define_job_queue_v1('claimed') ->> 'warnings' LIKE '%is ordered%';
+    ASSERT queen.define_job_queue_v1('events') ->> 'warnings' LIKE '%is ordered%', 'a later job does not change what a queue is';
+    ASSERT queen.define_job_queue_v1('limited') ->> 'warnings' LIKE '%would also delete others%';
+    ASSERT (SELECT NOT q.ordered AND NOT q.retention_enabled FROM queen.queues q WHERE q.name = 'limited'), 'a task turns on no limit on age';
+END $$;
+
+DO $$ -- where the group of a task starts
+BEGIN
+    PERFORM queen.define_job_queue_v1('keys', '{"ordered": true, "conflation": true}'), pg_temp.enqueue('keys', 1, '[{"partition": "k"}]');
+    PERFORM queen.pop_v1('news', 1, 'tasks'), queen.push_v1('news', '1', 'k');
+    PERFORM queen.update_subscription_v1('tasks', (now() + interval '1 hour')::text);
+    PERFORM pg_temp.is(pg_temp.job_states('keys'), 'pending', 'a subscription time');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('news', 1, 'tasks')), 0, 'a group of that name on another queue');
+    PERFORM queen.delete_consumer_group_v1('tasks', 'keys');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('keys', 1, 'tasks', p_subscription_mode => 'new')), 1, 'a worker that asks for new messages');
+END $$;
+
+DO $$ -- a feed copies a job whatever its expiry
+BEGIN
+    PERFORM queen.define_job_queue_v1('codes'), queen.configure_queue_v1('copies', '{"numberedPartitions": 1}');
+    PERFORM queen.configure_queue_v1('codes', '{"feedQueue": "copies"}'), pg_temp.enqueue('codes', 1, '[{"expiresMs": 60000}]'), pg_temp.run_all('codes');
+    PERFORM pg_temp.enqueue('codes', 2, '[{"expiresMs": 60000}]'), pg_temp.pass('2 minutes');
+    PERFORM pg_temp.is((SELECT j.state FROM queen.get_job_v2((pg_temp.job('codes', 1)).reference, 'feed:copies') j), 'pending', 'for the feed');
+    PERFORM pg_temp.is((SELECT s.copied FROM queen.queues q, queen.log_feed_step_v1(q.id) s WHERE q.name = 'codes'), 2, 'the copies');
+    PERFORM pg_temp.is(pg_temp.job_states('codes'), 'completed expired', 'for the workers');
+END $$;
+
+DO $$ -- the schedules of users stay independent when order is added
+BEGIN
+    PERFORM queen.define_job_queue_v1('reports');
+    PERFORM queen.set_schedule_v1('reports', 'user-' || n, '@yearly', to_json(n)) FROM generate_series(1, 2) n;
+    PERFORM queen.define_job_queue_v1('reports', '{"ordered": true}'), queen.set_schedule_v1('reports', 'user-2', '@monthly', '2');
+    PERFORM queen.fire_schedule_v1('reports', 'user-' || n) FROM generate_series(1, 2) n;
+    PERFORM pg_temp.pass('0'), pg_temp.is(pg_temp.take('reports', 1), '1', 'the first user'), pg_temp.end_job('reports', 1, 'failed');
+    PERFORM pg_temp.is(pg_temp.take('reports', 1), '2', 'the second user');
+END $$;
 ROLLBACK;

@@ -23,6 +23,7 @@ type captureStep struct {
 	Delay, ExpiresIn      int
 	Duplicate, Canceling  bool
 	Cancel                *int
+	Sleep                 float64
 	Run, States, Outputs  []string
 	During                []captureStep
 }
@@ -86,6 +87,8 @@ func (c *captureCase) apply(s captureStep) {
 		job := must(c.enqueue(s))
 		c.jobs = append(c.jobs, job)
 		require.Equal(c, []bool{s.Duplicate, s.Canceling}, []bool{job.Duplicate(), job.Canceling()}, "%+v", s)
+	case s.Sleep > 0:
+		time.Sleep(time.Duration(s.Sleep * float64(time.Second)))
 	case s.Cancel != nil:
 		must(c.jobs[*s.Cancel].Cancel(c.Context()))
 	case s.Run != nil:

@@ -29,6 +29,9 @@ type store struct {
 	jobs   []*job     // by offset, which counts across all tasks
 	byName map[name][]*job
 	byKey  map[[2]string]*job // the latest job with each task and unique key
+	// predecessors has the running job from which a debounced one took each key. It holds the key too, and must end first.
+	predecessors map[[2]string]*job
+	requests     int
 }
 
 // A name is the ID or the debounce key by which an enqueue refers to earlier jobs.
@@ -46,6 +49,8 @@ type job struct {
 	status  rest.Job
 	// place orders the jobs of a key: it is the time of the enqueue, or the end of the delay.
 	place time.Time
+	// request counts the enqueues, including those that have replaced a job.
+	request int
 	// wasTimer means that it has ended before it was due, which leaves its ID free.
 	wasTimer bool
 	skipped  []*job // by OneRunPer, in its latest attempt
@@ -54,7 +59,9 @@ type job struct {
 	cancel   context.CancelCauseFunc // of its latest call
 }
 
-func newStore() *store { return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}} }
+func newStore() *store {
+	return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}, predecessors: map[[2]string]*job{}}
+}
 
 // Connect implements capture.Store.
 func (s *store) Connect(prepare func(any, *slog.Logger) ([]capture.Task, error)) { s.prepare = prepare }
@@ -74,7 +81,10 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	if replaced != nil && isTimer {
 		replaced.end(rest.JobCanceled)
 	}
-	if first = cmp.Or(first, s.holder(wanted)); first != nil {
+	var predecessor *job
+	if first = cmp.Or(first, s.holder(wanted)); first != nil && first.isRunning() && c.DebounceKey != "" {
+		predecessor = first
+	} else if first != nil {
 		return first.status.Reference, true, first.status.State == rest.JobCanceling
 	}
 	j := replaced
@@ -84,7 +94,8 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 			s.byName[n] = append(s.byName[n], j)
 		}
 	}
-	j.key, s.byKey[wanted.key] = wanted.key, j
+	s.requests++
+	j.key, j.request, s.byKey[wanted.key], s.predecessors[wanted.key] = wanted.key, s.requests, j, predecessor
 	j.schedule(c, o)
 	return j.status.Reference, replaced != nil && isTimer, false
 }
@@ -104,20 +115,31 @@ func (s *store) earlier(n name, wanted *job, isTimer bool) (first, replaced *job
 	return nil, replaced
 }
 
-// holder returns the job that has a new one's unique key. With OneRunPer, it gives that up if another would run after it.
+// holder returns the job that has a new one's unique key. With OneRunPer, it gives that up if it may not run last.
 func (s *store) holder(wanted *job) *job {
 	h := s.byKey[wanted.key]
-	if wanted.key[1] == "" || h == nil || h.key != wanted.key || h.hasEnded() {
+	if !h.holds(wanted.key) {
+		h = s.predecessors[wanted.key]
+	}
+	if !h.holds(wanted.key) {
 		return nil
 	}
-	willExpire := h.status.State == rest.JobScheduled && h.status.ExpiresAt != nil && !h.status.ExpiresAt.After(h.due)
-	isBetween := func(j *job) bool {
-		return j.sharesKey(h) && !j.wasTimer && byPlace(h, j) < 0 && !j.place.After(wanted.place)
+	follows := func(j *job) bool {
+		mayReplace := j.request > h.request && (j.state() == rest.JobScheduled || h.DebounceKey != "")
+		return j.sharesKey(h) && !j.wasTimer && (mayReplace || byPlace(h, j) < 0 && !j.place.After(wanted.place))
 	}
-	if willExpire || wanted.OneRunPer && wanted.sharesKey(h) && slices.ContainsFunc(s.jobs, isBetween) {
+	if wanted.OneRunPer && wanted.sharesKey(h) && (h.isRunning() || slices.ContainsFunc(s.jobs, follows)) {
 		return nil
 	}
 	return h
+}
+
+// holds reports whether a job, which may be nil, has a unique key and can still run.
+func (j *job) holds(key [2]string) bool {
+	if j == nil || key[1] == "" || j.key != key || j.hasEnded() {
+		return false
+	}
+	return j.status.State != rest.JobScheduled || j.status.ExpiresAt == nil || j.status.ExpiresAt.After(j.due)
 }
 
 func (j *job) sharesKey(other *job) bool {
@@ -238,9 +260,14 @@ func (j *job) end(state rest.JobState) {
 	j.status.State, j.status.RunAt, j.status.FinishedAt = state, nil, new(time.Now())
 	for _, other := range j.skipped {
 		if state != rest.JobCanceled && other.isWaiting() {
-			own := other.status
-			other.status = j.status
-			other.status.Reference, other.status.TransactionID = own.Reference, own.TransactionID
+			other.shareEnd(j)
 		}
 	}
+}
+
+// shareEnd gives a job the status of the one that has run in its place.
+func (j *job) shareEnd(other *job) {
+	own := j.status
+	j.status = other.status
+	j.status.Reference, j.status.TransactionID = own.Reference, own.TransactionID
 }

@@ -111,10 +111,13 @@ func (r *run) mayStart(j *job) bool {
 
 // isHeldBack reports whether another job of its key must end first, or will run instead. The mutex must be held.
 func (r *run) isHeldBack(j *job) bool {
+	if p := r.predecessors[j.key]; j.DebounceKey != "" && p != j && p.holds(j.key) {
+		return true
+	}
 	isOrdered := r.tasks[j.Task].Definition.Ordered
 	return isOrdered != nil && *isOrdered && slices.ContainsFunc(r.jobs, func(other *job) bool {
 		if j.OneRunPer {
-			return other.waitsWith(j) && byPlace(j, other) < 0
+			return other.waitsWith(j) && other.request > j.request
 		}
 		return other.waitsWith(j) && other.status.State == rest.JobRetrying && byPlace(other, j) < 0
 	})
@@ -166,7 +169,17 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 	}
 	task = r.tasks[j.Task]
 	if j.OneRunPer {
-		j.skipped = slices.DeleteFunc(slices.Clone(r.jobs), func(other *job) bool { return !other.waitsWith(j) })
+		for _, later := range slices.Backward(r.jobs) {
+			hasRun := later.status.State == rest.JobCompleted || later.status.State == rest.JobDeadLetter
+			if j.DebounceKey != "" && hasRun && later.sharesKey(j) && later.request > j.request {
+				j.shareEnd(later)
+				return task, m, false
+			}
+		}
+		// A delayed job that was due after this request runs after it, unless it is debounced.
+		j.skipped = slices.DeleteFunc(slices.Clone(r.jobs), func(other *job) bool {
+			return !other.waitsWith(j) || byPlace(j, other) < 0 && other.DebounceKey == ""
+		})
 	}
 	j.attempts++
 	j.cancel, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
@@ -229,7 +242,7 @@ func (s *store) Await(ctx context.Context, reference string) error {
 	s.mu.Lock()
 	j := s.find(reference)
 	for _, newer := range s.jobs {
-		if j != nil && j.OneRunPer && j.isWaiting() && newer.waitsWith(j) && byPlace(j, newer) < 0 {
+		if j != nil && j.OneRunPer && j.isWaiting() && newer.waitsWith(j) && newer.request > j.request {
 			j = newer
 		}
 	}

@@ -6107,7 +6107,12 @@ type SeekPartitionResponse struct {
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
 	SeekToEnd bool   `json:"seekToEnd"`
-	Success   bool   `json:"success"`
+
+	// Skipped Unfinished messages that the group will not receive. Absent with dryRun.
+	//
+	// Example: 310
+	Skipped *int64 `json:"skipped,omitempty"`
+	Success bool   `json:"success"`
 
 	// TargetTimestamp Example: 2026-07-30T09:00:00.000Z
 	TargetTimestamp *time.Time `json:"targetTimestamp"`
@@ -6172,7 +6177,12 @@ type SeekResponse struct {
 	// QueueName Example: orders
 	QueueName string `json:"queueName"`
 	SeekToEnd bool   `json:"seekToEnd"`
-	Success   bool   `json:"success"`
+
+	// Skipped Unfinished messages that the group will not receive. Absent with dryRun.
+	//
+	// Example: 310
+	Skipped *int64 `json:"skipped,omitempty"`
+	Success bool   `json:"success"`
 
 	// TargetTimestamp Example: 2026-07-30T09:00:00.000Z
 	TargetTimestamp *time.Time `json:"targetTimestamp"`
@@ -9864,7 +9874,7 @@ type ClientInterface interface {
 
 	// SeekQueueWithBody Move a group on all partitions of a queue, to the end or to a time
 	//
-	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -9873,7 +9883,7 @@ type ClientInterface interface {
 
 	// SeekQueue Move a group on all partitions of a queue, to the end or to a time
 	//
-	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11806,7 +11816,7 @@ func (c *Client) SeekPartition(ctx context.Context, group string, queue string, 
 
 // SeekQueueWithBody Move a group on all partitions of a queue, to the end or to a time
 //
-// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 //
 // Takes any type of body and a specified content type.
 //
@@ -11825,7 +11835,7 @@ func (c *Client) SeekQueueWithBody(ctx context.Context, group string, queue stri
 
 // SeekQueue Move a group on all partitions of a queue, to the end or to a time
 //
-// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -24275,7 +24285,7 @@ type ClientWithResponsesInterface interface {
 
 	// SeekQueueWithBodyWithResponse Move a group on all partitions of a queue, to the end or to a time
 	//
-	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -24284,7 +24294,7 @@ type ClientWithResponsesInterface interface {
 
 	// SeekQueueWithResponse Move a group on all partitions of a queue, to the end or to a time
 	//
-	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+	// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -42086,7 +42096,7 @@ func (c *ClientWithResponses) SeekPartitionWithResponse(ctx context.Context, gro
 
 // SeekQueueWithBodyWithResponse Move a group on all partitions of a queue, to the end or to a time
 //
-// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -42101,7 +42111,7 @@ func (c *ClientWithResponses) SeekQueueWithBodyWithResponse(ctx context.Context,
 
 // SeekQueueWithResponse Move a group on all partitions of a queue, to the end or to a time
 //
-// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+// Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import time
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -49,6 +50,8 @@ class Cases(Case):
     def apply(self, step: Any) -> None:
         if "enqueue" in step:
             self.enqueue(step)
+        elif "sleep" in step:
+            time.sleep(step["sleep"])
         elif "cancel" in step:
             self.jobs[step["cancel"]].cancel()
         elif "run" in step:

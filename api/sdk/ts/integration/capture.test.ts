@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { JobCanceled, Postpone, Regent, WaitTimeout, type Delivered, type Failure, type TaskHandler, type TaskJob, type TaskMessage, type TransactionHandle } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { z } from 'zod';
@@ -148,6 +149,7 @@ interface Step {
   duplicate?: true;
   canceling?: true;
   cancel?: number;
+  sleep?: number;
   run?: string[];
   during?: Step[];
   states?: string[];
@@ -180,6 +182,7 @@ for (const { name, task: options, steps } of (JSON.parse(shared) as { cases: { n
         assert.deepEqual([job.duplicate, job.canceling], [step.duplicate ?? false, step.canceling ?? false], JSON.stringify(step));
         jobs.push(job);
       }
+      if (step.sleep) await sleep(1000 * step.sleep);
       if (step.cancel !== undefined) await jobs[step.cancel].cancel();
       if (step.run) {
         during.push(...(step.during ?? []));

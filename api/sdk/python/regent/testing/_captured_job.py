@@ -54,6 +54,7 @@ class CapturedJob:
         self._due: datetime = job.options.get("at") or now + timedelta(seconds=job.options.get("delay", 0))
         self.state = "scheduled" if self._due > now else "pending"
         self._place = max(self._due, now), next(_sequence)  # in the order of its key
+        self._is_debounced = bool(sent.get("debounceKey"))
         self._was_timer = False  # when it ended
         expires = None if job.expires is None else max(self._due, now) + timedelta(seconds=job.expires)
         self._expires_at: datetime | None = job.options.get("expires_at", expires)
@@ -82,6 +83,9 @@ class CapturedJob:
 
     def _is_scheduled(self) -> bool:
         return self._is_waiting() and self.state == "scheduled" and self._due > datetime.now(UTC)
+
+    def _was_requested_after(self, other: "CapturedJob") -> bool:
+        return self._place[1] > other._place[1]
 
     def _holds_key(self) -> bool:
         will_expire = self._is_scheduled() and self._expires_at and self._expires_at <= self._due

@@ -34,6 +34,8 @@ class Memory:
         self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
+        # The running job from which a debounced one took each key. It holds the key too, and must end first.
+        self._predecessors: dict[tuple[str, str | None], CapturedJob | None] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
         self._lock = threading.Lock()
@@ -63,7 +65,8 @@ class Memory:
         replaced = next((j for j in (namesakes if new.is_timer else repeated) if j._is_scheduled()), None)
         if replaced and new.is_timer:
             replaced._end("canceled")
-        if holder := self._holder(job):
+        holder = self._holder(job)
+        if holder and not (debounce and holder in self.cancellations):
             return Enqueued(holder.reference, duplicate=True, canceling=holder.state == "canceling")
         if replaced:
             self._by_priority[replaced._priority].remove(replaced)
@@ -73,16 +76,22 @@ class Memory:
             for jobs in self.jobs, self._partitions[task.name, job._partition], namesakes:
                 jobs.append(job)
         self._by_priority[job._priority].append(job)
-        self._keys[task.name, job._key] = job
+        self._keys[task.name, job._key], self._predecessors[task.name, job._key] = job, holder
         return Enqueued(job.reference, duplicate=bool(replaced) and new.is_timer)
 
     def _holder(self, job: CapturedJob) -> CapturedJob | None:
-        """Return the job that has the unique key. With one_run_per, it gives that up if another would run after it."""
-        holder = self._keys.get((job._source.name, job._key)) if job._key else None
-        if not holder or holder._key != job._key or not holder._holds_key():
-            return None
-        others = self.same_key(job) if job._source._settings.one_run_per and holder._partition == job._partition else []
-        return None if any(holder._place < j._place < job._place and not j._was_timer for j in others) else holder
+        """Return the job that has the unique key. With one_run_per, it gives that up if it may not run last."""
+        key = job._source.name, job._key
+        found = (self._keys.get(key), self._predecessors.get(key)) if job._key else ()
+        holder = next((j for j in found if j and j._key == job._key and j._holds_key()), None)
+        if not holder or not job._source._settings.one_run_per or holder._partition != job._partition:
+            return holder
+
+        def follows(other: CapturedJob) -> bool:
+            may_replace = other._was_requested_after(holder) and (other._is_scheduled() or holder._is_debounced)
+            return not other._was_timer and (may_replace or holder._place < other._place < job._place)
+
+        return None if holder in self.cancellations or any(map(follows, self.same_key(job))) else holder
 
     def find(self, reference: str) -> CapturedJob | None:
         if _jobs.queue_of(reference) is None:
@@ -109,6 +118,12 @@ class Memory:
         now = datetime.now(UTC)
         with self._lock:
             for job in (job for job in candidates if job._is_waiting() and job._due <= now):
+                predecessor = self._predecessors.get((job._source.name, job._key))
+                if job._is_debounced and predecessor and predecessor is not job and predecessor._is_unfinished():
+                    continue
+                if later := self._finished_later_request(job):
+                    job.state, job._replaced_by = "completed", later
+                    continue
                 # A scheduled job takes its place in the order only when it is due.
                 line = [
                     j for j in self.same_key(job) if j._is_unfinished() and (j.state != "scheduled" or j._due <= now)
@@ -119,9 +134,17 @@ class Memory:
                 if not job._source._settings.one_run_per:
                     return job
                 if all(other._is_waiting() and other._due <= now for other in line):
-                    line[-1]._skipped = line[:-1]
-                    return line[-1]
+                    # A delayed job that was due after the last request runs after it, unless it is debounced.
+                    last = max(line, key=lambda j: j._place[1])
+                    last._skipped = [j for j in line if j is not last and (j._place < last._place or j._is_debounced)]
+                    return last
         return None
+
+    def _finished_later_request(self, job: CapturedJob) -> CapturedJob | None:
+        """Return the job that has run in the place of a debounced one under one_run_per."""
+        others = self.same_key(job) if job._is_debounced and job._source._settings.one_run_per else []
+        later = [j for j in others if j._was_requested_after(job) and j.state in ("completed", "dead_letter")]
+        return max(later, key=lambda j: j._place, default=None)
 
     def same_key(self, job: CapturedJob) -> list[CapturedJob]:
         """Return the jobs that keep their order with this one, including itself."""

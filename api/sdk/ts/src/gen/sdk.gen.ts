@@ -350,7 +350,7 @@ export const seekPartition = <ThrowOnError extends boolean = false>(options: Opt
 /**
  * Move a group on all partitions of a queue, to the end or to a time
  *
- * Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected.
+ * Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.
  */
 export const seekQueue = <ThrowOnError extends boolean = false>(options: Options<SeekQueueData, ThrowOnError>): RequestResult<SeekQueueResponses, SeekQueueErrors, ThrowOnError> => (options.client ?? client).post<SeekQueueResponses, SeekQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

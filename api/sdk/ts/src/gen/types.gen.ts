@@ -5049,6 +5049,10 @@ export type SeekPartitionResponse = {
     preview?: SeekPreview;
     queueName: string;
     seekToEnd: boolean;
+    /**
+     * Unfinished messages that the group will not receive. Absent with dryRun.
+     */
+    skipped?: number;
     success: boolean;
     targetTimestamp: string | null;
     updated: boolean;
@@ -5106,6 +5110,10 @@ export type SeekResponse = {
     preview?: SeekPreview;
     queueName: string;
     seekToEnd: boolean;
+    /**
+     * Unfinished messages that the group will not receive. Absent with dryRun.
+     */
+    skipped?: number;
     success: boolean;
     targetTimestamp: string | null;
 };

@@ -43,6 +43,8 @@ export class MemoryJob {
   /** It has ended before it was due, which leaves its id free. */
   wasTimer = false;
   status: Status = { state: 'scheduled', attempts: 0 };
+  /** The running job from which this debounced one took its unique key. It holds the key too, and must end first. */
+  predecessor?: MemoryJob;
   /** Aborts the signal of the current attempt. */
   controller?: AbortController;
 
@@ -73,6 +75,15 @@ export class MemoryJob {
 
   get isScheduled(): boolean {
     return this.stateAt(Date.now()) === 'scheduled';
+  }
+
+  /** It has taken its place in the order of its key. */
+  get isInLine(): boolean {
+    return this.isWaiting && !this.isScheduled;
+  }
+
+  get isDebounced(): boolean {
+    return this.encoded.members.debounceKey !== undefined;
   }
 
   get holdsKey(): boolean {
@@ -144,8 +155,16 @@ export class MemoryStore implements JobStore {
   async run(job: MemoryJob): Promise<boolean> {
     if (!job.isWaiting || job.stateAt(Math.max(job.dueAt, Date.now())) !== 'pending') return false;
     const { status } = job;
-    const replaced = this.registration.options.conflation ? this.waitingWith(job) : [];
-    if (replaced.some((other) => byPlace(other, job) > 0)) return false;
+    const others = this.registration.options.conflation ? this.sameKey(job) : [];
+    const later = others.filter((other) => other.sequence > job.sequence);
+    if (job.predecessor?.holdsKey || later.some((other) => other.isInLine)) return false;
+    const finished = later.filter((other) => job.isDebounced && ['completed', 'dead_letter'].includes(other.status.state)).at(-1);
+    if (finished) {
+      job.end(finished.status);
+      return false;
+    }
+    // A delayed job that was due after this request runs after it, unless it is debounced.
+    const replaced = others.filter((other) => other.isInLine && (other.isDebounced || byPlace(other, job) < 0));
     const controller = (job.controller = new AbortController());
     Object.assign(status, { state: 'running', attempts: (status.attempts ?? 0) + 1, startedAt: new Date().toISOString() });
     try {
@@ -165,8 +184,9 @@ export class MemoryStore implements JobStore {
   /** Reports whether another job of its key must end first, or will run instead. */
   isHeldBack(job: MemoryJob): boolean {
     const { calls, options } = this.registration;
+    if (job.predecessor?.holdsKey) return true;
     if (!calls.task?.ordered) return false;
-    return this.waitingWith(job).some((other) => (options.conflation ? byPlace(other, job) > 0 : other.status.startedAt && byPlace(other, job) < 0));
+    return this.waitingWith(job).some((other) => (options.conflation ? other.sequence > job.sequence : other.status.startedAt && byPlace(other, job) < 0));
   }
 
   /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. */
@@ -182,10 +202,12 @@ export class MemoryStore implements JobStore {
     // A job without a delay replaces nothing, but the server drops the other as its duplicate when that is due.
     const replaced = (isTimer ? namesakes : repeated).find((other) => other.isScheduled);
     if (!first && isTimer) replaced?.end({ state: 'canceled' });
-    first ??= this.holder(key, wanted);
+    const holder = this.holder(key, wanted);
+    if (!wanted.isDebounced || !holder?.controller) first ??= holder;
     if (first) return { reference: first.reference, duplicate: true, canceling: first.status.state === 'canceling', unseenForMs: 0 };
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
+    job.predecessor = holder;
     this.all[job.offset] = job;
     this.byReference.set(job.reference, job);
     if (transactionId ?? debounceKey) this.byName.set(name, [...namesakes.filter((other) => other !== replaced), job]);
@@ -193,13 +215,15 @@ export class MemoryStore implements JobStore {
     return { reference: job.reference, duplicate: isTimer && replaced !== undefined, unseenForMs: 0 };
   }
 
-  /** Returns the job that has a unique key. With oneRunPer, it gives that up if another would run after it. */
+  /** Returns the job that has a unique key. With oneRunPer, it gives that up if it may not run last. */
   private holder(key: string | undefined, wanted: MemoryJob): MemoryJob | undefined {
-    const holder = key ? this.byUniqueKey.get(key) : undefined;
+    const latest = key ? this.byUniqueKey.get(key) : undefined;
+    const holder = latest?.holdsKey ? latest : latest?.predecessor;
     if (!holder?.holdsKey) return undefined;
     const others = this.registration.options.conflation ? this.sameKey(wanted) : [];
-    const isBetween = (other: MemoryJob) => !other.wasTimer && byPlace(holder, other) < 0 && byPlace(other, wanted) < 0;
-    return others.includes(holder) && others.some(isBetween) ? undefined : holder;
+    const mayReplace = (other: MemoryJob) => other.sequence > holder.sequence && (other.isScheduled || holder.isDebounced);
+    const follows = (other: MemoryJob) => !other.wasTimer && (mayReplace(other) || (byPlace(holder, other) < 0 && byPlace(other, wanted) < 0));
+    return others.includes(holder) && (holder.controller || others.some(follows)) ? undefined : holder;
   }
 
   private decode({ text, members }: EncodedJob): Promise<unknown> {
@@ -212,12 +236,12 @@ export class MemoryStore implements JobStore {
 
   /** Returns the other jobs that have taken their place in the order of its key. */
   private waitingWith(job: MemoryJob): MemoryJob[] {
-    return this.sameKey(job).filter((other) => other.isWaiting && !other.isScheduled);
+    return this.sameKey(job).filter((other) => other.isInLine);
   }
 
   /** Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. */
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
-    const newest = (this.registration.options.conflation && job.isWaiting && this.waitingWith(job).filter((other) => byPlace(other, job) > 0).sort(byPlace).at(-1)) || job;
+    const newest = (this.registration.options.conflation && job.isWaiting && this.waitingWith(job).filter((other) => other.sequence > job.sequence).sort((a, b) => a.sequence - b.sequence).at(-1)) || job;
     for (let failed = true; failed && !waiting.aborted; ) failed = await this.run(newest).then(() => false, () => true);
   }
 

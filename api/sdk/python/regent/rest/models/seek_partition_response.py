@@ -31,6 +31,7 @@ class SeekPartitionResponse:
         target_timestamp (datetime.datetime | None):
         updated (bool):
         preview (SeekPreview | Unset):
+        skipped (int | Unset): Unfinished messages that the group will not receive. Absent with dryRun.
     """
 
     consumer_group: str
@@ -41,6 +42,7 @@ class SeekPartitionResponse:
     target_timestamp: datetime.datetime | None
     updated: bool
     preview: SeekPreview | Unset = UNSET
+    skipped: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -66,6 +68,8 @@ class SeekPartitionResponse:
         if not isinstance(self.preview, Unset):
             preview = self.preview.to_dict()
 
+        skipped = self.skipped
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -81,6 +85,8 @@ class SeekPartitionResponse:
         )
         if preview is not UNSET:
             field_dict["preview"] = preview
+        if skipped is not UNSET:
+            field_dict["skipped"] = skipped
 
         return field_dict
 
@@ -123,6 +129,8 @@ class SeekPartitionResponse:
         else:
             preview = SeekPreview.from_dict(_preview)
 
+        skipped = d.pop("skipped", UNSET)
+
         seek_partition_response = cls(
             consumer_group=consumer_group,
             partition_name=partition_name,
@@ -132,6 +140,7 @@ class SeekPartitionResponse:
             target_timestamp=target_timestamp,
             updated=updated,
             preview=preview,
+            skipped=skipped,
         )
 
         seek_partition_response.additional_properties = d

@@ -30,6 +30,7 @@ class SeekResponse:
         success (bool):
         target_timestamp (datetime.datetime | None):
         preview (SeekPreview | Unset):
+        skipped (int | Unset): Unfinished messages that the group will not receive. Absent with dryRun.
     """
 
     consumer_group: str
@@ -39,6 +40,7 @@ class SeekResponse:
     success: bool
     target_timestamp: datetime.datetime | None
     preview: SeekPreview | Unset = UNSET
+    skipped: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -62,6 +64,8 @@ class SeekResponse:
         if not isinstance(self.preview, Unset):
             preview = self.preview.to_dict()
 
+        skipped = self.skipped
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -76,6 +80,8 @@ class SeekResponse:
         )
         if preview is not UNSET:
             field_dict["preview"] = preview
+        if skipped is not UNSET:
+            field_dict["skipped"] = skipped
 
         return field_dict
 
@@ -116,6 +122,8 @@ class SeekResponse:
         else:
             preview = SeekPreview.from_dict(_preview)
 
+        skipped = d.pop("skipped", UNSET)
+
         seek_response = cls(
             consumer_group=consumer_group,
             partitions_updated=partitions_updated,
@@ -124,6 +132,7 @@ class SeekResponse:
             success=success,
             target_timestamp=target_timestamp,
             preview=preview,
+            skipped=skipped,
         )
 
         seek_response.additional_properties = d

@@ -121,7 +121,8 @@ def sync_detailed(
     """Move a group on all partitions of a queue, to the end or to a time
 
      Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
-    rejected.
+    rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have
+    started.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -159,7 +160,8 @@ def sync(
     """Move a group on all partitions of a queue, to the end or to a time
 
      Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
-    rejected.
+    rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have
+    started.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -192,7 +194,8 @@ async def asyncio_detailed(
     """Move a group on all partitions of a queue, to the end or to a time
 
      Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
-    rejected.
+    rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have
+    started.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.
@@ -228,7 +231,8 @@ async def asyncio(
     """Move a group on all partitions of a queue, to the end or to a time
 
      Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are
-    rejected.
+    rejected. A seek that repeats finished jobs of a task leaves the earlier ones alone if they have
+    started.
 
     Args:
         group (str): Name of the consumer group, percent-encoded.

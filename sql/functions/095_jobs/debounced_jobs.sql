@@ -1,0 +1,98 @@
+-- A debounced job is a timer until it is due. Two things can then keep it from being stored:
+--
+-- - With one_run_per, a later request for its key replaces it, whether that is still waiting or has run.
+-- - If it has taken its unique key from a running job, it waits until that predecessor has ended, so that the two never run at once.
+
+CREATE OR REPLACE FUNCTION queen._is_debounced(p_timer_key text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT strpos(p_timer_key, queen._debounce_prefix()) > 0
+$$;
+
+-- Returns the reference of the job with a unique key that a worker has, or NULL.
+CREATE OR REPLACE FUNCTION queen._running_holder(p_tenant_id uuid, p_queue text, p_key text) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT h.reference FROM queen.unique_keys k, unnest(ARRAY[k.reference, k.predecessor]) h (reference)
+        WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = p_key AND queen._has_worker(p_tenant_id, h.reference)
+        LIMIT 1);
+END $$;
+
+/*
+ * Makes sure that a request which is stored after a debounced job of the caller's transaction also follows its commit. It
+ * could otherwise run too early to see the transaction's changes, and still replace the job.
+ *
+ * Locks:     the caller holds the timer. Then the partition, as a push does.
+ */
+CREATE OR REPLACE FUNCTION queen._order_debounced(p_tenant_id uuid, p_queue text, r_job queen._new_job) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF queen._is_default_or_spread(r_job.partition) OR NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
+        RETURN;
+    END IF;
+    PERFORM queen._provision(ARRAY[p_queue], ARRAY[r_job.partition], p_tenant_id)
+    WHERE NOT EXISTS (SELECT FROM queen._named_queue(p_tenant_id, p_queue) q, queen._named_partition(q.id, r_job.partition));
+    PERFORM FROM queen.log_partitions p
+    WHERE p.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, p_queue) q, queen._named_partition(q.id, r_job.partition) n)
+    FOR NO KEY UPDATE;
+    UPDATE queen.log_timers t SET updated_at = clock_timestamp()
+    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key;
+END $$;
+
+/*
+ * Applies these rules to due timers, and returns those that are to fire now, or NULL. One that must wait is looked at again
+ * after a tenth of the time for which it has been due, and at most a minute.
+ *
+ * Locks:     the caller holds the timers. With one_run_per, their partitions, SKIP LOCKED.
+ * Bounds:    for each debounced job, as _holder_state and _later_request.
+ */
+CREATE OR REPLACE FUNCTION queen._settle_debounced(p_tenant_id uuid, p_timers tid[], p_now timestamptz) RETURNS tid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    v_must_wait boolean;
+    v_offset bigint;
+    v_removed tid[] := '{}';
+BEGIN
+    IF NOT EXISTS (SELECT FROM queen.log_timers t WHERE t.ctid = ANY (p_timers) AND queen._is_debounced(t.timer_key)) THEN
+        RETURN p_timers;
+    END IF;
+    -- A loop, because each job has one of several fates.
+    FOR r IN
+        SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
+            SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p WHERE d.has_one_run) AS partition_id
+        FROM (
+            SELECT t.ctid AS id, t.queue, t.partition, t.timer_key, t.updated_at, queen._unique_key(t.headers) AS unique_key,
+                queen._is_debounced(t.timer_key) AND (t.expires_at <= p_now) IS NOT TRUE AND NOT queen._is_default_or_spread(t.partition)
+                    AND queen._has_one_run_per(p_tenant_id, t.queue) AS has_one_run,
+                max(t.updated_at) OVER (PARTITION BY t.queue, t.partition ORDER BY t.message_id) AS latest_before
+            FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)
+        ) d
+        WHERE queen._is_debounced(d.timer_key) AND (d.has_one_run OR d.unique_key IS NOT NULL)
+    LOOP
+        IF r.follows_later THEN
+            v_removed := array_append(v_removed, r.id); -- it stays due, and the next step finds that request stored
+            CONTINUE;
+        END IF;
+        PERFORM FROM queen.log_partitions p WHERE p.id = r.partition_id FOR NO KEY UPDATE SKIP LOCKED;
+        v_must_wait := r.partition_id IS NOT NULL AND NOT FOUND OR EXISTS (
+            SELECT FROM queen.unique_keys k
+            WHERE k.tenant_id = p_tenant_id AND k.queue = r.queue AND k.key = r.unique_key AND queen._holds_key(p_tenant_id, k.predecessor));
+        v_offset := CASE WHEN NOT v_must_wait THEN queen._later_request(r.partition_id, r.updated_at) END;
+        IF v_must_wait THEN
+            UPDATE queen.log_timers t SET fire_at = p_now + least(greatest((p_now - t.deliver_at) / 10, '100 ms'), '1 minute') WHERE t.ctid = r.id;
+        ELSIF v_offset IS NOT NULL THEN
+            -- Its references lead to that message from now on. Without scheduled_at, they do not change when that was requested.
+            WITH replaced AS (DELETE FROM queen.log_timers t WHERE t.ctid = r.id RETURNING t AS timer, t.transaction_id)
+            INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+            SELECT queen._job_hash(p_tenant_id, r.queue, r.partition, x.transaction_id), unnest(queen._timer_times(x.timer)), 'fired',
+                r.partition_id, v_offset
+            FROM replaced x
+            ON CONFLICT DO NOTHING;
+        ELSE
+            CONTINUE;
+        END IF;
+        v_removed := array_append(v_removed, r.id);
+    END LOOP;
+    RETURN nullif(ARRAY(SELECT u.id FROM unnest(p_timers) u (id) WHERE u.id <> ALL (v_removed)), '{}');
+END $$;
