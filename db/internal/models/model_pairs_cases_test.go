@@ -27,6 +27,14 @@ func (c pairCase) String() string {
 // combination is a part of a case. Its numbers are positions plus one, so that 0 means none.
 type combination struct{ option, otherOption, way, event, laterEvent int }
 
+// eventPair returns the combination of two events. Only with triples does their order count.
+func eventPair(event, later int, triples bool) combination {
+	if !triples && later < event {
+		event, later = later, event
+	}
+	return combination{event: event + 1, laterEvent: later + 1}
+}
+
 // combinations returns the pairs in a case, and with triples also each option with every two events.
 func (c pairCase) combinations(triples bool) (all []combination) {
 	for i, option := range c.options {
@@ -46,13 +54,13 @@ func (c pairCase) combinations(triples bool) (all []combination) {
 	for k, event := range c.events {
 		all = append(all, combination{way: c.way + 1, event: event + 1})
 		for _, later := range c.events[k+1:] {
-			all = append(all, combination{event: event + 1, laterEvent: later + 1})
+			all = append(all, eventPair(event, later, triples))
 		}
 	}
 	return all
 }
 
-// requiredCombinations returns all that some case must have. Two events count in both orders.
+// requiredCombinations returns all that some case must have.
 func requiredCombinations(triples bool) (all []combination) {
 	for event := range pairEvents {
 		for later := range pairEvents {
@@ -61,7 +69,7 @@ func requiredCombinations(triples bool) (all []combination) {
 					all = append(all, combination{option: option + 1, event: event + 1, laterEvent: later + 1})
 				}
 			}
-			all = append(all, combination{event: event + 1, laterEvent: later + 1})
+			all = append(all, eventPair(event, later, triples))
 		}
 		for way := range pairWays {
 			all = append(all, combination{way: way + 1, event: event + 1})
@@ -84,7 +92,7 @@ func requiredCombinations(triples bool) (all []combination) {
 }
 
 // drawCase returns a random case that has a combination.
-func drawCase(rng *rand.Rand, want combination) (c pairCase) {
+func drawCase(rng *rand.Rand, want combination, triples bool) (c pairCase) {
 	families := map[string]bool{}
 	for i, option := range append([]int{want.option - 1, want.otherOption - 1}, rng.Perm(len(pairOptions))...) {
 		if option >= 0 && !families[pairOptions[option].family] && (i < 2 || pairOptions[option].family == "key" || rng.IntN(3) == 0) {
@@ -101,7 +109,11 @@ func drawCase(rng *rand.Rand, want combination) (c pairCase) {
 		c.events[i] = rng.IntN(len(pairEvents))
 	}
 	at := rng.IntN(len(c.events) - 1)
-	for i, event := range []int{want.event, want.laterEvent} {
+	events := []int{want.event, want.laterEvent}
+	if !triples && rng.IntN(2) == 0 {
+		slices.Reverse(events)
+	}
+	for i, event := range events {
 		if event > 0 {
 			c.events[at+i] = event - 1
 		}
@@ -120,7 +132,7 @@ func pairCases(rng *rand.Rand, triples bool) (cases []pairCase) {
 		var best pairCase
 		var added []combination
 		for range 100 {
-			c := drawCase(rng, want)
+			c := drawCase(rng, want, triples)
 			if missing := slices.DeleteFunc(c.combinations(triples), func(k combination) bool { return covered[k] }); len(missing) > len(added) {
 				best, added = c, missing
 			}

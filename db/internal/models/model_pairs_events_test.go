@@ -1,6 +1,8 @@
 package models
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,9 +15,9 @@ import (
 
 // startWorker subscribes the task's group as its first pop does. Until an event needs a worker, there is none.
 func (r *pairsRun) startWorker() {
-	if !r.hasWorker {
+	if !r.isSubscribed {
 		r.exec(`SELECT queen.log_subscribe_v1('q', $1, 'all', p_conflation => $2)`, r.main, r.conflates)
-		r.hasWorker = true
+		r.isSubscribed = true
 	}
 }
 
@@ -31,6 +33,9 @@ func (r *pairsRun) runningJob() *progress {
 			continue
 		}
 		r.exec(`SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`)
+		for _, m := range r.messages() {
+			m.in(r.main).postponedUntil = 0
+		}
 		if isScheduled || try > 1 {
 			r.wait(1)
 		}
@@ -39,7 +44,10 @@ func (r *pairsRun) runningJob() *progress {
 }
 
 func (r *pairsRun) endAttempt(status string, delayMs *int32) {
-	p := r.runningJob()
+	r.acknowledgeAs(r.runningJob(), status, delayMs)
+}
+
+func (r *pairsRun) acknowledgeAs(p *progress, status string, delayMs *int32) {
 	arg := generated.AckParams{TenantID: enginetest.Tenant, ConsumerGroups: []string{r.main}, LeaseIds: []*string{&p.lease.id}, Counts: []int32{1},
 		TransactionIds: []string{p.id}, Offsets: []int64{int64(p.offset)}, Statuses: []string{status}, Errors: []*string{nil}}
 	arg.PartitionIds = append(arg.PartitionIds, p.partitionID)
@@ -60,7 +68,9 @@ func (r *pairsRun) endAttempt(status string, delayMs *int32) {
 }
 
 func (r *pairsRun) postpone() {
-	r.endAttempt("unstarted", new(int32(pairsPostponement.Milliseconds())))
+	p := r.runningJob()
+	r.acknowledgeAs(p, "unstarted", new(int32(pairsPostponement.Milliseconds())))
+	p.postponedUntil = r.now + pairsPostponement
 }
 
 func (r *pairsRun) deadLetter() {
@@ -83,7 +93,7 @@ func (r *pairsRun) redriveAll() {
 		isCanceled := len(l.canceled) > 0 && !l.deleted && r.isCanceled(l.in(r.main))
 		isReplaced := r.hasNewerRequest(l.storedMessage) || r.hasCompletedNewer(l.storedMessage)
 		if !isReplaced && strings.Contains(reason, "redrive it by its id") {
-			// Regent cannot know how a deleted job has ended, so the remedy that it names must work.
+			excuse(r.t, "Redrives under `one_run_per`") // the remedy that it names must work
 			require.True(r.t, slices.ContainsFunc(r.logs[l.partition][l.requested+1:], func(m *storedMessage) bool {
 				return m.deleted || r.isLeased(m.in(r.main)) // a canceled job that still runs can complete
 			}), "no job has replaced %s", l.progress)
@@ -91,13 +101,16 @@ func (r *pairsRun) redriveAll() {
 		}
 		switch {
 		case isCanceled:
+			excuse(r.t, "Dead letters that stay")
 			require.Contains(r.t, reason, "has been canceled")
 			continue
 		case isReplaced:
+			excuse(r.t, "Redrives under `one_run_per`")
 			require.Contains(r.t, reason, "a newer job of its key has replaced it")
 			continue
 		case result != "moved":
-			require.True(r.t, r.holdsKey(r.holders[l.key]), "%s is not redriven", l.progress)
+			excuse(r.t, "Dead letters that stay")
+			require.NotNil(r.t, r.holderOf(l.key), "%s is not redriven", l.progress)
 			require.Contains(r.t, reason, "an unfinished job has its unique key")
 			continue
 		}
@@ -105,7 +118,7 @@ func (r *pairsRun) redriveAll() {
 		moved := r.logs[partition][len(r.logs[partition])-1]
 		r.checkRedrivenKey(l.key, result, moved)
 		if l.key != "" {
-			r.holders[l.key].reference = l.job.reference
+			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, $2, $3)`, partition, moved.id, moved.offset).Scan(&r.holders[l.key].reference))
 		}
 		r.recordRedrive(slices.Index(r.letters, l), moved, false)
 	}
@@ -164,20 +177,66 @@ func (r *pairsRun) resume() {
 	}
 }
 
-func (r *pairsRun) seekAll(toEnd bool) {
+const endOfTime = time.Duration(math.MaxInt64)
+
+// seekSince seeks to the first job that was stored in a given hour or later.
+func (r *pairsRun) seekSince(hour time.Duration) {
 	if len(r.logs) == 0 {
 		r.runningJob() // a seek needs a partition
 	}
 	r.startWorker()
-	r.exec(`SELECT queen.seek_consumer_group_v1('q', $1, $2, CASE WHEN NOT $2 THEN '2000-01-01T00:00:00Z' END)`, r.main, toEnd)
-	r.hasSoughtBack = r.hasSoughtBack || !toEnd
-	for _, log := range r.logs {
-		to := slices.IndexFunc(log, func(m *storedMessage) bool { return !m.deleted })
-		if toEnd || to < 0 {
-			to = len(log)
+	r.hasSoughtBack = r.hasSoughtBack || hour != endOfTime
+	targets := map[string]int{}
+	for partition, log := range r.logs {
+		targets[partition] = slices.IndexFunc(log, func(m *storedMessage) bool { return m.storedAt >= hour && !m.deleted })
+		if targets[partition] < 0 {
+			targets[partition] = len(log)
 		}
-		r.moveGroup(r.main, log, to)
 	}
+	if hour == endOfTime {
+		r.seekTo(r.main, targets, `p_to_end => true`)
+	} else {
+		r.seekTo(r.main, targets, `p_timestamp => $3`, r.began.Add(hour-30*time.Minute).Format(time.RFC3339))
+	}
+}
+
+// repeatLastHour seeks back over a completed job, while an earlier one has started and is unfinished.
+func (r *pairsRun) repeatLastHour() {
+	if r.chance(50) {
+		r.postpone()
+	}
+	r.runningJob()
+	r.wait(1)
+	p := r.enqueueBystander().message.in(r.main)
+	for r.claim(r.main, "separate") && !r.isLeased(p) {
+	}
+	if r.isLeased(p) { // otherwise a limit holds it back, and the seek repeats nothing
+		r.acknowledgeAs(p, "completed", nil)
+	}
+	r.seekSince(r.now)
+}
+
+// requestDuringRun asks for the work of a running job again.
+func (r *pairsRun) requestDuringRun() {
+	r.request(cmp.Or(r.values[r.runningJob().job], "on")) // a bystander has no value
+	r.wait(1)
+	r.claim(r.main, "separate")
+}
+
+// overtake enqueues a delayed or debounced job, and then one without a delay, which still waits when the first is due.
+func (r *pairsRun) overtake() {
+	way := r.way
+	defer func() { r.way = way }()
+	draft, final := r.newJob("draft"), r.newJob("final")
+	draft.due, final.due = r.now+50*time.Minute, 0
+	r.way = pairWay{store: (*pairsRun).debounce}
+	if r.chance(40) {
+		r.way.store = (*pairsRun).enqueueSingly
+	}
+	r.submit(draft)
+	r.way.store = (*pairsRun).enqueueSingly
+	r.submit(final)
+	r.wait(1)
 }
 
 // addSecondGroup lets another service read the queue, for longer than completed jobs are kept.
@@ -230,7 +289,8 @@ func (r *pairsRun) deploy() {
 	require.True(r.t, ordered, "the deployed definition is not in force")
 	r.code = r.firstCode
 	if r.code.keyOption == "" {
-		r.request("old") // a limit of the README: ids are not compared across a change of order
+		excuse(r.t, "Ids across a change of order")
+		r.request("old")
 	} else {
 		r.repeat()
 	}

@@ -19,6 +19,7 @@ import (
 type taskCode struct {
 	keyOption, unique, priority                                   string
 	hasID, hasHook, hasMaxConcurrency, hasRateLimit, hasNoRetries bool
+	isJobFirst                                                    bool // a job is enqueued before the definition arrives
 	delay, expires                                                time.Duration
 	keyConcurrency, keyRate                                       int
 }
@@ -34,6 +35,7 @@ var pairOptions = []pairOption{
 	{"no key", "key", "", func(*taskCode) {}},
 	{"order_by", "key", "OrderBy ordered", func(c *taskCode) { c.keyOption = "order_by" }},
 	{"one_run_per", "key", "OneRunPer conflation", func(c *taskCode) { c.keyOption = "one_run_per" }},
+	{"one_run_per with unique", "key", "", func(c *taskCode) { c.keyOption, c.unique = "one_run_per", "payload" }},
 	{"partition_by", "key", "PartitionBy partition needsPartition", func(c *taskCode) { c.keyOption = "partition_by" }},
 	{"unique", "unique", "unique", func(c *taskCode) { c.unique = "payload" }},
 	{"unique_key", "unique", "UniqueBy uniqueKey needsUniqueKey", func(c *taskCode) { c.unique = "key" }},
@@ -47,6 +49,7 @@ var pairOptions = []pairOption{
 	{"rate_limit", "rate", "rateLimit", func(c *taskCode) { c.hasRateLimit = true }},
 	{"partition_concurrency", "key concurrency", "partitionConcurrency", func(c *taskCode) { c.keyConcurrency = 1 }},
 	{"partition_rate", "key rate", "partitionRate", func(c *taskCode) { c.keyRate = 4 }},
+	{"job first", "start", "", func(c *taskCode) { c.isJobFirst = true }},
 }
 
 // pairWay is a way to create jobs.
@@ -83,16 +86,19 @@ var pairEvents = []pairEvent{
 	{"waits past its expiry", "", func(r *pairsRun) { r.wait(3) }},
 	{"is canceled", "", func(r *pairsRun) { r.cancel(r.conn, r.subject) }},
 	{"is canceled while it runs", "", func(r *pairsRun) { r.runningJob(); r.cancel(r.conn, r.subject) }},
-	{"is skipped and canceled", "", func(r *pairsRun) { r.seekAll(true); r.cancel(r.conn, r.subject) }},
+	{"is skipped and canceled", "", func(r *pairsRun) { r.seekSince(endOfTime); r.cancel(r.conn, r.subject) }},
 	{"is canceled in bulk", "", (*pairsRun).cancelAll},
 	{"is redriven", "", func(r *pairsRun) { r.deadLetter(); r.redriveAll() }},
 	{"is redriven after a change", "", func(r *pairsRun) { r.deadLetter(); r.request("off"); r.redriveAll() }},
 	{"is moved", "", (*pairsRun).move},
 	{"is enqueued again", "", (*pairsRun).repeat},
+	{"is requested while it runs", "", (*pairsRun).requestDuringRun},
+	{"is overtaken by a later request", "", (*pairsRun).overtake},
 	{"is changed and changed back", "", func(r *pairsRun) { r.request("off", "on") }},
 	{"a pause", "", (*pairsRun).pause},
-	{"a seek to the end", "", func(r *pairsRun) { r.seekAll(true) }},
-	{"a seek back", "", func(r *pairsRun) { r.seekAll(false) }},
+	{"a seek to the end", "", func(r *pairsRun) { r.seekSince(endOfTime) }},
+	{"a seek to the beginning", "", func(r *pairsRun) { r.seekSince(0) }},
+	{"a seek to the middle", "", (*pairsRun).repeatLastHour},
 	{"a second group", "", (*pairsRun).addSecondGroup},
 	{"an open transaction", "", (*pairsRun).holdTransaction},
 	{"a deployment", "", (*pairsRun).deploy},

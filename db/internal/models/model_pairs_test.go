@@ -1,13 +1,17 @@
 package models
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/db/dbtest"
@@ -21,48 +25,79 @@ const (
 )
 
 // TestModelPairs combines the options of tasks, the ways to create a job and the events of model_pairs_table_test.go, so
-// that every pair occurs, and under make explore every option with every two events. The model of TestModelJobStates checks
-// that each job runs or is reported as not done. This file adds the other guarantees of the README.
+// that every pair occurs, and under make explore every option with every two events in both orders. The model of TestModelJobStates checks
+// that each job runs or is reported as not done. This file adds the other guarantees of docs/reference/guarantees.md.
 func TestModelPairs(t *testing.T) {
 	t.Parallel()
 	enginetest.ForSeeds(t, 1, func(t *testing.T, seed uint64) {
-		db := dbtest.New(t)
-		clock, conn, other := db.Clock(t), db.Conn(t), db.Conn(t)
-		// The cases share a database and its connections, because compiling the functions takes longer than a case.
-		var empty string
-		require.NoError(t, conn.QueryRow(t.Context(), `SELECT string_agg(format('DELETE FROM %s;', oid::regclass), '') FROM pg_class
-			WHERE relnamespace = 'queen'::regnamespace AND relkind = 'r' AND pg_relation_size(oid) = 0`).Scan(&empty))
+		db := newPairsDatabase(t)
 		for i, c := range pairCases(rand.New(rand.NewPCG(seed, 0)), dbtest.IsExploring()) {
-			t.Run(fmt.Sprint(i, ";", c), func(t *testing.T) {
-				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, lastRun: map[string]*enqueued{}}
-				r.statesRun = &statesRun{clock: clock, other: other, began: clock.Now(), jobHistory: newJobHistory(), starts: map[string][]time.Duration{}}
-				r.modelRun = &modelRun{t: t, ctx: t.Context(), rng: rand.New(rand.NewPCG(seed, uint64(i))), conn: conn, q: newQueries(conn)}
-				defer func() {
-					if t.Failed() {
-						t.Logf("the steps were:\n%s", strings.Join(r.trace, "\n"))
-					}
-				}()
-				// The setting turns foreign keys off. It also discards a session's plans, so it needs another connection.
-				_, err := db.Pool.Exec(r.ctx, `SET LOCAL session_replication_role = replica;`+empty)
-				require.NoError(t, err)
-				r.exec(`SELECT setseed(0)`)
+			db.runCase(t, fmt.Sprint(i, ";", c), rand.New(rand.NewPCG(seed, uint64(i))), func(m *modelRun) {
+				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, requestedAt: map[*enqueued]int{}, startedAt: map[*progress]int{}}
+				r.statesRun = &statesRun{modelRun: m, clock: db.clock, other: db.other, began: db.clock.Now(), jobHistory: newJobHistory(),
+					starts: map[string][]time.Duration{}}
 				r.run(c)
 			})
 		}
 	})
 }
 
+// pairsDatabase is shared by all cases, together with its connections, because compiling the functions takes longer than a case.
+type pairsDatabase struct {
+	*dbtest.Database
+	clock       *dbtest.Clock
+	conn, other *pgx.Conn
+	empty       string // deletes the rows of a case
+}
+
+func newPairsDatabase(t *testing.T) *pairsDatabase {
+	db := &pairsDatabase{Database: dbtest.New(t)}
+	db.clock, db.conn, db.other = db.Clock(t), db.Conn(t), db.Conn(t)
+	require.NoError(t, db.conn.QueryRow(t.Context(), `SELECT string_agg(format('DELETE FROM %s;', oid::regclass), '') FROM pg_class
+		WHERE relnamespace::regnamespace::text IN ('queen', 'queen_streams') AND relkind = 'r' AND pg_relation_size(oid) = 0`).Scan(&db.empty))
+	return db
+}
+
+func (db *pairsDatabase) runCase(t *testing.T, name string, rng *rand.Rand, run func(*modelRun)) {
+	t.Run(name, func(t *testing.T) {
+		r := &modelRun{t: t, ctx: t.Context(), rng: rng, conn: db.conn, q: newQueries(db.conn)}
+		defer func() {
+			if t.Failed() {
+				t.Logf("the steps were:\n%s", strings.Join(r.trace, "\n"))
+			}
+		}()
+		// The setting turns foreign keys off. It also discards a session's plans, so it needs another connection.
+		_, err := db.Pool.Exec(r.ctx, `SET LOCAL session_replication_role = replica;`+db.empty)
+		require.NoError(t, err)
+		r.exec(`SELECT setseed(0)`)
+		run(r)
+	})
+}
+
+var guaranteesPage = sync.OnceValues(func() ([]byte, error) { return os.ReadFile("../../../docs/reference/guarantees.md") })
+
+// excuse precedes each place at which a case accepts less than a guarantee says. The manual must list an exception with
+// that name. With -v, the log shows all that are used.
+func excuse(t *testing.T, exception string) {
+	t.Helper()
+	page, err := guaranteesPage()
+	require.NoError(t, err)
+	require.True(t, bytes.Contains(page, []byte("\n- **"+exception+".**")), "docs/reference/guarantees.md has no exception %q", exception)
+	t.Log("excused:", exception)
+}
+
 type pairsRun struct {
 	*statesRun
-	way                             pairWay
-	code, firstCode                 taskCode
-	subject                         *enqueued            // the last job that the events have requested
-	values                          map[*enqueued]string // the payloads
-	lastRun                         map[string]*enqueued // by partition, the job of the last delivery
-	hasWorker, isPaused, isDeployed bool
-	hasSoughtBack                   bool
-	orderedFrom                     int // the first job that was enqueued with the current order_by
-	hooks                           int // the jobs for on_failure
+	way                                pairWay
+	code, firstCode                    taskCode
+	subject                            *enqueued            // the last job that the events have requested
+	values                             map[*enqueued]string // the payloads
+	requestedAt                        map[*enqueued]int    // the step of each request
+	startedAt                          map[*progress]int    // the step of each message's last delivery
+	isSubscribed, isPaused, isDeployed bool
+	hasSoughtBack                      bool
+	orderedFrom                        int // the first job that was enqueued with the current order_by
+	hooks                              int // the jobs for on_failure
 }
 
 func (r *pairsRun) run(c pairCase) {
@@ -99,6 +134,11 @@ func (r *pairsRun) createTask() {
 	if r.conflates {
 		r.main = "tasks"
 	}
+	if r.code.isJobFirst {
+		j := r.newJob("first")
+		j.id, j.key, j.due = "", "", 0
+		r.enqueueByDefinition([]*enqueued{j})
+	}
 	r.define()
 	r.exec(`SELECT queen.configure_queue_v1('q', $1)`, map[string]any{"dedupWindowSeconds": 1800, "completedRetentionSeconds": statesRetention.Seconds()})
 	if r.code.hasHook {
@@ -117,19 +157,22 @@ func (r *pairsRun) checkGuarantees(p *progress) {
 		if other == p {
 			continue
 		}
-		if p.key != "" && m.key == p.key && !r.hasSoughtBack { // a seek back asks for all jobs again
-			require.False(r.t, r.isLeased(other), "%s and %s have the same unique key", p, other)
+		if p.key != "" && m.key == p.key && r.isLeased(other) {
+			require.True(r.t, r.hasSoughtBack, "%s and %s have the same unique key", p, other)
+			excuse(r.t, "Unique keys after a seek back")
 		}
 		if m.partition != p.partition || m.offset > p.offset || !r.isUnfinished(other) || other.lease == p.lease {
 			continue
 		}
 		if r.isConflated(p) {
-			require.LessOrEqual(r.t, m.requested, p.requested, "%s replaces the newer job %s", p, other)
-		} else if r.conflates || r.code.keyOption == "order_by" && p.partition == "a" && p.job.number >= r.orderedFrom && m.job.number >= r.orderedFrom {
-			require.Fail(r.t, "out of order", "%s was delivered before %s", p, other)
+			isRedriven := m.requested != m.offset || p.requested != p.offset
+			require.True(r.t, m.requested <= p.requested && (isRedriven || m.job.number < p.job.number), "%s replaces the later request %s", p, other)
+		} else if r.conflates || r.code.keyOption == "order_by" && p.partition == "a" {
+			require.Less(r.t, min(p.job.number, m.job.number), r.orderedFrom, "%s was delivered before %s", p, other)
+			excuse(r.t, "Jobs from before `order_by`")
 		}
 	}
-	r.lastRun[p.partition] = p.job
+	r.startedAt[p] = len(r.trace) - 1
 }
 
 func (r *pairsRun) startsThisHour() (n int) {
@@ -171,7 +214,7 @@ func (r *pairsRun) work(group string) {
 	}
 }
 
-// finishJobs lets all jobs end, and checks that with one_run_per the last request has run last.
+// finishJobs lets all jobs end, and checks the runs against the requests.
 func (r *pairsRun) finishJobs() {
 	for rounds := 0; rounds == 0 || r.hasUnfinished(); rounds++ {
 		require.Less(r.t, rounds, 8, "jobs are left")
@@ -181,12 +224,45 @@ func (r *pairsRun) finishJobs() {
 		}
 	}
 	r.checkStatuses("", r.main)
-	if m := r.subject.latest().message; m != nil && r.hasOneRunPer(m.partition) {
-		p := m.in(r.main)
-		isLast := !slices.ContainsFunc(r.jobs, func(j *enqueued) bool { return j.due > r.subject.due })
-		if isLast && p.ending != nil && p.ending.state == "completed" && !r.isCanceled(p) {
-			require.Equal(r.t, r.values[r.subject], r.values[r.lastRun[m.partition]], "the last request has not run last")
+	for _, j := range r.jobs {
+		r.checkRunFollows(j)
+	}
+	r.checkLastRun()
+}
+
+// lastAttempt returns the message whose attempt has ended a job, or nil if the job has ended without one.
+func (r *pairsRun) lastAttempt(j *enqueued) *progress {
+	if p := r.expect(j, r.main).progress; p != nil && p.ending != nil && p.ending.leased && !r.isCanceled(p) && p.ending.state != "skipped" {
+		return p.ending.of
+	}
+	return nil
+}
+
+// checkRunFollows checks that with one_run_per or a debounce key, the run that has ended a job began after its request.
+// A job that repeats an id is no new request.
+func (r *pairsRun) checkRunFollows(j *enqueued) {
+	p := r.lastAttempt(j)
+	repeatsID := j.id != "" && slices.ContainsFunc(r.jobs[:j.number], func(earlier *enqueued) bool { return earlier.id == j.id })
+	if p == nil || repeatsID || !r.hasOneRunPer(j.partition) && j.debounceKey == "" || r.startedAt[p] >= r.requestedAt[j] {
+		return
+	}
+	require.True(r.t, j.key != "" && j.debounceKey == "" && p.partition != j.partition, "no run has followed %s", j)
+	excuse(r.t, "One unique key under two keys")
+}
+
+// checkLastRun checks that with one_run_per, no earlier request has run after the last one.
+func (r *pairsRun) checkLastRun() {
+	last := r.lastAttempt(r.subject)
+	if last == nil || !r.hasOneRunPer(last.partition) {
+		return
+	}
+	for p, at := range r.startedAt {
+		if p.partition != last.partition || at <= r.startedAt[last] || p.job.number >= r.subject.number {
+			continue
 		}
+		isDelayed := p.job.due != 0 && (p.job.debounceKey == "" || p.job.due <= r.subject.due) && p.offset > last.offset
+		require.True(r.t, isDelayed || p.requested != p.offset, "%s has run after the later request %s", p, r.subject)
+		excuse(r.t, map[bool]string{true: "Delayed jobs under `one_run_per`", false: "Redrives under `one_run_per`"}[isDelayed])
 	}
 }
 

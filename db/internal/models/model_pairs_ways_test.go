@@ -81,7 +81,7 @@ func (r *pairsRun) submit(jobs ...*enqueued) {
 		if r.code.expires > 0 {
 			j.expires = max(j.due, r.now) + r.code.expires
 		}
-		j.deduplicates = j.id != ""
+		j.deduplicates, r.requestedAt[j] = j.id != "", len(r.trace)
 		r.note("request %q as %s, due at %v", r.values[j], j, j.due)
 	}
 	r.subject = jobs[len(jobs)-1]
@@ -181,6 +181,7 @@ func (r *pairsRun) enqueueAsReleasedClient(jobs []*enqueued) {
 
 // enqueuePlainly stores jobs at once, without any rule of the task.
 func (r *pairsRun) enqueuePlainly(jobs []*enqueued) {
+	excuse(r.t, "Calls that skip the task's rules")
 	for _, j := range jobs {
 		*j = enqueued{number: j.number, partition: "Default", id: j.id}
 		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.enqueue_v1('q', $1, p_transaction_id => nullif($2, ''), p_headers => $3)`,
@@ -192,6 +193,7 @@ func (r *pairsRun) enqueuePlainly(jobs []*enqueued) {
 
 // setPlainTimers stores jobs as timers, without any rule of the task.
 func (r *pairsRun) setPlainTimers(jobs []*enqueued) {
+	excuse(r.t, "Calls that skip the task's rules")
 	for _, j := range jobs {
 		*j = enqueued{number: j.number, partition: "Default", id: j.id, due: cmp.Or(j.due, r.now-time.Minute)}
 		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', 'Default', t.transaction_id, p_deliver_at => t.deliver_at)
@@ -217,15 +219,17 @@ func (r *pairsRun) fireSchedules(jobs []*enqueued, applyDefinition bool) {
 			FROM (SELECT $2::jsonb) x (o)`, r.payload(j), optionsOf(j), applyDefinition)
 		err := r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, t.transaction_id, p_deliver_at => t.deliver_at)
 			FROM queen.fire_schedule_v1('q', 's') t`, j.partition).Scan(&j.reference)
-		if holder := r.holders[j.key]; r.holdsKey(holder) && !r.takesKey(j, holder, nil, err != nil) {
+		if holder := r.holderOf(j.key); holder != nil && !r.takesKey(j, holder, nil, err != nil) {
 			require.Equal(r.t, "QN409", enginetest.SQLState(err), "%s repeats %s", j, holder)
 			require.ErrorContains(r.t, err, "the schedule is unique")
+			excuse(r.t, "Unique schedules")
 			j.replacedBy, j.reference = holder, holder.reference
+			delete(r.requestedAt, j)
 			continue
 		}
 		require.NoError(r.t, err)
 		if j.key != "" {
-			r.holders[j.key] = j
+			r.passKey(j.key, nil, j)
 		}
 		j.timer = "scheduled"
 		r.wait(0)

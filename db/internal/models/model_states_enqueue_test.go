@@ -78,10 +78,8 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 	var stored []*enqueued
 	replaced := r.releaseReplaced(jobs)
 	holders := map[string]*enqueued{}
-	for key, holder := range r.holders {
-		if r.holdsKey(holder) {
-			holders[key] = holder
-		}
+	for _, j := range jobs {
+		holders[j.key] = r.holderOf(j.key)
 	}
 	for i, j := range jobs {
 		j.reference = rows[i].Reference
@@ -96,7 +94,8 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 		default:
 			stored = append(stored, j)
 			if j.key != "" {
-				holders[j.key], r.holders[j.key] = j, j
+				r.passKey(j.key, holders[j.key], j)
+				holders[j.key] = j
 			}
 			require.Equal(r.t, j.due != 0 && r.replaceTimer(j), rows[i].Duplicate, "whether %s, whose key is free, replaces a timer", j)
 			continue
@@ -167,37 +166,99 @@ func (r *statesRun) holdsKey(j *enqueued) bool {
 		(j.timer != "scheduled" || j.expires == 0 || j.expires > j.due)
 }
 
-// takesKey reports whether a job of a call takes its unique key from an unfinished one. With one_run_per, it must do so
-// if another job would run between them. It may if there is such a job at all, so the answer isDuplicate then decides.
-func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
-	if !r.hasOneRunPer(j.partition) {
+// holderOf returns the unfinished job that has a unique key, or nil.
+func (r *statesRun) holderOf(key string) *enqueued {
+	for _, j := range []*enqueued{r.holders[key], r.predecessors[key]} {
+		if r.holdsKey(j) {
+			return j
+		}
+	}
+	return nil
+}
+
+// passKey records that a job takes a unique key. from is nil if that was free.
+func (r *statesRun) passKey(key string, from, to *enqueued) {
+	r.holders[key], r.predecessors[key] = to, nil
+	if from != nil && !r.sharesOneRun(from, to) {
+		r.predecessors[key] = from
+	}
+}
+
+func (r *statesRun) sharesOneRun(a, b *enqueued) bool {
+	return r.hasOneRunPer(a.partition) && a.partition == b.partition
+}
+
+// hasWorker reports whether a worker has a job, or one that is to replace it.
+func (r *statesRun) hasWorker(j *enqueued) bool {
+	if j.message == nil {
 		return false
 	}
+	e := r.expect(j, r.main)
+	return e.states[0] == "running" || e.progress != nil && r.isLeased(e.progress)
+}
+
+// takesKey reports whether a job of a call takes its unique key from an unfinished one. With one_run_per or a debounce key,
+// it must do so if that is running. With one_run_per, it must also if another job would run between them. It may if there
+// is such a job at all, so the answer isDuplicate then decides. The job of a schedule has no call.
+func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
 	holder = holder.latest()
-	if m := holder.message; m != nil && m.partition == j.partition && m.offset+1 < len(r.logs[m.partition]) {
+	isOneRun, isRunning := r.sharesOneRun(j, holder), call != nil && r.hasWorker(holder)
+	if !isOneRun || isRunning {
+		return isRunning && (isOneRun || j.debounceKey != "")
+	}
+	if m := holder.message; m != nil && m.partition == j.partition && (m.offset+1 < len(r.logs[m.partition]) || m.key != j.key) {
 		return true
 	}
 	return !isDuplicate && slices.ContainsFunc(r.jobs, func(other *enqueued) bool {
-		return other != j && other != holder && other.partition == j.partition && (other.timer == "scheduled" || slices.Contains(call, other))
+		return other != j && other != holder && other.partition == j.partition &&
+			(other.timer == "scheduled" || slices.Contains(call, other) || holder.debounceKey != "" && other.number > holder.number)
 	})
+}
+
+// isHeldBack reports whether a due job stays scheduled, because the job from which it took its unique key is unfinished.
+// Once it has been held back, Regent may take a minute to look again.
+func (r *statesRun) isHeldBack(j *enqueued) bool {
+	if holder := r.holders[j.key]; holder != nil && holder.latest() == j && r.holdsKey(r.predecessors[j.key]) {
+		require.Nil(r.t, j.message, "%s was stored while %s is unfinished", j, r.predecessors[j.key])
+		j.heldAt = r.now
+	}
+	return j.heldAt == r.now && j.heldAt != 0 && j.message == nil
+}
+
+// replacementOf returns the message that replaces a debounced job when that is due: the newest with a later request for its
+// one_run_per key, unless that has ended without a run.
+func (r *statesRun) replacementOf(j *enqueued) *storedMessage {
+	if j.debounceKey == "" || !r.hasOneRunPer(j.partition) || r.hasPassed(j.expires) {
+		return nil
+	}
+	for _, m := range slices.Backward(r.logs[j.partition]) {
+		p := m.in(r.main)
+		isBefore := j.message == nil || m.offset < j.message.offset
+		if isBefore && m.job.number > j.number && m.requested == m.offset && !m.deleted && !r.isCanceled(p) && (p.ending == nil || p.ending.state != "skipped") {
+			return m
+		}
+	}
+	return nil
 }
 
 // comesBetween reports whether, with one_run_per, another job may run between the holder of a key and a redriven message.
 // If the holder is redriven too, that job can still be a dead letter.
 func (r *statesRun) comesBetween(holder *enqueued, moved *storedMessage) bool {
 	m := holder.message
-	return r.hasOneRunPer(moved.partition) && (m != nil && m.partition == moved.partition && (m.offset+1 < moved.offset || strings.HasPrefix(m.id, "dlq:")) ||
+	return r.hasOneRunPer(moved.partition) && (m != nil && m.partition == moved.partition &&
+		(m.offset+1 < moved.offset || strings.HasPrefix(m.id, "dlq:") || m.key != moved.key) ||
 		slices.ContainsFunc(r.jobs, func(j *enqueued) bool { return j != holder && j.partition == moved.partition && j.timer == "scheduled" }))
 }
 
 // checkRedrivenKey checks that a dead letter is kept exactly if its key is held. moved is its new message, or nil.
 func (r *statesRun) checkRedrivenKey(key, result string, moved *storedMessage) {
 	if key != "" && result != "failed" {
-		isHeld := r.holdsKey(r.holders[key]) && (moved == nil || !r.comesBetween(r.holders[key].latest(), moved))
+		holder := r.holderOf(key)
+		isHeld := holder != nil && (moved == nil || !r.comesBetween(holder.latest(), moved))
 		require.Equal(r.t, isHeld, result == "duplicate", "whether key %s is held", key)
 	}
 	if key != "" && moved != nil {
-		r.holders[key] = &enqueued{number: -1, partition: moved.partition, message: moved}
+		r.passKey(key, nil, &enqueued{number: -1, partition: moved.partition, message: moved})
 	}
 }
 

@@ -21,10 +21,12 @@ type jobHistory struct {
 	groups          map[string]bool
 	letters         []letter
 	holders         map[string]*enqueued // the job that last took each unique key
+	predecessors    map[string]*enqueued // the running job from which a debounced one took it
 }
 
 func newJobHistory() jobHistory {
-	return jobHistory{logs: map[string][]*storedMessage{}, groups: map[string]bool{}, holders: map[string]*enqueued{}}
+	return jobHistory{logs: map[string][]*storedMessage{}, groups: map[string]bool{}, holders: map[string]*enqueued{},
+		predecessors: map[string]*enqueued{}}
 }
 
 // enqueued is what a producer knows of a job.
@@ -35,7 +37,8 @@ type enqueued struct {
 	key, debounceKey         string
 	due, expires             time.Duration // 0 means none
 	deduplicates             bool
-	replacedBy               *enqueued // a later timer with its id, or the job of which it is a duplicate
+	heldAt                   time.Duration // when its timer last had to wait for its predecessor
+	replacedBy               *enqueued     // a later timer with its id, or the job of which it is a duplicate
 	message                  *storedMessage
 }
 
@@ -69,6 +72,8 @@ type progress struct {
 	lastError string
 	output    string
 	ending    *ending
+	// postponedUntil is set by TestModelPairs.
+	postponedUntil time.Duration
 }
 
 type heldLease struct {
@@ -125,18 +130,6 @@ func (h *jobHistory) addGroup(group string, onlyNew bool) {
 	for _, m := range h.messages() {
 		if delete(m.progress, group); onlyNew {
 			h.end(m.in(group), "older than the group", false)
-		}
-	}
-}
-
-// moveGroup applies a seek: the messages from an offset on start again, and the unfinished ones before it are skipped.
-func (h *jobHistory) moveGroup(group string, log []*storedMessage, to int) {
-	for _, m := range log {
-		if p := m.in(group); m.offset >= to {
-			p.output = "" // also for the jobs that it has replaced
-			delete(m.progress, group)
-		} else if p.ending == nil {
-			h.end(p, "skipped", false)
 		}
 	}
 }

@@ -209,11 +209,17 @@ func (r *statesRun) elapse() {
 }
 
 func (r *statesRun) fireTimers() {
-	r.exec(`SELECT queen.log_fire_timers_step_v1()`)
+	r.exec(`SELECT queen.log_fire_timers_step_v1() FROM generate_series(1, 2)`) // one timer can wait for another to fire
 	r.readLogs()
+	r.expireJobs()
 	for _, j := range r.jobs {
-		if j.timer == "scheduled" && j.replacedBy == nil && j.due < r.now {
+		if j.isScheduled() && j.due < r.now && !r.isHeldBack(j) {
 			j.timer = "fired"
+			if later := r.replacementOf(j); later != nil {
+				require.Nil(r.t, j.message, "%s was stored after the later request %s", j, later)
+				j.message = later
+				continue
+			}
 			require.True(r.t, j.deduplicates || j.message != nil, "%s did not fire", j)
 			r.findOriginal(j)
 		}
@@ -335,9 +341,7 @@ func (r *statesRun) seek() {
 	if len(log) == 0 || to < len(log) && log[to].deleted {
 		return
 	}
-	r.note("seek %s in %s to %d", group, partition, to)
-	r.exec(`SELECT queen.seek_consumer_group_v1('q', $1, p_partition => $2, p_offset => $3)`, group, partition, to)
-	r.moveGroup(group, log, to)
+	r.seekTo(group, map[string]int{partition: to}, `p_partition => $3, p_offset => $4`, partition, to)
 }
 
 // handleLetter deletes or redrives a dead letter.
