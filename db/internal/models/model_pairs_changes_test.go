@@ -117,7 +117,9 @@ type scene struct {
 
 func (s *scene) run() {
 	task, other := &sceneTask{queue: "q"}, &sceneTask{queue: "q2"}
-	s.exec(`DELETE FROM jobs`)
+	// Counting changes no job, and would take most of the time of maintenance.
+	s.exec(`DELETE FROM jobs; INSERT INTO queen.maintenance_leases (task, period_ms, enabled)
+		SELECT unnest('{stats_refresh,retained_bytes}'::text[]), 10000, false`)
 	late := s.begin(task)
 	s.define(task)
 	s.addEarlierJobs(task)

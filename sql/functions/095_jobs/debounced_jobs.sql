@@ -19,24 +19,30 @@ BEGIN
 END $$;
 
 /*
- * Makes sure that a request which is stored after a debounced job of the caller's transaction also follows its commit. It
- * could otherwise run too early to see the transaction's changes, and still replace the job.
+ * Makes sure that only a job which can see the changes of a debounced job's caller counts as a later request. The time of the
+ * timer must therefore not precede the newest message, even if the clock has stepped back. In an application's transaction,
+ * later requests must also wait for the commit.
  *
- * Locks:     the caller holds the timer. Then the partition, as a push does.
+ * Locks:     the caller holds the timer. With p_in_transaction the partition, as a push does.
  */
-CREATE OR REPLACE FUNCTION queen._order_debounced(p_tenant_id uuid, p_queue text, r_job queen._new_job) RETURNS void
+CREATE OR REPLACE FUNCTION queen._order_debounced(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_in_transaction boolean)
+RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id uuid;
 BEGIN
     IF queen._is_default_or_spread(r_job.partition) OR NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
         RETURN;
     END IF;
-    PERFORM queen._provision(ARRAY[p_queue], ARRAY[r_job.partition], p_tenant_id)
-    WHERE NOT EXISTS (SELECT FROM queen._named_queue(p_tenant_id, p_queue) q, queen._named_partition(q.id, r_job.partition));
-    PERFORM FROM queen.log_partitions p
-    WHERE p.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, p_queue) q, queen._named_partition(q.id, r_job.partition) n)
-    FOR NO KEY UPDATE;
-    UPDATE queen.log_timers t SET updated_at = clock_timestamp()
-    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key;
+    SELECT p.id INTO v_id FROM queen._named_queue(p_tenant_id, p_queue) q, queen._named_partition(q.id, r_job.partition) p;
+    IF p_in_transaction AND v_id IS NULL THEN
+        PERFORM queen._provision(ARRAY[p_queue], ARRAY[r_job.partition], p_tenant_id);
+        v_id := (queen._partition_ids(ARRAY[p_queue], ARRAY[r_job.partition], p_tenant_id))[1];
+    END IF;
+    PERFORM FROM queen.log_partitions p WHERE p.id = v_id AND p_in_transaction FOR NO KEY UPDATE;
+    UPDATE queen.log_timers t SET updated_at = h.head_stamp
+    FROM queen.partition_head h
+    WHERE h.id = v_id AND t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key AND t.updated_at < h.head_stamp;
 END $$;
 
 /*

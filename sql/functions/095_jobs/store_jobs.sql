@@ -111,8 +111,8 @@ BEGIN
         FOR r_out IN SELECT * FROM queen._schedule_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
             v_results[r_out.item] := r_out;
         END LOOP;
-        IF v_in_transaction AND queen._is_debounced(p_jobs[1].timer_key) THEN
-            PERFORM queen._order_debounced(p_tenant_id, p_queue, p_jobs[1]);
+        IF queen._is_debounced(p_jobs[1].timer_key) THEN
+            PERFORM queen._order_debounced(p_tenant_id, p_queue, p_jobs[1], v_in_transaction);
         END IF;
     END IF;
     IF v_delayed < v_count AND cardinality(p_jobs) > 0 THEN

@@ -56,6 +56,13 @@ BEGIN
     FROM (VALUES ('backlog', '2', 'completed completed'), ('idle', '', 'completed completed'), ('canceled', '1', 'completed canceled'),
         ('together', '2', 'completed completed'), ('delayed', '4|3', 'completed completed completed completed')) c (q, runs, states);
 
+    -- After the clock has stepped back, an earlier job has the later time.
+    UPDATE queen.log_segments SET created_at = created_at + interval '1 minute';
+    UPDATE queen.log_partitions SET last_stamp = last_stamp + interval '1 minute';
+    PERFORM queen.log_enqueue_v2('idle', '{3}', c_debounced, false, NULL, NULL, NULL);
+    PERFORM pg_temp.enqueue('backlog', 3, c_debounced), pg_temp.pass('2 minutes');
+    PERFORM pg_temp.is(pg_temp.run_all(q), '3', q || ' after a step of the clock') FROM unnest('{idle,backlog}'::text[]) q;
+
     -- The unique key of a replaced job does not make a later request for its payload a duplicate of the other payload.
     PERFORM queen.define_job_queue_v1('unique', '{"ordered": true, "conflation": true}');
     PERFORM pg_temp.enqueue('unique', 1, jsonb_build_array(c_debounced -> 0 || '{"uniqueKey": "on"}'));
