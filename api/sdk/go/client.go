@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -122,7 +123,9 @@ type Error struct {
 	Text string
 	// Retryable reports whether the same request may succeed later.
 	Retryable bool
-	after     time.Duration
+
+	after        time.Duration
+	proxyRefusal bool
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%d %s)", e.Text, e.Status, e.Code) }
@@ -147,5 +150,9 @@ func Check(r *http.Response, body []byte) error {
 	if response.Retryable != nil {
 		retryable = *response.Retryable
 	}
-	return &Error{Status: r.StatusCode, Code: response.Code, Text: cmp.Or(response.Detail, response.Error), Retryable: retryable, after: time.Duration(seconds) * time.Second}
+	err := &Error{Status: r.StatusCode, Code: response.Code, Text: cmp.Or(response.Detail, response.Error), Retryable: retryable, after: time.Duration(seconds) * time.Second}
+	// Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
+	isRegents := r.Header.Get("Regent-Release") != "" || response.Retryable != nil || strings.HasPrefix(response.Code, "QN")
+	err.proxyRefusal = !isRegents && rejected(err) && r.StatusCode != http.StatusRequestEntityTooLarge
+	return err
 }

@@ -44,7 +44,7 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 		d.lease.ownAcks = d.to
 		w.mu.Unlock()
 		_, err = s.commit(w.canceled, cycle)
-		if _, invalid := errors.AsType[encodingError](err); invalid || hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusRequestEntityTooLarge) {
+		if _, invalid := errors.AsType[encodingError](err); invalid || hasStatus(err, http.StatusBadRequest) && !isProxyRefusal(err) || hasStatus(err, http.StatusRequestEntityTooLarge) {
 			return err // the handler has made a cycle that can never be committed
 		}
 	}
@@ -53,7 +53,7 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	d.lease.sent = d.to
+	d.lease.sent, w.cycles = d.to, proxyOutage{}
 	if cycle.following == nil {
 		d.lease.hold = holdDropped
 	}
@@ -64,7 +64,10 @@ func (s *Stream[T, S]) runCycle(ctx context.Context, w *worker, d delivery, hand
 func (w *worker) repeatCycle(err error) error {
 	w.report("cycle failed", err, nil)
 	rollback, rolledBack := errors.AsType[*RollbackError](err)
-	if rejected(err) || rolledBack && rollback.Reason == "QN404" {
+	w.mu.Lock()
+	isFinal := w.cycles.isFinal(err, 1, true)
+	w.mu.Unlock()
+	if isFinal || rolledBack && rollback.Reason == "QN404" {
 		w.fail(err)
 	} else if !rolledBack {
 		sleep(w.stopping, cyclePause)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -25,6 +26,8 @@ type supervisor struct {
 	// stopping is done when all loops must stop, and forced when they must also cancel their handlers.
 	stopping, forced context.Context
 	stop, force      context.CancelFunc
+
+	hasReachedServer atomic.Bool
 
 	errorsMu sync.Mutex
 	errors   []error
@@ -110,15 +113,19 @@ func (s *supervisor) runAll() {
 
 // declare retries a request as Consume does, calls onRetry before each delay, and logs the warnings of the response.
 func (s *supervisor) declare(name, warningMessage string, logger *slog.Logger, onRetry func(), send func() (warnings []string, err error)) {
+	var outage proxyOutage
 	for attempt := 1; s.stopping.Err() == nil; attempt++ {
 		warnings, err := send()
+		if err == nil {
+			s.hasReachedServer.Store(true)
+		}
 		for _, warning := range warnings {
 			logger.Warn(warningMessage, "warning", warning)
 		}
 		if err == nil || s.stopping.Err() != nil {
 			return
 		}
-		if attempt == s.client.tries || rejected(err) {
+		if attempt == s.client.tries || outage.isFinal(err, attempt, s.hasReachedServer.Load()) {
 			s.fail(fmt.Errorf("%s: %w", name, err))
 			return
 		}
@@ -145,6 +152,7 @@ func (s *supervisor) consume(r registration) {
 	}
 	if r.definition != nil {
 		s.taskLoops.Store(r.queue, loop)
+		loop.hasReachedServer.Store(true) // with its definition
 	}
 	// A loop that has failed waits for its handlers before it returns. The others stop meanwhile.
 	context.AfterFunc(loop.stopping, s.stop)

@@ -81,9 +81,14 @@ func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
 	}
 	ctx, cancel := context.WithTimeout(w.canceled, controlsTimeout)
 	defer cancel()
-	response, err := post[rest.RefusalResponse](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, rest.RefusalRequest{
+	request := rest.RefusalRequest{
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
 		Error: errorText(reason), RolloutSeconds: int32(min(wholeSeconds(w.rollout), math.MaxInt32)),
+	}
+	var response rest.RefusalResponse
+	err = w.sendOptional(ctx, func() (err error) {
+		response, err = post[rest.RefusalResponse](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
+		return err
 	})
 	// After a conflict, the ack reports the lost lease.
 	if err != nil && (!rejected(err) || hasStatus(err, http.StatusConflict)) {

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -45,7 +46,8 @@ type worker struct {
 
 	runners sync.WaitGroup // except the goroutine that has called Consume
 
-	server serverFeatures
+	server           serverFeatures
+	hasReachedServer atomic.Bool
 
 	// mu guards the remaining fields and all leases. It is never held during a request or a call of the
 	// application's code. Methods that need it held say so.
@@ -53,6 +55,7 @@ type worker struct {
 	err        error // why the worker has stopped
 	abandoned  []abandonedCall
 	tooMany    *AbandonedError // set if MaxAbandoned was reached
+	cycles     proxyOutage     // of the requests of a stream
 	controls   *controls
 	fetcher    *fetcher
 	dispatcher *dispatcher
@@ -102,12 +105,16 @@ func (w *worker) fail(err error) {
 
 // retry repeats call until it succeeds, the server rejects it or ctx is done.
 func (w *worker) retry(ctx context.Context, call func() error) error {
+	var outage proxyOutage
 	for attempt := 1; ; attempt++ {
 		err := call()
+		if err == nil {
+			w.hasReachedServer.Store(true)
+		}
 		if err == nil && attempt > 1 {
 			w.Logger.Info("regent: reconnected")
 		}
-		if err == nil || ctx.Err() != nil || attempt == w.client.tries || rejected(err) {
+		if err == nil || ctx.Err() != nil || attempt == w.client.tries || outage.isFinal(err, attempt, w.hasReachedServer.Load()) {
 			return err
 		}
 		w.report("request failed, retrying", err, nil)

@@ -38,6 +38,7 @@ func (l *lease) hasCanceled(i, end int) bool {
 
 // watchCancellations runs until ctx is done. It reports no errors, because the pops and renewals report an outage.
 func (w *worker) watchCancellations(ctx context.Context) {
+	hasRoute := false // so a proxy's refusal is an outage
 	for sleep(ctx, cancelInterval) {
 		var held []*lease
 		w.mu.Lock()
@@ -48,7 +49,9 @@ func (w *worker) watchCancellations(ctx context.Context) {
 		}
 		w.mu.Unlock()
 		for leases := range slices.Chunk(held, maxRanges) {
-			if rejected(w.readCancellations(ctx, leases)) {
+			err := w.readCancellations(ctx, leases)
+			hasRoute = hasRoute || err == nil
+			if rejected(err) && !(hasRoute && isProxyRefusal(err)) {
 				sleep(ctx, cancelPause)
 				break
 			}

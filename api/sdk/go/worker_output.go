@@ -96,7 +96,10 @@ func (w *worker) storeOutput(ctx context.Context, ack outgoingAck) error {
 	if ack.Value == nil {
 		request.Output, request.Error = json.RawMessage("null"), &ack.Reason
 	}
-	_, err := post[any](ctx, w.client.once(), transient, w.client.SetOutputWithBody, request)
+	err := w.sendOptional(ctx, func() error {
+		_, err := post[any](ctx, w.client.once(), transient, w.client.SetOutputWithBody, request)
+		return err
+	})
 	switch {
 	case !isRefusal(err) || hasStatus(err, http.StatusConflict):
 		return err

@@ -276,7 +276,7 @@ func runScenarios(t *testing.T, of tier) {
 	prepareLanguages()
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
-		controlScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
+		controlScenarios, proxyScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
 		cancelScenarios, leaseAgeScenarios, sharedPushScenarios) {
 		if scenario.tier != of {
 			continue

@@ -1,12 +1,13 @@
 """Runs a stream query with a worker, which stops, renews leases and counts failures as it does for any handler."""
 
+import json
 from collections.abc import Callable
 from typing import Unpack
 
 import httpx
 
 from . import _streams
-from ._core._http import rejected
+from ._core._http import is_proxy_refusal
 from ._core._steps import awaitable, blocking, run, run_async
 from ._core._types import RegentError, RolledBack
 from ._streams import Cycle, Query
@@ -15,6 +16,7 @@ from ._worker._call import CallingWorker, Outcome, Result
 from ._worker._calls import Calls
 from ._worker._lease import Lease
 from ._worker._options import LoopOptions, Options
+from ._worker._proxy import ProxyOutage
 from ._worker._threads import BlockingWorker
 from ._worker._worker import Worker
 
@@ -26,24 +28,24 @@ class _CycleCalls(Calls):
 
     def __init__(self, options: Options, query: Query):
         super().__init__(options, batches=True)
-        self._query = query
+        self._query, self._outage = query, ProxyOutage()
 
     async def handle(self, worker: CallingWorker, lease: Lease, start: int, end: int, attempt: int) -> Result:
         query, messages = self._query, self._messages(lease, start, end, attempt)
         try:
             cycle = await worker.run_steps(query, _streams.open_batch(query, messages, lease.messages[end:]))
-        except (RegentError, httpx.TransportError) as error:
+        except (RegentError, httpx.TransportError, json.JSONDecodeError) as error:
             return await self._repeat(worker, error)
         if (result := await self._call(worker, lease, start, messages, cycle)) is not None:
             return result
         lease.own_acks = end
         try:
             await worker.run_steps(query, _streams.send_cycle(query, cycle, release_on_conflict=False))
-        except (RegentError, RolledBack, httpx.TransportError) as error:
-            if isinstance(error, RegentError) and error.status in (400, 413):
+        except (RegentError, RolledBack, httpx.TransportError, json.JSONDecodeError) as error:
+            if isinstance(error, RegentError) and error.status in (400, 413) and not is_proxy_refusal(error):
                 raise  # the handler has made a cycle that can never be committed
             return await self._repeat(worker, error)
-        lease.sent = end
+        lease.sent, self._outage = end, ProxyOutage()
         if end == len(lease.messages):
             lease.hold = "dropped"
         return None
@@ -51,7 +53,7 @@ class _CycleCalls(Calls):
     async def _repeat(self, worker: CallingWorker, error: Exception) -> Result:
         """Report a cycle that may or may not have committed, and have what is left of its batch delivered again."""
         await worker.report("cycle failed", error)
-        if rejected(error) or (isinstance(error, RolledBack) and error.reason == "QN404"):
+        if self._outage.is_final(error, 1, True) or (isinstance(error, RolledBack) and error.reason == "QN404"):
             worker.fail(error)
         elif not isinstance(error, RolledBack):
             await worker.stopping.sleep(_PAUSE)

@@ -48,4 +48,16 @@ async def worker(client: Any, config: Config) -> None:
     await done(client.work(max_running=config.get("maxRunning"), **times))
 
 
-REMOTE_PROGRAMS: dict[str, Callable[[Any, Config], Awaitable[None]]] = {"remoteSite": site, "remoteWorker": worker}
+async def echo_worker(client: Any, _: Config) -> None:
+    def echo(text: str) -> str:
+        return text
+
+    client.task("echo")(echo)
+    await done(client.work())
+
+
+REMOTE_PROGRAMS: dict[str, Callable[[Any, Config], Awaitable[None]]] = {
+    "remoteSite": site,
+    "remoteWorker": worker,
+    "echoWorker": echo_worker,
+}

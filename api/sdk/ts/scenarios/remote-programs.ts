@@ -27,4 +27,10 @@ export const remotePrograms: Record<string, Program> = {
     defineTasks(regent, config);
     await regent.work({ maxRunning: config.maxRunning, graceMs: config.graceMs });
   },
+
+  async echoWorker(regent) {
+    const validate = (value: unknown) => (typeof value === 'string' ? { value } : { issues: [{ message: 'expected a string' }] });
+    regent.task('echo', { schema: { '~standard': { version: 1, vendor: 'test', validate } } }, (text: string) => text);
+    await regent.work();
+  },
 };

@@ -1,13 +1,14 @@
 import { checked } from './core/encoding.js';
-import { RolledBack } from './core/errors.js';
+import { isProxyRefusal, RolledBack } from './core/errors.js';
 import { pushItems } from './core/items.js';
-import { hasStatus, rejected, sleep } from './core/retry.js';
+import { hasStatus, sleep } from './core/retry.js';
 import { validator, type StandardSchema } from './core/schema.js';
 import type { Item, Message } from './core/types.js';
 import type { StreamCycleRequest, StreamPushItem, StreamStateOp } from './gen/types.gen.js';
 import { surround, type CallingWorker, type Calls } from './worker/calls.js';
 import { Repeat } from './worker/failure.js';
 import type { Span } from './worker/lease.js';
+import { ProxyOutage } from './worker/proxy.js';
 
 /** How long a batch is held after its state could not be read or committed, before it is released. */
 const PAUSE_MS = 1000;
@@ -80,11 +81,12 @@ export interface CycleRequests<T, S> {
 /** Returns the calls of a worker that commits a cycle for each span. */
 export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHandler<T, S>, schema?: StandardSchema<T>): Calls<Cycle<T, S>> {
   const validate = validator(schema);
+  let outage = new ProxyOutage();
 
   async function prepare(worker: CallingWorker, { lease, start, end, attempt }: Span): Promise<Cycle<T, S>> {
     let messages = lease.messages.slice(start, end).map(({ data, ...message }) => ({ ...message, value: data as T, attempt }));
     if (validate) messages = await Promise.all(messages.map(validate));
-    return requests.open(lease.partition, messages).catch((error: unknown) => repeatCycle(worker, error));
+    return requests.open(lease.partition, messages).catch((error: unknown) => repeatCycle(worker, error, outage));
   }
 
   async function runCycle(worker: CallingWorker, span: Span, cycle: Cycle<T, S>): Promise<void> {
@@ -97,10 +99,11 @@ export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHan
     try {
       await requests.commit(cycle, whole ? {} : { ack, release_lease: false });
     } catch (error) {
-      if (hasStatus(error, 400, 413)) throw error; // the handler has made a cycle that can never be committed
-      return repeatCycle(worker, error);
+      if (hasStatus(error, 400, 413) && !isProxyRefusal(error)) throw error; // the handler has made a cycle that can never be committed
+      return repeatCycle(worker, error, outage);
     }
     lease.sent = end;
+    outage = new ProxyOutage();
     if (whole) lease.hold = 'dropped';
   }
 
@@ -108,9 +111,9 @@ export function cycleCalls<T, S>(requests: CycleRequests<T, S>, handle: CycleHan
 }
 
 /** Reports a cycle that may or may not have committed, and has what is left of its batch delivered again. */
-async function repeatCycle(worker: CallingWorker, error: unknown): Promise<never> {
+async function repeatCycle(worker: CallingWorker, error: unknown, outage: ProxyOutage): Promise<never> {
   worker.report('cycle failed', error);
-  if (rejected(error) || (error instanceof RolledBack && error.reason === 'QN404')) worker.fail(error);
+  if (outage.isFinal(error, 1, true) || (error instanceof RolledBack && error.reason === 'QN404')) worker.fail(error);
   else if (!(error instanceof RolledBack)) await sleep(PAUSE_MS, worker.stopping.signal);
   throw new Repeat();
 }

@@ -66,13 +66,31 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
     if not isinstance(body, dict):  # a proxy's page, or the items of a push that failed as a whole
         body = {}
     after = headers.get("Retry-After", "0")
-    return RegentError(
+    error = RegentError(
         body.get("detail") or body.get("error") or httpx.codes.get_reason_phrase(status),
         int(status),
         body.get("code", ""),
         bool(body.get("retryable", status in (429, 503))),
         float(after) if after.isdigit() else 0,
     )
+    # Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
+    is_regents = "Regent-Release" in headers or "retryable" in body or str(error.code).startswith("QN")
+    if not is_regents and rejected(error) and status != 413:
+        error._is_proxy_refusal = True
+    return error
+
+
+def raise_unless_result(response: httpx.Response) -> None:
+    """Raise RegentError for an error response, and for a page that a proxy has sent in place of a result."""
+    if not response.is_success:
+        raise response_error(response.status_code, response.headers, response.content)
+    if response.content.lstrip()[:1] not in b"{[" and response.headers.get("Content-Type", "").startswith("text/"):
+        raise response_error(response.status_code, response.headers, b'{"error": "the response is not from Regent"}')
+
+
+def is_proxy_refusal(error: Exception) -> bool:
+    """Report whether a response that would reject a request is not Regent's."""
+    return isinstance(error, RegentError) and error._is_proxy_refusal
 
 
 def raise_for_error_page(response: httpx.Response) -> None:

@@ -24,6 +24,8 @@ class RegentError(Exception):
     same request may succeed later; after is the number of seconds that the server asks to wait.
     """
 
+    _is_proxy_refusal = False
+
     def __init__(self, text: str, status: int, code: str = "", retryable: bool = False, after: float = 0):
         super().__init__(f"{text} ({status} {code})".strip())
         self.text, self.status, self.code, self.retryable, self.after = text, status, code, retryable, after

@@ -9,7 +9,7 @@ import math
 import threading
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 import httpx
@@ -29,6 +29,7 @@ from .._worker._exits import ends_consume
 from .._worker._idle import IdleTasks
 from .._worker._lifetime import Lifetime
 from .._worker._options import Options
+from .._worker._proxy import ProxyOutage
 from .._worker._slots import Share, Slots
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
@@ -68,12 +69,14 @@ class Declaration:
     name: str
     steps: Callable[[], Steps[None]]
     precedes_pops: bool  # a pop would create the queue with other options
+    outage: ProxyOutage = field(default_factory=ProxyOutage)
 
 
 class _Supervisor:
     """The decisions that both clients share."""
 
     lifetime: Lifetime | None = None
+    _has_reached_server = False
 
     def __init__(
         self,
@@ -123,6 +126,7 @@ class _Supervisor:
         self._loops.append(loop)
         if consumer.is_task:
             self._task_loops.append(loop)
+            loop.has_reached_server = True  # with its definition
 
     async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         with self._reporting(name):
@@ -182,8 +186,9 @@ class _Supervisor:
 
     def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
         """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
-        server_error = isinstance(error, RegentError) and error.status >= 500 and error.code != "unsupported"
-        if not (_http.transient(error) or server_error) or attempt == self._client._tries:
+        is_final = declaration.outage.is_final(error, attempt, self._has_reached_server)
+        is_unsupported = isinstance(error, RegentError) and error.code == "unsupported"
+        if is_final or is_unsupported or attempt == self._client._tries:
             raise error
         _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
         self._may_consume = not declaration.precedes_pops
@@ -289,6 +294,7 @@ class BlockingSupervisor(_Supervisor):
                 while not self._stopping.is_set():
                     try:
                         _steps.run(self._once, declaration.steps())
+                        self._has_reached_server = True
                         break
                     except (RegentError, httpx.TransportError) as error:
                         if not self._stopping.is_set():
@@ -368,6 +374,7 @@ class AsyncSupervisor(_Supervisor):
                 while not self._stopping.is_set():
                     try:
                         await _steps.run_async(self._once, declaration.steps())
+                        self._has_reached_server = True
                         break
                     except (RegentError, httpx.TransportError) as error:
                         await asyncio.sleep(self._retry_delay(declaration, attempt := attempt + 1, error))

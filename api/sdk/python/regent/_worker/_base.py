@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 import httpx
 
-from .._core._http import response_error, retry_delay, transient
+from .._core._http import raise_unless_result, retry_delay
 from .._core._older_servers import ServerFeatures
 from .._core._pool import Inbox, Pool
 from .._core._steps import Caller, Steps, run_async
@@ -24,6 +24,7 @@ from ._idle import IdleTasks
 from ._lease import RunningCall
 from ._lifetime import Lifetime
 from ._options import Options
+from ._proxy import ProxyOutage
 from ._slots import Share
 
 T = TypeVar("T")
@@ -58,6 +59,8 @@ class WorkerBase:
 
     idle_tasks: IdleTasks | None = None
     """Set for a task whose worker has several."""
+
+    has_reached_server = False
 
     inline: bool
     """Whether the runner's tasks call the handler themselves. With a timeout they must be free to abandon it."""
@@ -151,8 +154,8 @@ class WorkerBase:
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""
         response = await self._requests.send(method, path, **arguments)
-        if not response.is_success:
-            raise response_error(response.status_code, response.headers, response.content)
+        raise_unless_result(response)
+        self.has_reached_server = True
         return response
 
     async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
@@ -161,13 +164,12 @@ class WorkerBase:
 
     async def retry(self, call: Callable[[], Awaitable[T]], until: Interrupter, linger: float = 0) -> T:
         """Repeat call until it succeeds or is rejected. Raise Interrupted at most linger seconds after until."""
-        attempt = 1
+        attempt, outage = 1, ProxyOutage()
         while True:
             try:
                 result = await until.limit(call(), linger)
             except (RegentError, httpx.TransportError) as error:
-                server_error = isinstance(error, RegentError) and error.status >= 500
-                if not (transient(error) or server_error) or attempt == self.options.tries:
+                if outage.is_final(error, attempt, self.has_reached_server) or attempt == self.options.tries:
                     raise
                 await self.report("request failed, retrying", error)
                 if not await until.sleep(retry_delay(attempt, error)):

@@ -5,7 +5,7 @@ import time
 
 import httpx
 
-from .._core._http import rejected
+from .._core._http import is_proxy_refusal, rejected
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from ._base import WorkerBase
@@ -27,6 +27,7 @@ class Cancellations:
         self._dispatcher = dispatcher
         self._closed = Interrupter()
         self._timer: asyncio.TimerHandle | None = None
+        self._has_route = False  # so a proxy's refusal is an outage
 
     def start(self) -> None:
         """Begin the checks, unless they are running. They end when no lease is."""
@@ -57,7 +58,8 @@ class Cancellations:
             for i in range(0, len(leases), _MAX_RANGES):
                 await self._closed.limit(self._read(leases[i : i + _MAX_RANGES]))
         except (RegentError, httpx.TransportError, Interrupted) as error:
-            return rejected(error)
+            return rejected(error) and not (self._has_route and is_proxy_refusal(error))
+        self._has_route = True
         return False
 
     async def _read(self, leases: list[Lease]) -> None:

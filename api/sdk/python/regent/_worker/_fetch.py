@@ -189,10 +189,7 @@ class Fetcher:
         """Return a response and the time at which its request was sent."""
         worker, options = self._worker, self._worker.options
         if self._unchecked_slashes:
-            with _slashes.unless_rejected():
-                _slashes.reject_decoding_proxy(
-                    await worker.retry(lambda: worker.request("GET", _slashes.PROBE), worker.stopping)
-                )
+            await worker.retry(self._check_slashes, worker.stopping)
             self._unchecked_slashes = False
         path = "/api/v1/pop/queue/" + segment(options.queue)
         batch = min(self._permitted, self._timely)
@@ -219,6 +216,10 @@ class Fetcher:
             return decode_pop(response.content) if response.content else {}, sent
 
         return await worker.retry(attempt, worker.stopping, worker.pop_linger)
+
+    async def _check_slashes(self) -> None:
+        with _slashes.unless_rejected():
+            _slashes.reject_decoding_proxy(await self._worker.request("GET", _slashes.PROBE))
 
     async def _split(self, popped: dict[str, Any], sent: Instant, ahead: bool) -> list[Lease]:
         """Divide a response into its leases, and report the messages that they skip."""

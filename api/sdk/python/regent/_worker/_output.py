@@ -10,6 +10,7 @@ from .._core._waiting import Interrupted
 from .._operations._output import JobResult
 from ._base import WorkerBase
 from ._lease import Ack, Lease, error_text
+from ._proxy import send_optional
 
 FINAL_ACK_TIMEOUT = 5
 """How long an ack or an output may take once the grace period is over."""
@@ -58,8 +59,8 @@ async def _store(worker: WorkerBase, item: Ack) -> bool:
     message = {name: item.get(name) for name in ("partitionId", "offset", "leaseId")}
     value = {"output": item["output"]} if "output" in item else {"output": None, "error": item.get("outputError", "")}
     try:
-        await worker.request(
-            "POST", "/api/v1/outputs", json={**message, **value, "consumerGroup": worker.options.group}
+        await send_optional(
+            worker.request, "/api/v1/outputs", message | value | {"consumerGroup": worker.options.group}
         )
     except RegentError as error:
         if not _is_refusal(error):

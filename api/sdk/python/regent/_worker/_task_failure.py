@@ -16,6 +16,7 @@ from .._core._types import DeadLetter, RegentError
 from .._operations._output import leased_members
 from ..rest.models.popped_message import PoppedMessage
 from ._lease import error_text
+from ._proxy import send_optional
 
 V = TypeVar("V", covariant=True)
 
@@ -87,7 +88,7 @@ async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], me
     """Return for how long a job waits for a newer worker, or 0 if it fails."""
     try:
         async with asyncio.timeout(_REFUSAL_TIMEOUT):
-            return int((await request("POST", "/api/v1/refusals", json=members)).json()["postponeMs"])
+            return int((await send_optional(request, "/api/v1/refusals", members)).json()["postponeMs"])
     except RegentError as error:
         # After a conflict, the ack reports the lost lease.
         return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS

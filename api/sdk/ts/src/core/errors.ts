@@ -51,7 +51,22 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   const body: { error?: string; detail?: string; code?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
   const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
-  throw new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
+  const failure = new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
+  // Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
+  const isRegents = response.headers.has('Regent-Release') || body.retryable !== undefined || String(body.code).startsWith('QN');
+  if (!isRegents && response.status < 500 && ![408, 413, 429].includes(response.status)) proxyRefusals.add(failure);
+  throw failure;
+}
+
+const proxyRefusals = new WeakSet<RegentError>();
+
+/** Reports whether a response that would reject a request is not Regent's. */
+export function isProxyRefusal(error: unknown): error is RegentError {
+  return error instanceof RegentError && proxyRefusals.has(error);
+}
+
+export function asRetryable(error: RegentError): RegentError {
+  return Object.assign(error, { retryable: true });
 }
 
 const MAX_ERROR_LENGTH = 4000;

@@ -2,7 +2,7 @@ import { once, setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
 import { check } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
-import { bounded, forwardAbort, rejected, RESPONSE_TIMEOUT_MS, retryDelayMs, sleep } from '../core/retry.js';
+import { bounded, forwardAbort, RESPONSE_TIMEOUT_MS, retryDelayMs, sleep } from '../core/retry.js';
 import { settlesWithin } from '../core/waiting.js';
 import { setSchedule } from '../gen/sdk.gen.js';
 import type { ScheduleRequest } from '../gen/types.gen.js';
@@ -12,6 +12,7 @@ import type { Calls } from '../worker/calls.js';
 import type { ConsumeOptions, WorkerOptions } from '../worker/consumer.js';
 import { IdleTasks } from '../worker/idle.js';
 import { log } from '../worker/log.js';
+import { ProxyOutage } from '../worker/proxy.js';
 import { Slots } from '../worker/slots.js';
 import { Worker as Loop } from '../worker/worker.js';
 import { report, showAlive } from './report.js';
@@ -79,6 +80,7 @@ export class Supervisor {
   /** The loops that have sent their definition. */
   private readonly defined = new Map<Registration, Loop>();
   private reports?: Promise<void>;
+  private hasReachedServer = false;
   private readonly slots?: Slots;
   private readonly idleTasks?: IdleTasks;
 
@@ -157,15 +159,17 @@ export class Supervisor {
   /** Retries as consume does, and calls onRetry before each delay. */
   private async setSchedule(what: string, { path, body }: Declaration, onRetry: () => unknown): Promise<void> {
     const { caller, stopping } = this;
-    for (let attempt = 1; !stopping.signal.aborted; attempt++) {
+    for (let attempt = 1, outage = new ProxyOutage(); !stopping.signal.aborted; attempt++) {
       try {
         const response = await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, async (signal) => {
           await caller.guardSlashes(path, signal);
           return setSchedule({ client: caller.client, path, body, signal });
         });
-        return check(response)?.warnings?.forEach((warning) => this.warn(`schedule has a warning (${what})`, warning));
+        const schedule = check(response);
+        this.hasReachedServer = true;
+        return schedule?.warnings?.forEach((warning) => this.warn(`schedule has a warning (${what})`, warning));
       } catch (error) {
-        if (rejected(error) || stopping.signal.aborted || attempt >= (caller.tries ?? Infinity)) throw error;
+        if (outage.isFinal(error, attempt, this.hasReachedServer) || stopping.signal.aborted || attempt >= (caller.tries ?? Infinity)) throw error;
         this.warn(`request failed, retrying (${what})`, error);
         onRetry();
         await sleep(retryDelayMs(attempt, error), stopping.signal);

@@ -1,12 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
 import { ServerFeatures } from '../core/older-releases.js';
-import { rejected, retryDelayMs, sleep } from '../core/retry.js';
+import { retryDelayMs, sleep } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
 import { toSettings, type Settings, type WorkerOptions } from './consumer.js';
 import type { IdleTasks } from './idle.js';
 import { log } from './log.js';
+import { ProxyOutage } from './proxy.js';
 import type { Share } from './slots.js';
 
 /** What the parts of a worker share: its settings, its stop, and the handling of errors. */
@@ -36,6 +37,7 @@ export class WorkerBase {
   idleTasks?: IdleTasks;
   /** The error that run is going to throw. */
   failure?: { error: unknown };
+  private hasReachedServer = false;
 
   constructor(
     readonly caller: Caller,
@@ -58,13 +60,14 @@ export class WorkerBase {
 
   /** Repeats call until it succeeds, the server rejects it or the signal is aborted. */
   async retry<R>(signal: AbortSignal, call: () => Promise<R>): Promise<R> {
-    for (let attempt = 1; ; attempt++) {
+    for (let attempt = 1, outage = new ProxyOutage(); ; attempt++) {
       try {
         const result = await call();
+        this.hasReachedServer = true;
         if (attempt > 1) this.log('reconnected', {});
         return result;
       } catch (error) {
-        if (rejected(error) || signal.aborted || attempt >= (this.caller.tries ?? Infinity)) throw error;
+        if (outage.isFinal(error, attempt, this.hasReachedServer) || signal.aborted || attempt >= (this.caller.tries ?? Infinity)) throw error;
         this.report('request failed, retrying', error);
         if (!(await sleep(retryDelayMs(attempt, error), signal))) throw error;
       }

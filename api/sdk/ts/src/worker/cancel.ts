@@ -1,4 +1,4 @@
-import { check } from '../core/errors.js';
+import { check, isProxyRefusal } from '../core/errors.js';
 import { JobCanceled } from '../core/outcome.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { listCancellations } from '../gen/sdk.gen.js';
@@ -19,13 +19,14 @@ const MAX_RANGES = 10_000;
 
 /** Runs until the worker has finished. It reports no errors, because the pops and renewals report an outage. */
 export async function watchCancellations(worker: WorkerBase, dispatcher: Dispatcher, finished: AbortSignal): Promise<void> {
+  let hasRoute = false; // so a proxy's refusal is an outage
   while (await sleep(INTERVAL_MS, finished)) {
     const before = performance.now() - AGE_MS;
     const held = [...dispatcher.running.values()].filter((lease) => lease.governed && lease.granted <= before);
     try {
-      while (held.length > 0) await readCancellations(worker, held.splice(0, MAX_RANGES), finished);
+      for (; held.length > 0; hasRoute = true) await readCancellations(worker, held.splice(0, MAX_RANGES), finished);
     } catch (error) {
-      if (rejected(error)) await sleep(PAUSE_MS, finished);
+      if (rejected(error) && !(hasRoute && isProxyRefusal(error))) await sleep(PAUSE_MS, finished);
     }
   }
 }

@@ -5,6 +5,7 @@ import { ackBatch, ackWithOutputs, setOutput } from '../gen/sdk.gen.js';
 import type { AckOutputItem, AckResult } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { JobOutput, Span } from './lease.js';
+import { sendOptional } from './proxy.js';
 
 /** How long an ack or an output may take once the grace period is over. */
 const FINAL_ACK_TIMEOUT_MS = 5000;
@@ -50,7 +51,7 @@ async function store(worker: WorkerBase, item: AckOutputItem): Promise<boolean> 
   const value = output === undefined ? { output: null, error: outputError } : { output };
   const body = { partitionId, offset, leaseId: leaseId ?? '', consumerGroup: worker.options.group, ...value };
   try {
-    check(await request(worker, (signal) => setOutput({ client: worker.client, body, signal })));
+    await request(worker, (signal) => sendOptional(worker.client, signal, async () => check(await setOutput({ client: worker.client, body, signal }))));
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (hasStatus(error, 409)) return false;

@@ -6,6 +6,7 @@ import type { Delivered } from '../core/types.js';
 import { ensureJobQueue, refuseJob } from '../gen/sdk.gen.js';
 import type { PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
+import { sendOptional } from './proxy.js';
 
 /** Makes the name of the task to which the server reports the dead letters of another. */
 export const HOOK_SUFFIX = '.on_failure';
@@ -76,7 +77,8 @@ export async function refusalDelayMs(worker: WorkerBase, m: PoppedMessage, error
   const body = { partitionId, offset, leaseId, consumerGroup, error: errorText(error), rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
   try {
     const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
-    return check(await bounded(limits, (signal) => refuseJob({ client, body, signal })))?.postponeMs ?? REFUSAL_RETRY_MS;
+    const send = (signal: AbortSignal) => sendOptional(client, signal, async () => check(await refuseJob({ client, body, signal })));
+    return (await bounded(limits, send))?.postponeMs ?? REFUSAL_RETRY_MS;
   } catch (failure) {
     // After a conflict, the ack reports the lost lease.
     return rejected(failure) && !hasStatus(failure, 409) ? 0 : REFUSAL_RETRY_MS;
