@@ -56,7 +56,7 @@ type Option func(*settings)
 func WithToken(token string) Option {
 	return func(s *settings) {
 		s.options = append(s.options, rest.WithRequestEditorFn(func(_ context.Context, r *http.Request) error {
-			r.Header.Set("Authorization", "Bearer "+token)
+			r.Header.Set("Authorization", "Bearer "+strings.TrimSpace(token)) // a file of secrets leaves a line break
 			return nil
 		}))
 	}

@@ -408,6 +408,7 @@ func TestSecretFromStandardInputLosesItsByteOrderMark(t *testing.T) {
 
 func TestAddressFromAFileOfVariables(t *testing.T) {
 	clitest.IsolateConfig(t)
+	t.Setenv("REGENT_TOKEN", "secret\n")
 	for address, want := range map[string]string{
 		`"http://` + clitest.ClosedAddr + "\"\n": "connection refused", `""`: "REGENT_URL is not an address", "ftp://x": "REGENT_URL is not an address",
 	} {

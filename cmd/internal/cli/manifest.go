@@ -45,6 +45,11 @@ func readManifest(name string, text []byte) ([]manifestQueue, error) {
 	if len(r.errs) == 0 && len(r.queues) == 0 {
 		return nil, fmt.Errorf("%s names no queue", name)
 	}
+	if len(r.errs) > 0 {
+		for _, document := range documents {
+			r.explainCommas(document)
+		}
+	}
 	return r.queues, errors.Join(r.errs...)
 }
 

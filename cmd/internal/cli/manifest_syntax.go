@@ -66,6 +66,17 @@ func isMisreadJSON(n *yaml.Node) bool {
 // isPlain reports whether a node of a YAML document is a scalar without quotation marks or a tag.
 func isPlain(n *yaml.Node) bool { return n.Kind == yaml.ScalarNode && n.Style == 0 }
 
+// explainCommas points out values between braces, such as delete,compact, whose second part has become a field.
+func (r *manifestReader) explainCommas(n *yaml.Node) {
+	for i, child := range n.Content {
+		r.explainCommas(child)
+		isLaterValue := n.Kind == yaml.MappingNode && n.Style == yaml.FlowStyle && i%2 == 1 && i > 1
+		if isLaterValue && isPlain(child) && child.Value == "" && isPlain(n.Content[i-2]) && n.Content[i-2].Value != "" {
+			r.addError(n.Content[i-2].Line, "put the value of %s in quotes, because a comma ends it between braces", n.Content[i-3].Value)
+		}
+	}
+}
+
 // likelyCause points out what YAML's errors do not explain: white space that an editor does not show, and missing quotes.
 func likelyCause(text string) string {
 	for i, line := range strings.Split(text, "\n") {

@@ -100,3 +100,13 @@ func TestManifestNamesAValueThatNeedsQuotes(t *testing.T) {
 		require.ErrorContains(t, err, "put the value of cron on line 5 in quotes")
 	}
 }
+
+func TestManifestNamesAValueThatACommaHasEnded(t *testing.T) {
+	t.Parallel()
+	for field, text := range map[string]string{
+		"cleanupPolicy": "options: {leaseTime: 5, cleanupPolicy: delete,compact}", "cron": "schedules: {s: {cron: 0,15,30 * * * *, payload: 1}}",
+	} {
+		_, err := readManifest("m.yaml", []byte("queue: q\n"+text))
+		require.ErrorContains(t, err, "m.yaml:2: put the value of "+field+" in quotes")
+	}
+}

@@ -51,6 +51,9 @@ DECLARE
         WHEN v_names_zone THEN 'must not name a time zone: set timezone instead'
         WHEN v_split_field IS NOT NULL THEN
             format('has a space in %s: remove it, because spaces separate the fields', to_json(left(v_split_field, 40)))
+        WHEN v_fields[6] COLLATE "C" ~ '^(?!sun|mon|tue|wed|thu|fri|sat|l$)[a-z/.+]' THEN format(
+            'has %s as its sixth field, which is no day of week: remove a command, or set timezone for a time zone',
+            to_json(left(v_fields[6], 40)))
         WHEN v_count NOT BETWEEN 5 AND 7 THEN format('must have five fields (minute, hour, day of month, month, day of '
             'week) or six with leading seconds, or be @hourly, @daily, @weekly, @monthly, @yearly or @every DURATION; '
             'it has %s', queen._pluralize(v_count, 'field'))

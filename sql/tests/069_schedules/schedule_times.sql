@@ -98,6 +98,7 @@ BEGIN
             ('15 7 * * MON-FRI Europe/Oslo', 'timezone'), ('0 5 * * * ? * US/Pacific', 'timezone'),
             ('0 5 * * * ? UTC', 'timezone'), ('@daily (Asia/Tokyo)', 'timezone'), ('0 6 * * * TZ=Japan', 'timezone'),
             ('CEST 0 6 * * *', 'timezone'), ('0 6 * * * -05:00', 'timezone'), ('0 6 * * mon/wed', 'day of week'),
+            ('15 7 * * MON-FRI Japan', 'timezone'), ('15 7 * * 1-5 +0100', 'timezone'), ('0 6 * * * /bin/job now today', 'command'),
             ('1,,2 * * * *', 'minute ""'), ('-1 * * * *', 'minute'), ('* 22-2 * * *', 'ends before'),
             ('*/0 * * * *', 'step'), ('*/90 * * * *', '@every'), ('99999999999 * * * *', 'minute'),
             ('0 0 30 2 *', 'never fires'), ('0 0 31 4,6 *', 'never fires'),

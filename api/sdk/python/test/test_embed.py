@@ -19,6 +19,7 @@ from patience import eventually
 from psycopg.conninfo import make_conninfo
 
 from regent import AsyncRegent, Item, Regent, console_asgi, console_wsgi
+from regent._django_support._django_database import address_of
 from regent.testing import pushed
 
 URL, DSN = os.environ["REGENT_URL"], os.environ["DATABASE_URL"]
@@ -177,3 +178,14 @@ class Console(unittest.TestCase):
     def test_a_client_with_a_url_is_refused(self) -> None:
         for console in console_asgi, console_wsgi:
             self.assertRaisesRegex(ValueError, "no embedded server", console, self.enterContext(Regent(URL)))
+
+
+class Addresses(unittest.TestCase):
+    def test_djangos_tests_recognize_their_database_in_every_form_that_the_server_reads(self) -> None:
+        for dsn in (
+            '"postgres://db/shop"\n',
+            "\ufeff'postgis://db/shop'",
+            "'host=db dbname=shop'",
+            "host=db dbname='shop'",
+        ):
+            self.assertEqual(address_of(dsn), address_of("postgres://db/shop"), dsn)

@@ -68,3 +68,8 @@ class Http(unittest.TestCase):
         self.assertEqual(count_open(), 1)
         transport.close()
         self.assertEqual(count_open(), 0)
+
+    def test_a_token_loses_the_line_break_of_its_file(self) -> None:
+        with Regent("http://127.0.0.1", "secret\r\n") as regent:
+            for client in regent.rest.get_httpx_client(), regent.rest.get_async_httpx_client():
+                self.assertEqual(client.headers["Authorization"], "Bearer secret")

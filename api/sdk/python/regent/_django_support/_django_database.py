@@ -59,8 +59,10 @@ def address_of(database: Database) -> Address:
     """Return the address of an alias, of a URL, also in the form of an ORM, or of a list of keywords and values."""
     if isinstance(database, Alias):
         return address_of_settings(sys.modules["django.db"].connections.settings[database.name])
-    database = resolve(database)
-    if url := _URL.match(database.strip()):
+    database = resolve(database).strip(" \t\r\n\ufeff")
+    if quoted := re.fullmatch(r"(['\"])(.*)\1", database, re.DOTALL):  # the server ignores these too
+        return address_of(quoted[2])
+    if url := _URL.match(database):
         parameters = {name: unquote(value or "") for name, value in url.groupdict().items()} | dict(parse_qsl(url[4]))
     else:
         pairs = _PAIR.findall(database)

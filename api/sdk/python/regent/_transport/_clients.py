@@ -32,14 +32,14 @@ def new_client(url: str, token: str | None, timeout: float) -> generated.Authent
     """Return a client for the generated functions."""
     arguments: dict[str, Any] = {"base_url": url, "timeout": _timeout(timeout), "httpx_args": {"limits": LIMITS}}
     if token:
-        return generated.AuthenticatedClient(token=token, **arguments)
+        return generated.AuthenticatedClient(token=str(token).strip(), **arguments)
     # The generated functions are annotated with AuthenticatedClient, but work with either class.
     return cast(generated.AuthenticatedClient, generated.Client(**arguments))
 
 
 def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
     """Return the arguments with which that client would create an httpx client."""
-    headers = {"Authorization": f"Bearer {token}"} if token else {}
+    headers = {"Authorization": f"Bearer {str(token).strip()}"} if token else {}  # a file leaves a line break
     return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
 
 
