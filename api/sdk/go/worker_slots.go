@@ -19,6 +19,13 @@ const stallTime = time.Minute
 // unreadTime is how long lower priorities wait at most for the first pop of a task.
 const unreadTime = 5 * time.Second
 
+const (
+	// headStart is how long lower priorities leave the last headStartSlots free, after no slot has moved for quietTime.
+	headStart      = 100 * time.Millisecond
+	headStartSlots = 10
+	quietTime      = 500 * time.Millisecond
+)
+
 // ranks orders the priorities. Any other value is normal.
 var ranks = map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
 
@@ -34,6 +41,9 @@ var ranks = map[Priority]int{PriorityHigh: 1, PriorityLow: -1}
 // At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
 // priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
 //
+// Jobs that are enqueued together reach an idle worker in any order. When a share asks for slots after a quiet period,
+// the highest priority among the tasks therefore gets a head start, during which the others leave it the last few slots.
+//
 // A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 // while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
 // releases those that get no slot within holdTime. A share for which lower priorities wait asks for slots after any job
@@ -48,7 +58,9 @@ type slots struct {
 	free          int // negative while a canceled handler goes on without a slot
 	shares        []*share
 	unread        map[string]int // the ranks of the unread tasks
-	wanting       []*share       // those that hold fewer slots than they want, longest wait first
+	topRank       int            // the highest among the tasks, if they differ
+	headStartEnd  time.Time
+	wanting       []*share // those that hold fewer slots than they want, longest wait first
 	returning     []*loan
 	moved         time.Time // when a slot last changed hands, or its handler was abandoned
 	warned        time.Time // the value of moved at the latest warning
@@ -74,7 +86,7 @@ type share struct {
 }
 
 func newSlots(limit int, stallTime time.Duration) *slots {
-	return &slots{limit: limit, stallTime: stallTime, free: limit, moved: time.Now()}
+	return &slots{limit: limit, stallTime: stallTime, free: limit, topRank: ranks[PriorityLow], moved: time.Now()}
 }
 
 // expect takes the ranks of all tasks, before any has started.
@@ -87,7 +99,8 @@ func (s *slots) expect(tasks map[string]int) {
 	}
 	maps.DeleteFunc(tasks, func(_ string, rank int) bool { return rank == lowest })
 	s.unread = tasks
-	for task := range tasks {
+	for task, rank := range tasks {
+		s.topRank = max(s.topRank, rank)
 		time.AfterFunc(unreadTime, func() { s.markRead(task) })
 	}
 }
@@ -99,14 +112,16 @@ func (s *slots) markRead(task string) {
 	s.handOut(nil)
 }
 
-// mayGrant reports whether a share wants a slot and no unread task has a higher rank.
+// mayGrant reports whether a share wants a slot and need not wait for a higher rank.
 func (s *slots) mayGrant() bool {
+	least := ranks[PriorityLow]
 	for _, rank := range s.unread {
-		if !slices.ContainsFunc(s.wanting, func(h *share) bool { return h.rank >= rank }) {
-			return false
-		}
+		least = max(least, rank)
 	}
-	return len(s.wanting) > 0
+	if s.free <= headStartSlots && time.Now().Before(s.headStartEnd) {
+		least = s.topRank
+	}
+	return slices.ContainsFunc(s.wanting, func(h *share) bool { return h.rank >= least })
 }
 
 // join makes a loop that has not started use the slots.
@@ -206,8 +221,20 @@ func (s *slots) noteWant(h *share) {
 	if h.held >= h.wanted {
 		s.wanting = without(s.wanting, h)
 	} else if !slices.Contains(s.wanting, h) {
+		if len(s.wanting) == 0 && s.topRank > ranks[PriorityLow] && time.Since(s.moved) >= quietTime {
+			s.beginHeadStart()
+		}
 		s.wanting, h.since = append(s.wanting, h), time.Now()
 	}
+}
+
+func (s *slots) beginHeadStart() {
+	s.headStartEnd = time.Now().Add(headStart)
+	time.AfterFunc(headStart, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.handOut(nil)
+	})
 }
 
 func without[T comparable](list []T, item T) []T {

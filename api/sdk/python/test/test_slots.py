@@ -43,6 +43,11 @@ def wants_a_slot(task: Any) -> bool:
     return any(share and share.task == task.name and share.wanted for share in shares)
 
 
+def slots_of(task: Any) -> list[_slots.Slots]:
+    shares = (dispatcher._worker.share for dispatcher in dispatchers.copy())
+    return [share.slots for share in shares if share and share.task == task.name]
+
+
 class Slots(unittest.TestCase):
     def setUp(self) -> None:
         self.regent, self.meter, self.release = self.enterContext(Regent(URL)), Meter(), threading.Event()
@@ -65,6 +70,23 @@ class Slots(unittest.TestCase):
             self.release.set()
             stop.set()
             thread.join()
+
+    def test_an_idle_worker_keeps_its_slots_for_the_highest_priority(self) -> None:
+        low, high = (self.task(priority, self.hold, priority=priority) for priority in ("low", "high"))
+        with self.working(max_running=2):
+            self.release.set()
+            for task in high, low:  # the second shows that a lower priority starts by itself
+                eventually(lambda: all(time.monotonic() - slots._moved > 1 for slots in slots_of(low)))
+                task.enqueue(0).wait(PATIENCE)
+            self.release.clear()
+            eventually(lambda: all(time.monotonic() - slots._moved > 1 for slots in slots_of(low)))
+            with mock.patch("regent._worker._slots._HEAD_START", PATIENCE):
+                low.enqueue_many([1, 2])
+                eventually(lambda: wants_a_slot(low))
+                jobs = high.enqueue_many([1, 2])
+                eventually(lambda: self.meter.now == 2)
+                self.assertEqual([job.status().state for job in jobs], ["running", "running"])
+                self.assertEqual([share.held for share in slots_of(low)[0]._shares], [0, 2])
 
     def check_limit(self, limit: int, concurrencies: list[int | None], each: int, **options: Any) -> None:
         """Fill the slots, and see that the other jobs are left to other workers and lose no attempt."""

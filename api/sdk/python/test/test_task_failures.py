@@ -84,6 +84,18 @@ class StackTraces(Case):
                 row: Any = self.database.execute("SELECT queen.get_dead_letter_stack_v1(%s)", [letter]).fetchone()
                 self.assertRegex(row[0], rf"^Traceback .*\n.*, in {name}\n +raise OSError\nOSError")
 
+    def test_a_timeout_shows_where_the_application_was_waiting(self) -> None:
+        async def slow(user: int) -> None:
+            await asyncio.Event().wait()
+
+        job = self.regent.task(self.name, retry_limit=0, timeout=0.01)(slow).enqueue(7)
+        with self.assertLogs("regent"), self.working():
+            self.assertRaises(JobFailed, job.wait, PATIENCE)
+        letter = self.regent.job_status(job.reference).dead_letter_id
+        row: Any = self.database.execute("SELECT queen.get_dead_letter_stack_v1(%s)", [letter]).fetchone()
+        self.assertRegex(row[0], r"^Traceback .*\n.*, in slow\n")
+        self.assertRegex(row[0], r"exception:\n\nregent.HandlerTimeout: .*\n$")
+
 
 class Local(Transport):
     def __init__(self, events: list[Any]):

@@ -153,3 +153,17 @@ await test('the grace period of a worker applies to its tasks', async () => {
   await regent.work({ signal: stop.signal, noSignals: true, graceMs: 1 });
   assert.ok(canceled);
 });
+
+await test('an idle worker keeps its slots briefly for the highest priority', async () => {
+  const slots = new Slots(4);
+  slots.expect([{ queue: 'low', priority: 'low' }, { queue: 'high', priority: 'high' }]);
+  slots.markRead('high');
+  const [low, high] = ['low', 'high'].map((task) => new Share(slots, task, () => undefined));
+  low.notePopped('low');
+  high.notePopped('high');
+  slots.moved -= 60_000;
+  low.want(4);
+  high.want(3);
+  assert.deepEqual([low.held, high.held], [0, 3]);
+  while (low.held === 0) await sleep(10);
+});

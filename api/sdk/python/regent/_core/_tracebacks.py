@@ -1,6 +1,8 @@
 """The stack traces that are stored with failed jobs."""
 
+import itertools
 import traceback
+from typing import Any
 
 # Regent, and the modules through which it calls a handler.
 _CALLERS = (
@@ -16,8 +18,28 @@ _CALLERS = (
 
 
 def format_from_application(error: BaseException, limit: int | None = None) -> list[str]:
-    """Format an exception from the application's first frame on, or with all frames if it has none."""
-    first = error.__traceback__
-    while first and f"{first.tb_frame.f_globals.get('__name__')}.".startswith(_CALLERS):
-        first = first.tb_next
-    return traceback.format_exception(type(error), error, first or error.__traceback__, limit=limit)
+    """Format an exception and its causes, each from the application's first frame on. If none has one, keep all frames.
+
+    A negative limit is the number of innermost frames to keep of each.
+    """
+    whole = traceback.TracebackException.from_exception(error, limit=limit, compact=True)
+    parts = [(part, _frames_from_application(each)) for part, each in _chain(whole, error)]
+    if any(count for _, count in parts):
+        for part, count in parts:
+            del part.stack[: max(len(part.stack) - count, 0)]
+    return list(whole.format())
+
+
+def _chain(whole: traceback.TracebackException, error: BaseException) -> list[tuple[Any, BaseException]]:
+    """Pair the description of each exception that is shown with that exception."""
+    pairs: list[tuple[Any, Any]] = [(whole, error)]
+    for part, each in pairs:
+        linked = [(part.__cause__, each.__cause__), (part.__context__, each.__context__)]
+        members = zip(part.exceptions, each.exceptions, strict=True) if part.exceptions else ()
+        pairs += [pair for pair in (*linked, *members) if pair[0] is not None]
+    return pairs
+
+
+def _frames_from_application(error: BaseException) -> int:
+    modules = (f"{frame.f_globals.get('__name__')}." for frame, _ in traceback.walk_tb(error.__traceback__))
+    return len(list(itertools.dropwhile(lambda module: module.startswith(_CALLERS), modules)))

@@ -10,6 +10,9 @@ they pass a higher priority for only every second slot.
 At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
 priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
 
+Jobs that are enqueued together reach an idle worker in any order. When a share asks for slots after a quiet period,
+the highest priority among the tasks therefore gets a head start, during which the others leave it the last few slots.
+
 A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
 while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
 releases those that get no slot within the hold time. A share for which lower priorities wait asks for slots after any
@@ -41,6 +44,9 @@ The handlers may be waiting for jobs of the same worker in a way that it cannot 
 
 _UNREAD_TIME = 5.0  # for how many seconds lower priorities wait at most for the first pop of a task
 
+# For how many seconds lower priorities leave how many slots free, after no slot has moved for how many seconds.
+_HEAD_START, _HEAD_START_SLOTS, _QUIET_TIME = 0.1, 10, 0.5
+
 _RANKS = {"high": 1, "low": -1}  # any other priority is normal
 
 _POLL_INTERVAL = 0.01  # of a handler that waits for its slot, which works in any thread and event loop
@@ -61,6 +67,8 @@ class Slots:
         self._returning: deque[Loan] = deque()
         self._moved = time.monotonic()  # when a slot that is not of the reserve last changed hands
         self._unread: dict[str, int] = {}  # the ranks of the unread tasks
+        self._top_rank: int | None = None  # the highest among the tasks, if they differ
+        self._head_start_end: float | None = None
         self._stalled = False
         self._served_overdue = False  # with the latest slot
 
@@ -69,6 +77,7 @@ class Slots:
         ranks = {task: _RANKS.get(priority, 0) for task, priority in priorities.items()}
         lowest = min(ranks.values())
         self._unread = {task: rank for task, rank in ranks.items() if rank > lowest}
+        self._top_rank = max(self._unread.values(), default=None)
 
     def waits_for(self) -> str | None:
         """Return why no slot is free, in the words of a report."""
@@ -82,10 +91,16 @@ class Slots:
         return is_needed and sum(share.hung for share in self._shares) >= self.limit
 
     def check_stall(self) -> None:
-        """Warn, and open any reserve, if no slot has been free for STALL_TIME. Call it at short intervals."""
+        """Warn, and open any reserve, if no slot has been free for STALL_TIME.
+
+        Call it at short intervals, because it also ends the waits for a higher priority.
+        """
         with self._lock:
             if self._unread and any(time.monotonic() - since >= _UNREAD_TIME for since in self._wanting.values()):
                 self._unread.clear()
+                self._hand_out()
+            if self._head_start_end and time.monotonic() >= self._head_start_end:
+                self._head_start_end = None
                 self._hand_out()
             moved = self._moved
             if self._stalled or self.free > 0 or time.monotonic() - moved < STALL_TIME:
@@ -117,11 +132,12 @@ class Slots:
                     self._grant(share, caller)
 
     def _may_grant(self) -> bool:
-        """Report whether a share wants a slot and no unread task has a higher rank."""
-        if not self._unread:
-            return bool(self._wanting)
-        least = max(self._unread.values())
-        return any(share.rank >= least for share in self._wanting)
+        """Report whether a share wants a slot and need not wait for a higher rank."""
+        if self._head_start_end and self.free <= _HEAD_START_SLOTS:
+            least = self._top_rank
+        else:
+            least = max(self._unread.values()) if self._unread else None
+        return bool(self._wanting) if least is None else any(share.rank >= least for share in self._wanting)
 
     def _next(self) -> "Share":
         """Choose the share that gets a slot."""
@@ -161,7 +177,10 @@ class Slots:
 
     def _note_want(self, share: "Share") -> None:
         if share.held < share.wanted and not share.is_blocked:
-            self._wanting.setdefault(share, time.monotonic())
+            now = time.monotonic()
+            if not self._wanting and self._top_rank is not None and now - self._moved >= _QUIET_TIME:
+                self._head_start_end = now + _HEAD_START
+            self._wanting.setdefault(share, now)
         else:
             self._wanting.pop(share, None)
 

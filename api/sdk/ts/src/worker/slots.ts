@@ -7,6 +7,8 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 export const stall = { afterMs: 60_000 };
 /** How long lower priorities wait at most for the first pop of a task. */
 const UNREAD_MS = 5000;
+/** For ms, lower priorities leave the last slots free, after no slot has moved for quietMs. */
+export const headStart = { ms: 100, slots: 10, quietMs: 500 };
 /** Orders the priorities. Any other value is normal. */
 const RANKS = new Map<string | undefined, number>([['high', 1], ['low', -1]]);
 
@@ -26,6 +28,9 @@ export const currentLoan = new AsyncLocalStorage<Loan>();
  * At the start, a task whose own priority is above another's is unread. Its first pop does not wait, and lower
  * priorities get no slot until that has returned. This ends after a few seconds, in case that pop keeps failing.
  *
+ * Jobs that are enqueued together reach an idle worker in any order. When a share asks for slots after a quiet period,
+ * the highest priority among the tasks therefore gets a head start, during which the others leave it the last few slots.
+ *
  * A pop that waits for long must hold no slot, or idle tasks would hold them all. A loop therefore asks for slots only
  * while its pops come back full, and then waits only briefly. Otherwise it pops without a slot, for very few leases, and
  * releases those that get no slot within HOLD_MS. A share for which lower priorities wait asks for slots after any job
@@ -44,6 +49,9 @@ export class Slots {
   moved = performance.now();
   /** Whether the latest slot went to an overdue share. */
   private servedOverdue = false;
+  /** The highest among the tasks, if they differ. */
+  private topRank = -Infinity;
+  private headStartTimer?: NodeJS.Timeout;
 
   constructor(private readonly limit: number) {
     this.free = limit;
@@ -93,6 +101,7 @@ export class Slots {
     for (const [i, { queue }] of tasks.entries()) {
       if (ranks[i] === lowest) continue;
       this.unread.set(queue, ranks[i]);
+      this.topRank = Math.max(this.topRank, ranks[i]);
       setTimeout(() => this.markRead(queue), UNREAD_MS).unref();
     }
   }
@@ -101,9 +110,9 @@ export class Slots {
     if (this.unread.delete(task)) this.handOut();
   }
 
-  /** Reports whether a share wants a slot and no unread task has a higher rank. */
+  /** Reports whether a share wants a slot and need not wait for a higher rank. */
   private mayGrant(): boolean {
-    const least = Math.max(...this.unread.values());
+    const least = this.headStartTimer && this.free <= headStart.slots ? this.topRank : Math.max(...this.unread.values());
     return [...this.wanting.keys()].some(({ rank }) => rank >= least);
   }
 
@@ -114,7 +123,17 @@ export class Slots {
 
   noteWant(share: Share): void {
     if (share.held >= share.wanted) this.wanting.delete(share);
-    else if (!this.wanting.has(share)) this.wanting.set(share, performance.now());
+    else if (!this.wanting.has(share)) {
+      if (this.wanting.size === 0 && this.topRank > -Infinity && performance.now() - this.moved >= headStart.quietMs) this.beginHeadStart();
+      this.wanting.set(share, performance.now());
+    }
+  }
+
+  private beginHeadStart(): void {
+    this.headStartTimer ??= setTimeout(() => {
+      this.headStartTimer = undefined;
+      this.handOut();
+    }, headStart.ms).unref();
   }
 
   /** Chooses the share that gets a slot. */
