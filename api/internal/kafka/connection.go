@@ -10,6 +10,7 @@ import (
 	"io"
 	"net"
 	"runtime/debug"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -46,6 +47,8 @@ type connection struct {
 	login  login // used only by the reading goroutine
 	order  batchOrder
 
+	abandoned atomic.Bool // ctx ended at least abandonAfter ago
+
 	allowance admission.Allowance
 	response  *admission.Hold // the memory of the response that is being built or sent
 }
@@ -70,6 +73,7 @@ func (l *Listener) serveConnection(ctx context.Context, plain net.Conn) {
 	context.AfterFunc(c.ctx, func() {
 		_ = socket.SetReadDeadline(time.Unix(1, 0))
 		close(interrupted)
+		time.AfterFunc(abandonAfter, func() { c.abandoned.Store(true) })
 	})
 	_ = socket.SetWriteDeadline(c.login.deadline) // for the TLS handshake
 	replies := make(chan reply, maxPipelined)

@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -68,9 +67,6 @@ func (r *request) metadata(in *kmsg.MetadataRequest, out *kmsg.MetadataResponse)
 	host, port := r.broker()
 	out.Brokers = []kmsg.MetadataResponseBroker{{NodeID: nodeID, Host: host, Port: port}}
 	out.ClusterID, out.ControllerID = new(clusterID), nodeID
-	if len(in.Topics) > maxPartitions {
-		return fmt.Errorf("a Metadata request names more than %d topics", maxPartitions)
-	}
 	args := db.ListTopicsParams{TenantID: r.tenant()}
 	if all := in.Topics == nil || in.Version == 0 && len(in.Topics) == 0; !all {
 		args.Topics = []*string{}

@@ -52,7 +52,7 @@ func (r *request) isCommitted(args db.KafkaCommitOffsetsParams) (committed bool)
 	for _, offset := range args.Offsets {
 		r.committedSum += offset
 	}
-	if r.committedSum != previous || len(args.Topics) > maxPartitions {
+	if r.committedSum != previous {
 		return false
 	}
 	err := r.read(func(ctx context.Context, q db.Querier) (err error) {
@@ -69,7 +69,7 @@ func (r *request) isCommitted(args db.KafkaCommitOffsetsParams) (committed bool)
 // commit commits or stages offsets. Its result returns the error code of one partition after the other.
 func (r *request) commit(args db.KafkaCommitOffsetsParams) (nextCode func() int16) {
 	var rows []db.KafkaOutcomeRow
-	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+	err := r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.KafkaCommitOffsets(ctx, args)
 		return err
 	})
@@ -137,7 +137,7 @@ func (r *request) readOffsets(args db.KafkaFetchOffsetsParams) ([]db.KafkaOffset
 	size := func(row db.KafkaOffsetRow) int { return len(row.Topic) + len(row.Metadata) }
 	return readCharged(r, sumOf(size), func(maxBytes int32) (rows []db.KafkaOffsetRow, err error) {
 		args.MaxBytes = maxBytes
-		err = r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+		err = r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 			rows, err = q.KafkaFetchOffsets(ctx, args)
 			return err
 		})
@@ -207,7 +207,7 @@ func (r *request) deleteOffsets(in *kmsg.OffsetDeleteRequest, out *kmsg.OffsetDe
 		}
 	}
 	var rows []db.KafkaOutcomeRow
-	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+	err := r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 		rows, err = q.KafkaDeleteOffsets(ctx, args)
 		return err
 	})
@@ -228,13 +228,4 @@ func (r *request) deleteOffsets(in *kmsg.OffsetDeleteRequest, out *kmsg.OffsetDe
 		out.Topics = append(out.Topics, answer)
 	}
 	return nil
-}
-
-// callForPartitions is callIfAwaited for a request with an element of topics for each partition. It refuses too many
-// before their names are sent to the database.
-func (r *request) callForPartitions(topics []string, fn func(context.Context, db.Querier) error) error {
-	if len(topics) > maxPartitions {
-		return refuse(kerr.InvalidRequest, "a %s request may name at most %d partitions", r.key.Name(), maxPartitions)
-	}
-	return r.callIfAwaited(fn)
 }

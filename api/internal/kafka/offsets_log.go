@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -25,9 +24,6 @@ func (r *request) listOffsets(in *kmsg.ListOffsetsRequest, out *kmsg.ListOffsets
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, p.Partition)
 			args.Timestamps = append(args.Timestamps, p.Timestamp)
 		}
-	}
-	if len(args.Topics) > maxPartitions {
-		return fmt.Errorf("a ListOffsets request names more than %d partitions", maxPartitions)
 	}
 	var rows []db.TopicOffsetRow
 	failure := r.read(func(ctx context.Context, q db.Querier) (err error) {

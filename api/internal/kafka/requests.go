@@ -27,8 +27,6 @@ const (
 	// decodingFactor is the most memory that decoding such a request can take per byte, because of the lengths that it
 	// announces. decodedFactor is what stays charged afterwards, so that waiting requests do not use up the budget.
 	decodingFactor, decodedFactor = 128, 16
-	// maxPartitions limits the topics and partitions that one request names.
-	maxPartitions = 10_000
 	// minProduceVersion is the first with the current format of records.
 	minProduceVersion = 3
 )
@@ -118,6 +116,7 @@ func inTurn[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) e
 	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
 		return func() (kmsg.Response, error) {
 			if r.key != kmsg.Fetch { // it has its own limits, and is too frequent to be counted
+				r.named = namedIn(reflect.ValueOf(in))
 				if err := r.reserve(elementBytes * elementsIn(reflect.ValueOf(in))); err != nil {
 					return nil, err
 				}
@@ -153,6 +152,8 @@ type request struct {
 	clientID string
 	caller   *auth.Caller // nil before authentication
 	charge   *admission.Hold
+	named    int // the result of namedIn
+	calls    int // to the database, so far
 }
 
 // begin decodes a request and starts its handler.
@@ -307,18 +308,18 @@ func (r *request) authorize() error {
 	return refuse(r.api.errors.denied, "%s needs the access level %s", r.key.Name(), r.api.rule.Name())
 }
 
-// read is pool.Read if the caller is authorized. Like call, it goes on when the client has gone, because some clients
+// read is pool.Read if admit allows it. Like call, it goes on when the client has gone, because some clients
 // send their last request and close the connection at once.
 func (r *request) read(fn func(context.Context, db.Querier) error) error {
-	if err := r.authorize(); err != nil {
+	if err := r.admit(); err != nil {
 		return err
 	}
 	return r.Pool.Read(context.Background(), fn)
 }
 
-// call is pool.Write if the caller is authorized.
+// call is pool.Write if admit allows it.
 func (r *request) call(fn func(context.Context, db.Querier) error) error {
-	if err := r.authorize(); err != nil {
+	if err := r.admit(); err != nil {
 		return err
 	}
 	return r.Pool.Write(r.locking(context.Background()), fn)
@@ -336,7 +337,7 @@ func (r *request) locking(ctx context.Context) context.Context {
 // connection has ended, perhaps on another server, and goes on. The first one would then move an offset back, fence
 // the producer, or commit a part of the next transaction, because no request says which transaction it means.
 func (r *request) callIfAwaited(fn func(context.Context, db.Querier) error) error {
-	if err := r.authorize(); err != nil {
+	if err := r.admit(); err != nil {
 		return err
 	}
 	return r.explainDropped(r.Pool.Transact(r.locking(r.ctx), fn))

@@ -57,7 +57,7 @@ func (r *request) initProducerID(in *kmsg.InitProducerIDRequest, out *kmsg.InitP
 // addToTransaction returns the code for the request as a whole, and the refusals of single partitions.
 func (r *request) addToTransaction(version int16, args db.KafkaAddToTransactionParams) (code int16, refused []db.KafkaOutcomeRow) {
 	args.TransactionalID, args.TenantID = storable(args.TransactionalID), r.tenant()
-	err := r.callForPartitions(args.Topics, func(ctx context.Context, q db.Querier) (err error) {
+	err := r.callIfAwaited(func(ctx context.Context, q db.Querier) (err error) {
 		refused, err = q.KafkaAddToTransaction(ctx, args)
 		return err
 	})

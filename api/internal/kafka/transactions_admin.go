@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"regent.local/regent/db"
@@ -50,14 +49,10 @@ func (r *request) describeTransactions(in *kmsg.DescribeTransactionsRequest, out
 	for _, id := range ids {
 		names = append(names, storable(id))
 	}
-	var rows []db.KafkaTransactionDescriptionRow
-	err := refuse(kerr.InvalidRequest, "a request may name at most %d transactional ids", maxPartitions)
-	if len(ids) <= maxPartitions {
-		size := func(row db.KafkaTransactionDescriptionRow) int { return lengths(row.Topics) + 8*len(row.Partitions) }
-		rows, err = readList(r, r.read, size, func(ctx context.Context, q db.Querier, _ int32) ([]db.KafkaTransactionDescriptionRow, error) {
-			return q.KafkaDescribeTransactions(ctx, names, r.tenant())
-		})
-	}
+	size := func(row db.KafkaTransactionDescriptionRow) int { return lengths(row.Topics) + 8*len(row.Partitions) }
+	rows, err := readList(r, r.read, size, func(ctx context.Context, q db.Querier, _ int32) ([]db.KafkaTransactionDescriptionRow, error) {
+		return q.KafkaDescribeTransactions(ctx, names, r.tenant())
+	})
 	for i, id := range ids {
 		var row db.KafkaTransactionDescriptionRow
 		if err == nil {
@@ -92,15 +87,11 @@ func (r *request) describeProducers(in *kmsg.DescribeProducersRequest, out *kmsg
 			args.Topics, args.Partitions = append(args.Topics, lookupName(topic.Topic)), append(args.Partitions, n)
 		}
 	}
-	var rows []db.KafkaProducerStateRow
-	err := refuse(kerr.InvalidRequest, "a request may name at most %d partitions", maxPartitions)
-	if len(args.Topics) <= maxPartitions {
-		size := func(db.KafkaProducerStateRow) int { return 0 }
-		rows, err = readList(r, r.read, size, func(ctx context.Context, q db.Querier, maxRows int32) ([]db.KafkaProducerStateRow, error) {
-			args.MaxRows = maxRows
-			return q.KafkaDescribeProducers(ctx, args)
-		})
-	}
+	size := func(db.KafkaProducerStateRow) int { return 0 }
+	rows, err := readList(r, r.read, size, func(ctx context.Context, q db.Querier, maxRows int32) ([]db.KafkaProducerStateRow, error) {
+		args.MaxRows = maxRows
+		return q.KafkaDescribeProducers(ctx, args)
+	})
 	item := int32(0)
 	for _, topic := range in.Topics {
 		answer := kmsg.DescribeProducersResponseTopic{Topic: topic.Topic}
