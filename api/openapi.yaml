@@ -357,6 +357,9 @@ components:
         payloadAvailable:
           description: "false: the stored payload cannot be read; id, transactionId and data are null."
           type: boolean
+        payloadPreview:
+          description: With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+          type: string
         producerSub:
           type:
             - string
@@ -1321,6 +1324,9 @@ components:
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           format: uuid
+          type: string
+        payloadPreview:
+          description: With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
           type: string
         producerSub:
           description: Always null here; a redrive keeps it.
@@ -4557,6 +4563,9 @@ components:
           format: date-time
           type: string
         data: {}
+        data_preview:
+          description: With the parameter preview, the beginning of large data, which is then null.
+          type: string
         event_type:
           examples:
             - info
@@ -9315,6 +9324,9 @@ components:
         partitionId:
           format: uuid
           type: string
+        payloadPreview:
+          description: With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+          type: string
         producerSub:
           type:
             - string
@@ -10890,6 +10902,9 @@ components:
           format: date-time
           type: string
         data: {}
+        data_preview:
+          description: With the parameter preview, the beginning of large data, which is then null.
+          type: string
         event_type:
           examples:
             - info
@@ -16344,6 +16359,15 @@ paths:
             maximum: 2147483647
             minimum: 0
             type: integer
+        - description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+          explode: false
+          in: query
+          name: preview
+          schema:
+            description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+            examples:
+              - "true"
+            type: string
       responses:
         "200":
           content:
@@ -16752,6 +16776,15 @@ paths:
             description: The value of next from the previous page.
             maxLength: 4096
             pattern: ^[A-Za-z0-9_-]*$
+            type: string
+        - description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+          explode: false
+          in: query
+          name: preview
+          schema:
+            description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+            examples:
+              - "true"
             type: string
       responses:
         "200":
@@ -19963,6 +19996,15 @@ paths:
           schema:
             description: "Only with this state: pending, processing, completed, canceled or dead_letter."
             type: string
+        - description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+          explode: false
+          in: query
+          name: preview
+          schema:
+            description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+            examples:
+              - "true"
+            type: string
       responses:
         "200":
           content:
@@ -20321,6 +20363,15 @@ paths:
             description: The value of next from the previous page.
             maxLength: 4096
             pattern: ^[A-Za-z0-9_-]*$
+            type: string
+        - description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+          explode: false
+          in: query
+          name: preview
+          schema:
+            description: With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+            examples:
+              - "true"
             type: string
       responses:
         "200":
@@ -23638,6 +23689,15 @@ paths:
             format: int32
             minimum: 1
             type: integer
+        - description: With false, the response has only the totals, and its list of partitions is empty.
+          explode: false
+          in: query
+          name: partitions
+          schema:
+            description: With false, the response has only the totals, and its list of partitions is empty.
+            examples:
+              - "false"
+            type: string
       responses:
         "200":
           content:
@@ -29332,6 +29392,15 @@ paths:
             description: As delivered, percent-encoded.
             examples:
               - order-4711
+            type: string
+        - description: With true, data of more than 16 KiB is null, and data_preview has its beginning.
+          explode: false
+          in: query
+          name: preview
+          schema:
+            description: With true, data of more than 16 KiB is null, and data_preview has its beginning.
+            examples:
+              - "true"
             type: string
       responses:
         "200":

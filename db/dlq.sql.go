@@ -276,6 +276,83 @@ func (q *Queries) GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid
 	return items, nil
 }
 
+const listDeadLetterPreviews = `-- name: ListDeadLetterPreviews :many
+SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
+    coalesce(left(payload, $1::integer), payload)::varchar AS payload,
+    failed_at, message_id, "offset"
+FROM queen.list_dead_letters_v1(
+    p_queue => $2::text,
+    p_consumer_group => $3::text,
+    p_limit => $4::integer,
+    p_offset => $5::integer,
+    p_tenant_id => $6::uuid)
+`
+
+type ListDeadLetterPreviewsParams struct {
+	MaxChars      *int32
+	Queue         *string
+	ConsumerGroup *string
+	MaxRows       int32
+	Skip          int32
+	TenantID      uuid.UUID
+}
+
+type ListDeadLetterPreviewsRow struct {
+	ID            uuid.UUID
+	TransactionID string
+	PartitionID   uuid.UUID
+	Queue         string
+	Partition     string
+	ConsumerGroup string
+	Error         *string
+	RetryCount    int32
+	Payload       *string
+	FailedAt      time.Time
+	MessageID     uuid.UUID
+	Offset        int64
+}
+
+// ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+func (q *Queries) ListDeadLetterPreviews(ctx context.Context, arg ListDeadLetterPreviewsParams) ([]ListDeadLetterPreviewsRow, error) {
+	rows, err := q.db.Query(ctx, listDeadLetterPreviews,
+		arg.MaxChars,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.MaxRows,
+		arg.Skip,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []ListDeadLetterPreviewsRow
+	for rows.Next() {
+		var i ListDeadLetterPreviewsRow
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.ConsumerGroup,
+			&i.Error,
+			&i.RetryCount,
+			&i.Payload,
+			&i.FailedAt,
+			&i.MessageID,
+			&i.Offset,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listDeadLetters = `-- name: ListDeadLetters :many
 SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count, payload, failed_at, message_id, "offset" FROM queen.list_dead_letters_v1(
     p_queue => $1::text,
@@ -596,6 +673,104 @@ func (q *Queries) RetryMessage(ctx context.Context, arg RetryMessageParams) ([]R
 			&i.Offset,
 			&i.Code,
 			&i.Error,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const searchDeadLetterPreviews = `-- name: SearchDeadLetterPreviews :many
+SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
+    coalesce(left(payload, $1::integer), payload)::varchar AS payload,
+    failed_at, message_id, "offset"
+FROM queen.search_dead_letters_v1(
+    p_queue => $2::text,
+    p_consumer_group => $3::text,
+    p_partition => $4::text,
+    p_transaction_id => $5::text,
+    p_error => $6::text,
+    p_signature => $7::text,
+    p_from => $8::timestamptz,
+    p_to => $9::timestamptz,
+    p_max_rows => $10::integer,
+    p_after_failed_at => $11::timestamptz,
+    p_after_id => $12::uuid,
+    p_tenant_id => $13::uuid)
+`
+
+type SearchDeadLetterPreviewsParams struct {
+	MaxChars      *int32
+	Queue         *string
+	ConsumerGroup *string
+	Partition     *string
+	TransactionID *string
+	Error         *string
+	Signature     *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	AfterFailedAt *time.Time
+	AfterID       *uuid.UUID
+	TenantID      uuid.UUID
+}
+
+type SearchDeadLetterPreviewsRow struct {
+	ID            uuid.UUID
+	TransactionID string
+	PartitionID   uuid.UUID
+	Queue         string
+	Partition     string
+	ConsumerGroup string
+	Error         *string
+	RetryCount    int32
+	Payload       *string
+	FailedAt      time.Time
+	MessageID     uuid.UUID
+	Offset        int64
+}
+
+// SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+func (q *Queries) SearchDeadLetterPreviews(ctx context.Context, arg SearchDeadLetterPreviewsParams) ([]SearchDeadLetterPreviewsRow, error) {
+	rows, err := q.db.Query(ctx, searchDeadLetterPreviews,
+		arg.MaxChars,
+		arg.Queue,
+		arg.ConsumerGroup,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Error,
+		arg.Signature,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.AfterFailedAt,
+		arg.AfterID,
+		arg.TenantID,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []SearchDeadLetterPreviewsRow
+	for rows.Next() {
+		var i SearchDeadLetterPreviewsRow
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.ConsumerGroup,
+			&i.Error,
+			&i.RetryCount,
+			&i.Payload,
+			&i.FailedAt,
+			&i.MessageID,
+			&i.Offset,
 		); err != nil {
 			return nil, err
 		}

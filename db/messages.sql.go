@@ -95,6 +95,131 @@ func (q *Queries) GetMessageState(ctx context.Context, arg GetMessageStateParams
 	return result, err
 }
 
+const listMessagePreviews = `-- name: ListMessagePreviews :many
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups,
+    trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at,
+    coalesce(left(payload, $1::integer), payload)::varchar AS payload,
+    error, retry_count, has_queue_mode, groups, options, state
+FROM queen.list_messages_v1(
+    p_queue => $2::text,
+    p_partition => $3::text,
+    p_namespace => $4::text,
+    p_task => $5::text,
+    p_status => $6::text,
+    p_from => $7::timestamptz,
+    p_to => $8::timestamptz,
+    p_limit => $9::integer,
+    p_offset => $10::integer,
+    p_tenant_id => $11::uuid,
+    p_group => $12::text,
+    p_state => $13::text)
+`
+
+type ListMessagePreviewsParams struct {
+	MaxChars      *int32
+	Queue         *string
+	Partition     *string
+	Namespace     *string
+	Task          *string
+	Status        *string
+	Since         *time.Time
+	Until         *time.Time
+	MaxRows       int32
+	Skip          int32
+	TenantID      uuid.UUID
+	ConsumerGroup *string
+	State         *string
+}
+
+type ListMessagePreviewsRow struct {
+	ID             uuid.UUID
+	TransactionID  string
+	TxnHash        int64
+	PartitionID    uuid.UUID
+	Queue          string
+	Partition      string
+	Namespace      string
+	Task           string
+	Status         string
+	QueueStatus    string
+	ConsumedBy     int32
+	TotalGroups    int32
+	TraceID        *string
+	ProducerSub    *string
+	SegmentBase    int64
+	Offset         int64
+	CreatedAt      time.Time
+	LeaseExpiresAt *time.Time
+	Payload        *string
+	Error          *string
+	RetryCount     int32
+	HasQueueMode   bool
+	Groups         []byte
+	Options        []byte
+	State          string
+}
+
+// ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+func (q *Queries) ListMessagePreviews(ctx context.Context, arg ListMessagePreviewsParams) ([]ListMessagePreviewsRow, error) {
+	rows, err := q.db.Query(ctx, listMessagePreviews,
+		arg.MaxChars,
+		arg.Queue,
+		arg.Partition,
+		arg.Namespace,
+		arg.Task,
+		arg.Status,
+		arg.Since,
+		arg.Until,
+		arg.MaxRows,
+		arg.Skip,
+		arg.TenantID,
+		arg.ConsumerGroup,
+		arg.State,
+	)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []ListMessagePreviewsRow
+	for rows.Next() {
+		var i ListMessagePreviewsRow
+		if err := rows.Scan(
+			&i.ID,
+			&i.TransactionID,
+			&i.TxnHash,
+			&i.PartitionID,
+			&i.Queue,
+			&i.Partition,
+			&i.Namespace,
+			&i.Task,
+			&i.Status,
+			&i.QueueStatus,
+			&i.ConsumedBy,
+			&i.TotalGroups,
+			&i.TraceID,
+			&i.ProducerSub,
+			&i.SegmentBase,
+			&i.Offset,
+			&i.CreatedAt,
+			&i.LeaseExpiresAt,
+			&i.Payload,
+			&i.Error,
+			&i.RetryCount,
+			&i.HasQueueMode,
+			&i.Groups,
+			&i.Options,
+			&i.State,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listMessages = `-- name: ListMessages :many
 SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.list_messages_v1(
     p_queue => $1::text,
@@ -202,6 +327,34 @@ type ListTraceNamesParams struct {
 // ListTraceNames returns trace names with their trace and message counts, most recently used first.
 func (q *Queries) ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTraceNames, arg.MaxRows, arg.Skip, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const listTracePreviews = `-- name: ListTracePreviews :one
+SELECT queen.log_list_traces_v1(
+    p_partition_id => $1::uuid,
+    p_transaction_id => $2::text,
+    p_max_bytes => $3::integer,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type ListTracePreviewsParams struct {
+	PartitionID   uuid.UUID
+	TransactionID string
+	MaxBytes      *int32
+	TenantID      uuid.UUID
+}
+
+// ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+func (q *Queries) ListTracePreviews(ctx context.Context, arg ListTracePreviewsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, listTracePreviews,
+		arg.PartitionID,
+		arg.TransactionID,
+		arg.MaxBytes,
+		arg.TenantID,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
@@ -368,6 +521,64 @@ func (q *Queries) RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.
 	var id uuid.UUID
 	err := row.Scan(&id)
 	return id, err
+}
+
+const searchMessagePreviews = `-- name: SearchMessagePreviews :one
+SELECT queen.log_search_messages_v1(
+    p_queue => $1::text,
+    p_partition => $2::text,
+    p_transaction_id => $3::text,
+    p_key => $4::text,
+    p_text => $5::text,
+    p_from => $6::timestamptz,
+    p_to => $7::timestamptz,
+    p_offset => $8::bigint,
+    p_order => $9::text,
+    p_limit => $10::integer,
+    p_after => $11::text,
+    p_max_bytes => $12::integer,
+    p_tenant_id => $13::uuid,
+    p_match => $14::json)::json AS result
+`
+
+type SearchMessagePreviewsParams struct {
+	Queue         *string
+	Partition     *string
+	TransactionID *string
+	Key           *string
+	Text          *string
+	Since         *time.Time
+	Until         *time.Time
+	AtOffset      *int64
+	Sort          string
+	MaxRows       int32
+	After         *string
+	MaxBytes      *int32
+	TenantID      uuid.UUID
+	Match         []byte
+}
+
+// SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+func (q *Queries) SearchMessagePreviews(ctx context.Context, arg SearchMessagePreviewsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, searchMessagePreviews,
+		arg.Queue,
+		arg.Partition,
+		arg.TransactionID,
+		arg.Key,
+		arg.Text,
+		arg.Since,
+		arg.Until,
+		arg.AtOffset,
+		arg.Sort,
+		arg.MaxRows,
+		arg.After,
+		arg.MaxBytes,
+		arg.TenantID,
+		arg.Match,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
 }
 
 const searchMessages = `-- name: SearchMessages :one

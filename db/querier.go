@@ -338,6 +338,8 @@ type Querier interface {
 	ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
+	// ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+	ListDeadLetterPreviews(ctx context.Context, arg ListDeadLetterPreviewsParams) ([]ListDeadLetterPreviewsRow, error)
 	// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
 	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
 	// ListDefinitions returns the definitions of a task, newest first.
@@ -374,6 +376,8 @@ type Querier interface {
 	// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
 	// maintenance_status.
 	ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatusRow, error)
+	// ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+	ListMessagePreviews(ctx context.Context, arg ListMessagePreviewsParams) ([]ListMessagePreviewsRow, error)
 	// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
 	ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error)
 	// ListNamespaces returns each namespace with its queue, partition and message counts.
@@ -435,6 +439,8 @@ type Querier interface {
 	ListTopics(ctx context.Context, arg ListTopicsParams) ([]TopicRow, error)
 	// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 	ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error)
+	// ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+	ListTracePreviews(ctx context.Context, arg ListTracePreviewsParams) ([]byte, error)
 	// ListTraces returns the first 1000 traces of a message, oldest first.
 	ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error)
 	// ListTracesByName returns the traces recorded under a name, oldest first.
@@ -599,10 +605,14 @@ type Querier interface {
 	Schedule(ctx context.Context, arg ScheduleParams) (TimerResultRow, error)
 	// ScheduleBacklog counts the schedules of all tenants.
 	ScheduleBacklog(ctx context.Context) (ScheduleBacklogRow, error)
+	// SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+	SearchDeadLetterPreviews(ctx context.Context, arg SearchDeadLetterPreviewsParams) ([]SearchDeadLetterPreviewsRow, error)
 	// SearchDeadLetters returns matching dead letters, newest first.
 	SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error)
 	// SearchJobs returns a page of the jobs of all queues that match Filter, a JSON object.
 	SearchJobs(ctx context.Context, arg SearchJobsParams) ([]byte, error)
+	// SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+	SearchMessagePreviews(ctx context.Context, arg SearchMessagePreviewsParams) ([]byte, error)
 	// SearchMessages performs one step of a search through the log.
 	SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error)
 	// SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.

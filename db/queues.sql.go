@@ -221,15 +221,17 @@ SELECT queen.log_queue_depth_v1(
     p_queue => $1::text,
     p_group => $2::text,
     p_tenant_id => $3::uuid,
-    p_max_partitions => nullif($4::integer, 0)
+    p_max_partitions => nullif($4::integer, 0),
+    p_list_partitions => NOT $5::boolean
 )::json AS result
 `
 
 type QueueDepthParams struct {
-	Queue         string
-	ConsumerGroup *string
-	TenantID      uuid.UUID
-	MaxPartitions int32
+	Queue          string
+	ConsumerGroup  *string
+	TenantID       uuid.UUID
+	MaxPartitions  int32
+	OmitPartitions bool
 }
 
 // QueueDepth returns the backlog of a queue, in total and per partition.
@@ -239,6 +241,7 @@ func (q *Queries) QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte,
 		arg.ConsumerGroup,
 		arg.TenantID,
 		arg.MaxPartitions,
+		arg.OmitPartitions,
 	)
 	var result []byte
 	err := row.Scan(&result)

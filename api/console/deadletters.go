@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -80,7 +81,7 @@ func loadDeadLetters(r *request) (ui.Node, error) {
 		return nil, err
 	}
 	maps.Copy(query, r.listQuery())
-	list, err := get[wire.DeadLetterPage](r, "dlq/search", query)
+	list, err := get[wire.DeadLetterPage](r, "dlq/search", with(query, "preview", "true"))
 	table := ui.NewTable("Dead letters", append([]ui.Column{ui.Selection()}, deadLetterColumns()...)...)
 	for _, letter := range list.Messages {
 		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(letter.TransactionID, excerptBytes))
@@ -93,9 +94,15 @@ func deadLetterColumns() []ui.Column {
 	return []ui.Column{ui.Col("Transaction id"), ui.Col("Error"), ui.Col("Queue"), ui.Col("Partition"), ui.Col("Group"), ui.Col("Failed")}
 }
 
+// callPreview finds the function at the beginning of a Django task's payload.
+var callPreview = regexp.MustCompile(`^\{"task": ?"([\w.]+)", ?"(?:kw)?args":`)
+
 // deadLetterCells leaves out for a task the partition and the group that its user has not chosen.
 func deadLetterCells(letter wire.DeadLetter, ofTask bool) []ui.Node {
 	function := parseCall(letter.Data).Task
+	if match := callPreview.FindStringSubmatch(orZero(letter.PayloadPreview)); match != nil {
+		function = match[1]
+	}
 	return []ui.Node{
 		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(letter.TransactionID)), errorExcerpt(letter.ErrorMessage),
 		ui.Join(ui.Name(letter.Queue), ui.If(function != "" && !letter.IsEncrypted, ui.Note(wire.Clip(function, excerptBytes)))),

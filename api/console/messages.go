@@ -52,10 +52,10 @@ func loadMessages(r *request) (ui.Node, error) {
 }
 
 func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error) {
-	deadline := time.Now().Add(searchTime)
-	found, err := get[wire.MessageSearchPage](r, "messages/search", query)
+	deadline, previews := time.Now().Add(searchTime), with(query, "preview", "true")
+	found, err := get[wire.MessageSearchPage](r, "messages/search", previews)
 	for err == nil && len(found.Messages) == 0 && found.Next != "" && time.Now().Before(deadline) {
-		found, err = get[wire.MessageSearchPage](r, "messages/search", with(query, "after", found.Next))
+		found, err = get[wire.MessageSearchPage](r, "messages/search", with(previews, "after", found.Next))
 	}
 	switch {
 	case len(found.Messages) > 0:
@@ -84,7 +84,7 @@ func sortByTime(messages []wire.StoredMessage, order string) string {
 }
 
 func loadNewestMessages(r *request) (ui.Node, error) {
-	list, err := get[wire.MessageList](r, "messages", with(r.filters("queue"), "from", epoch, "limit", pageSize))
+	list, err := get[wire.MessageList](r, "messages", with(r.filters("queue"), "from", epoch, "limit", pageSize, "preview", "true"))
 	if err != nil || len(list.Messages) == 0 {
 		return ui.Empty("No messages", "New messages appear here as they arrive.", pushCommand(cmp.Or(r.queue(), "orders"))), err
 	}
@@ -93,6 +93,7 @@ func loadNewestMessages(r *request) (ui.Node, error) {
 		messages = append(messages, wire.StoredMessage{
 			Queue: m.Queue, Partition: m.Partition, PartitionID: m.PartitionID, Offset: m.Segment.Seq + m.Segment.FrameIdx,
 			TransactionID: orZero(m.TransactionID), CreatedAt: m.CreatedAt, IsEncrypted: m.IsEncrypted, Data: m.Data, Headers: m.Headers,
+			PayloadPreview: m.PayloadPreview,
 		})
 	}
 	return ui.Join(messageTable(messages, ""), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",

@@ -24,6 +24,9 @@ func bytesText(b []byte) string { return ui.DisplayName(wire.TextOrHex(b)) }
 
 // recordExcerpt is payloadExcerpt for the value of a message.
 func recordExcerpt(m wire.StoredMessage, searched string) ui.Node {
+	if m.PayloadPreview != nil {
+		return payloadExcerpt([]byte(*m.PayloadPreview), m.IsEncrypted, searched)
+	}
 	record := wire.DecodeRecord(m.Data, nil, m.Headers)
 	if record.IsEncoded {
 		record.Value = []byte(wire.TextOrHex(record.Value))

@@ -3,6 +3,7 @@ package console_test
 import (
 	"encoding/base64"
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -72,4 +73,17 @@ func TestKafkaGroupShowsItsPartitionsAndRefusesAPause(t *testing.T) {
 	require.Regexp(t, `its pops find nothing.* one-\S+ Default-0, Default-2 <b>app one 10.0.0.7 `, s.text(group+"&panel=consumers"))
 	require.Contains(t, s.submit(s.follow(s.get(group), "Pause group")).text(), "Kafka consumers are using group")
 	require.Contains(t, s.text(group), "State Behind Pending 7 ")
+}
+
+func TestListsShowExcerptsOfLargePayloads(t *testing.T) {
+	s := newSite(t)
+	s.pushRecord("q", `{"task": "shop.render", "args": ["`+strings.Repeat("x", 50_000)+`needle"]}`, "k", object{})
+	for address, shown := range map[string]string{
+		"messages":              `{"task": "shop.render", "args": ["xxx`,
+		"messages?order=oldest": `{"task": "shop.render", "args": ["xxx`,
+		"messages?text=needle":  `xxxneedle"]}`,
+		"dead-letters":          "shop.render",
+	} {
+		require.Contains(t, s.text(address), shown, address)
+	}
 }

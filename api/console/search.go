@@ -56,7 +56,7 @@ func searchMessages(id string) func(*request) (ui.Node, error) {
 
 func searchDeadLetters(id string) func(*request) (ui.Node, error) {
 	return func(r *request) (ui.Node, error) {
-		list, err := get[wire.DeadLetterPage](r, "dlq/search", params("transactionId", id, "limit", pageSize))
+		list, err := get[wire.DeadLetterPage](r, "dlq/search", params("transactionId", id, "limit", pageSize, "preview", "true"))
 		table := ui.NewTable("Dead letters", deadLetterColumns()...)
 		for _, letter := range list.Messages {
 			table.Add(letter.ID, deadLetterCells(letter, false)...)

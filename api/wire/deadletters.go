@@ -20,23 +20,24 @@ type Pagination struct {
 
 // DeadLetter is one message that a group could not process.
 type DeadLetter struct {
-	ID            string          `json:"id" format:"uuid" doc:"Id of the dead letter, not of the message." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
-	TransactionID string          `json:"transactionId" example:"order-4711"`
-	PartitionID   string          `json:"partitionId" format:"uuid" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
-	Queue         string          `json:"queue" example:"orders"`
-	Partition     string          `json:"partition" example:"customer-17"`
-	ConsumerGroup string          `json:"consumerGroup" example:"billing"`
-	ErrorMessage  *string         `json:"errorMessage" nullable:"true" doc:"Reason that the consumer gave." example:"card declined"`
-	RetryCount    int32           `json:"retryCount" doc:"Failed attempts before the message became a dead letter." example:"3"`
-	Data          json.RawMessage `json:"data" doc:"The payload; null also when the message was deleted before it failed."`
-	ProducerSub   *string         `json:"producerSub" nullable:"true" doc:"Always null here; a redrive keeps it."`
-	CreatedAt     time.Time       `json:"createdAt" doc:"The same as failedAt." example:"2026-07-30T09:12:44.011Z"`
-	FailedAt      time.Time       `json:"failedAt" example:"2026-07-30T09:12:44.011Z"`
-	IsEncrypted   bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
-	Offset        *int64          `json:"offset,omitempty" doc:"Offset of the original message. Absent from GET /api/v1/dlq." example:"1090"`
-	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
-	Stack         string          `json:"stack,omitempty" doc:"Stack trace of the last failure. Absent if the consumer sent none."`
-	Key           *string         `json:"key,omitempty" nullable:"false" doc:"The message key. Absent if the message has none."`
+	ID             string          `json:"id" format:"uuid" doc:"Id of the dead letter, not of the message." example:"0b9f6a52-7c41-4c1b-9a60-2f1d8f0c5e11"`
+	TransactionID  string          `json:"transactionId" example:"order-4711"`
+	PartitionID    string          `json:"partitionId" format:"uuid" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Queue          string          `json:"queue" example:"orders"`
+	Partition      string          `json:"partition" example:"customer-17"`
+	ConsumerGroup  string          `json:"consumerGroup" example:"billing"`
+	ErrorMessage   *string         `json:"errorMessage" nullable:"true" doc:"Reason that the consumer gave." example:"card declined"`
+	RetryCount     int32           `json:"retryCount" doc:"Failed attempts before the message became a dead letter." example:"3"`
+	Data           json.RawMessage `json:"data" doc:"The payload; null also when the message was deleted before it failed."`
+	ProducerSub    *string         `json:"producerSub" nullable:"true" doc:"Always null here; a redrive keeps it."`
+	CreatedAt      time.Time       `json:"createdAt" doc:"The same as failedAt." example:"2026-07-30T09:12:44.011Z"`
+	FailedAt       time.Time       `json:"failedAt" example:"2026-07-30T09:12:44.011Z"`
+	IsEncrypted    bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
+	Offset         *int64          `json:"offset,omitempty" doc:"Offset of the original message. Absent from GET /api/v1/dlq." example:"1090"`
+	Headers        Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
+	Stack          string          `json:"stack,omitempty" doc:"Stack trace of the last failure. Absent if the consumer sent none."`
+	Key            *string         `json:"key,omitempty" nullable:"false" doc:"The message key. Absent if the message has none."`
+	PayloadPreview *string         `json:"payloadPreview,omitempty" nullable:"false" doc:"With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted."`
 }
 
 // DeleteDeadLettersResponse reports how many dead letters were deleted.

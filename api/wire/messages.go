@@ -66,6 +66,7 @@ type BrowsedMessage struct {
 	IsEncrypted      bool            `json:"isEncrypted,omitempty" doc:"Whether it is stored encrypted; absent when not."`
 	State            string          `json:"state" required:"false" doc:"pending, processing, completed, canceled or dead_letter, for the requested group or as the queue's counts define them." example:"pending"`
 	Headers          Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
+	PayloadPreview   *string         `json:"payloadPreview,omitempty" nullable:"false" doc:"With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted."`
 }
 
 // BusStatus reports how many named groups are past a message.

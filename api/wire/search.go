@@ -14,19 +14,20 @@ type MessageSearchPage struct {
 
 // StoredMessage is a message and its position in the log.
 type StoredMessage struct {
-	Queue         string          `json:"queue" example:"orders"`
-	Partition     string          `json:"partition" example:"customer-17"`
-	PartitionID   string          `json:"partitionId" format:"uuid"`
-	Offset        int64           `json:"offset" example:"1090"`
-	ID            string          `json:"id" format:"uuid"`
-	TransactionID string          `json:"transactionId" example:"order-4711"`
-	Key           *string         `json:"key" nullable:"true"`
-	TraceID       *string         `json:"traceId" nullable:"true"`
-	ProducerSub   *string         `json:"producerSub" nullable:"true"`
-	CreatedAt     time.Time       `json:"createdAt"`
-	IsEncrypted   bool            `json:"isEncrypted" doc:"Whether it is stored encrypted."`
-	Data          json.RawMessage `json:"data" doc:"The payload as pushed."`
-	Headers       Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
+	Queue          string          `json:"queue" example:"orders"`
+	Partition      string          `json:"partition" example:"customer-17"`
+	PartitionID    string          `json:"partitionId" format:"uuid"`
+	Offset         int64           `json:"offset" example:"1090"`
+	ID             string          `json:"id" format:"uuid"`
+	TransactionID  string          `json:"transactionId" example:"order-4711"`
+	Key            *string         `json:"key" nullable:"true"`
+	TraceID        *string         `json:"traceId" nullable:"true"`
+	ProducerSub    *string         `json:"producerSub" nullable:"true"`
+	CreatedAt      time.Time       `json:"createdAt"`
+	IsEncrypted    bool            `json:"isEncrypted" doc:"Whether it is stored encrypted."`
+	Data           json.RawMessage `json:"data" doc:"The payload as pushed."`
+	Headers        Headers         `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
+	PayloadPreview *string         `json:"payloadPreview,omitempty" nullable:"false" doc:"With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted."`
 }
 
 // MessageState is a message with its delivery state in every consumer group.

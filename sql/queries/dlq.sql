@@ -7,6 +7,18 @@ SELECT * FROM queen.list_dead_letters_v1(
     p_offset => @skip::integer,
     p_tenant_id => @tenant_id::uuid);
 
+-- name: ListDeadLetterPreviews :many
+-- ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
+    coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
+    failed_at, message_id, "offset"
+FROM queen.list_dead_letters_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_limit => @max_rows::integer,
+    p_offset => @skip::integer,
+    p_tenant_id => @tenant_id::uuid);
+
 -- name: GetDeadLetter :many
 -- GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 SELECT * FROM queen.get_dead_letter_v1(p_id => @id::uuid, p_tenant_id => @tenant_id::uuid);
@@ -66,6 +78,25 @@ SELECT * FROM queen.retry_message_v1(
 -- name: SearchDeadLetters :many
 -- SearchDeadLetters returns matching dead letters, newest first.
 SELECT * FROM queen.search_dead_letters_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_consumer_group => sqlc.narg('consumer_group')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_error => sqlc.narg('error')::text,
+    p_signature => sqlc.narg('signature')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_max_rows => @max_rows::integer,
+    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
+    p_after_id => sqlc.narg('after_id')::uuid,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: SearchDeadLetterPreviews :many
+-- SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
+    coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
+    failed_at, message_id, "offset"
+FROM queen.search_dead_letters_v1(
     p_queue => sqlc.narg('queue')::text,
     p_consumer_group => sqlc.narg('consumer_group')::text,
     p_partition => sqlc.narg('partition')::text,

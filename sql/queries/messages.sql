@@ -15,6 +15,24 @@ SELECT queen.search_messages_v1(
     p_tenant_id => @tenant_id::uuid,
     p_match => sqlc.narg('match')::json)::json AS result;
 
+-- name: SearchMessagePreviews :one
+-- SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+SELECT queen.log_search_messages_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_transaction_id => sqlc.narg('transaction_id')::text,
+    p_key => sqlc.narg('key')::text,
+    p_text => sqlc.narg('text')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_offset => sqlc.narg('at_offset')::bigint,
+    p_order => @sort::text,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_max_bytes => sqlc.narg('max_bytes')::integer,
+    p_tenant_id => @tenant_id::uuid,
+    p_match => sqlc.narg('match')::json)::json AS result;
+
 -- name: GetMessageState :one
 -- GetMessageState returns the message at an offset with its status in every group.
 SELECT queen.get_message_state_v1(
@@ -25,6 +43,26 @@ SELECT queen.get_message_state_v1(
 -- name: ListMessages :many
 -- ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
 SELECT * FROM queen.list_messages_v1(
+    p_queue => sqlc.narg('queue')::text,
+    p_partition => sqlc.narg('partition')::text,
+    p_namespace => sqlc.narg('namespace')::text,
+    p_task => sqlc.narg('task')::text,
+    p_status => sqlc.narg('status')::text,
+    p_from => sqlc.narg('since')::timestamptz,
+    p_to => sqlc.narg('until')::timestamptz,
+    p_limit => @max_rows::integer,
+    p_offset => @skip::integer,
+    p_tenant_id => @tenant_id::uuid,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_state => sqlc.narg('state')::text);
+
+-- name: ListMessagePreviews :many
+-- ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups,
+    trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at,
+    coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
+    error, retry_count, has_queue_mode, groups, options, state
+FROM queen.list_messages_v1(
     p_queue => sqlc.narg('queue')::text,
     p_partition => sqlc.narg('partition')::text,
     p_namespace => sqlc.narg('namespace')::text,
@@ -72,6 +110,14 @@ SELECT queen.record_trace_v1(
 SELECT queen.list_traces_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
+    p_tenant_id => @tenant_id::uuid)::json AS result;
+
+-- name: ListTracePreviews :one
+-- ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+SELECT queen.log_list_traces_v1(
+    p_partition_id => @partition_id::uuid,
+    p_transaction_id => @transaction_id::text,
+    p_max_bytes => sqlc.narg('max_bytes')::integer,
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: ListTracesByName :one

@@ -43,7 +43,8 @@ SELECT queen.log_queue_depth_v1(
     p_queue => @queue::text,
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => @tenant_id::uuid,
-    p_max_partitions => nullif(@max_partitions::integer, 0)
+    p_max_partitions => nullif(@max_partitions::integer, 0),
+    p_list_partitions => NOT @omit_partitions::boolean
 )::json AS result;
 
 -- name: DeleteQueue :one

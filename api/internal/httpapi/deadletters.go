@@ -10,7 +10,6 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -25,6 +24,7 @@ type deadLettersInput struct {
 	Group  string `query:"consumerGroup" doc:"Only those of this group." example:"billing"`
 	Limit  int32  `query:"limit" default:"100" minimum:"0" maximum:"2147483647" doc:"Page size, at most 1000."`
 	Offset int32  `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
+	Previewing
 }
 
 type deleteDeadLettersInput struct {
@@ -68,15 +68,19 @@ func (h *deadLetterHandler) listDeadLetters(ctx context.Context, in *deadLetters
 	if invalid := checkNames(named{"queue", in.Queue}, named{"consumerGroup", in.Group}); invalid != nil {
 		return nil, invalid
 	}
-	args := db.ListDeadLettersParams{Queue: codec.NilIfEmpty(in.Queue), ConsumerGroup: codec.NilIfEmpty(in.Group),
+	previews, invalid := in.Preview.parse("preview", false)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args := db.ListDeadLetterPreviewsParams{MaxChars: maxChars(previews), Queue: codec.NilIfEmpty(in.Queue), ConsumerGroup: codec.NilIfEmpty(in.Group),
 		MaxRows: min(in.Limit, maxListed), Skip: in.Offset, TenantID: auth.Tenant(ctx)}
-	rows, err := readValue(ctx, h.base, "list dead letters", withLetterDetails(func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
-		return q.ListDeadLetters(ctx, args)
+	rows, err := readValue(ctx, h.base, "list dead letters", withLetterDetails(func(ctx context.Context, q db.Querier) ([]db.ListDeadLetterPreviewsRow, error) {
+		return q.ListDeadLetterPreviews(ctx, args)
 	}))
 	if err != nil {
 		return nil, err
 	}
-	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(h.keyring.For(args.TenantID), rows, args)}, nil
+	return &rawReply{ContentType: "application/json", Body: renderDeadLetters(payloadView{h.keyring.For(args.TenantID), previews}, rows, args)}, nil
 }
 
 func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDeadLettersInput) (*rawReply, error) {
@@ -131,17 +135,15 @@ func missingLetter(id string) *statusReply {
 	return &statusReply{Status: http.StatusNotFound, ContentType: "application/json", Body: append(out, `"error":"Message not found","code":"QN404","retryable":false}`...)}
 }
 
-func renderDeadLetters(s encryption.Cipher, rows []deadLetter, args db.ListDeadLettersParams) []byte {
-	size := 128
-	for i := range rows {
-		size += 640 + len(codec.Deref(rows[i].Payload))
-	}
-	out := append(make([]byte, 0, size), `{"messages":[`...)
+func letterBytes(row *deadLetter) int { return len(codec.Deref(row.Payload)) + len(row.stack) }
+
+func renderDeadLetters(view payloadView, rows []deadLetter, args db.ListDeadLetterPreviewsParams) []byte {
+	out := append(listBuffer(rows, letterBytes), `{"messages":[`...)
 	for i := range rows {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = append(openDeadLetter(out, s, &rows[i]), '}')
+		out = append(openDeadLetter(out, view, &rows[i]), '}')
 	}
 	out = strconv.AppendInt(append(out, `],"pagination":{"limit":`...), int64(args.MaxRows), 10)
 	out = strconv.AppendInt(append(out, `,"offset":`...), int64(args.Skip), 10)
@@ -149,7 +151,7 @@ func renderDeadLetters(s encryption.Cipher, rows []deadLetter, args db.ListDeadL
 }
 
 // openDeadLetter appends a dead letter without the closing brace.
-func openDeadLetter(out []byte, s encryption.Cipher, row *deadLetter) []byte {
+func openDeadLetter(out []byte, view payloadView, row *deadLetter) []byte {
 	failed := row.FailedAt.UTC().Format(millisLayout)
 	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
 	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)
@@ -166,8 +168,7 @@ func openDeadLetter(out []byte, s encryption.Cipher, row *deadLetter) []byte {
 	if row.key != "" {
 		out = codec.AppendText(append(out, `,"key":`...), row.key)
 	}
-	payload, encrypted := s.Display(row.Payload)
-	out = codec.AppendData(append(out, `,"data":`...), payload)
+	out, encrypted := view.appendPayload(out, row.Payload, "data")
 	out = append(out, `,"producerSub":null,"createdAt":"`+failed+`","failedAt":"`+failed+`"`...)
 	if encrypted {
 		out = append(out, `,"isEncrypted":true`...)

@@ -22,6 +22,7 @@ type letterSearchHandler struct {
 type letterSearchInput struct {
 	wire.DeadLetterFilter
 	Paging
+	Previewing
 }
 
 type letterInput struct {
@@ -57,14 +58,21 @@ func (h *letterSearchHandler) search(ctx context.Context, in *letterSearchInput)
 	if invalid != nil {
 		return nil, invalid
 	}
+	previews, invalid := in.Preview.parse("preview", false)
+	if invalid != nil {
+		return nil, invalid
+	}
 	query.MaxRows++ // An extra row shows that another page follows.
-	rows, err := readValue(ctx, h.base, "search dead letters", withLetterDetails(func(ctx context.Context, q db.Querier) ([]db.DeadLetterRow, error) {
-		return q.SearchDeadLetters(ctx, db.SearchDeadLettersParams(query))
+	rows, err := readValue(ctx, h.base, "search dead letters", withLetterDetails(func(ctx context.Context, q db.Querier) ([]db.SearchDeadLetterPreviewsRow, error) {
+		return q.SearchDeadLetterPreviews(ctx, db.SearchDeadLetterPreviewsParams{Queue: query.Queue, ConsumerGroup: query.ConsumerGroup,
+			Partition: query.Partition, TransactionID: query.TransactionID, Error: query.Error, Signature: query.Signature, Since: query.Since,
+			Until: query.Until, MaxRows: query.MaxRows, AfterFailedAt: query.AfterFailedAt, AfterID: query.AfterID, TenantID: query.TenantID,
+			MaxChars: maxChars(previews)})
 	}))
 	if err != nil {
 		return nil, err
 	}
-	out, next := []byte(`{"messages":[`), ""
+	out, next := append(listBuffer(rows, letterBytes), `{"messages":[`...), ""
 	if len(rows) > int(in.Limit) {
 		rows = rows[:in.Limit]
 		next = query.cursorAfter(rows[in.Limit-1].FailedAt, rows[in.Limit-1].ID)
@@ -73,7 +81,7 @@ func (h *letterSearchHandler) search(ctx context.Context, in *letterSearchInput)
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = appendLetterWithOffset(out, h.keyring.For(query.TenantID), &rows[i])
+		out = appendLetterWithOffset(out, payloadView{h.keyring.For(query.TenantID), previews}, &rows[i])
 	}
 	return endPage(append(out, ']'), next), nil
 }
@@ -102,9 +110,9 @@ func (h *letterSearchHandler) get(ctx context.Context, in *letterInput) (*rawRep
 	if len(rows) == 0 {
 		return nil, errNoDeadLetter
 	}
-	return &rawReply{ContentType: "application/json", Body: appendLetterWithOffset(nil, h.keyring.For(auth.Tenant(ctx)), &rows[0])}, nil
+	return &rawReply{ContentType: "application/json", Body: appendLetterWithOffset(nil, payloadView{Cipher: h.keyring.For(auth.Tenant(ctx))}, &rows[0])}, nil
 }
 
-func appendLetterWithOffset(out []byte, cipher encryption.Cipher, row *deadLetter) []byte {
-	return append(strconv.AppendInt(append(openDeadLetter(out, cipher, row), `,"offset":`...), row.Offset, 10), '}')
+func appendLetterWithOffset(out []byte, view payloadView, row *deadLetter) []byte {
+	return append(strconv.AppendInt(append(openDeadLetter(out, view, row), `,"offset":`...), row.Offset, 10), '}')
 }

@@ -21,7 +21,8 @@ type deadLetter struct {
 }
 
 // withLetterDetails returns a database call that adds the headers and stack traces to the dead letters that find returns.
-func withLetterDetails(find func(context.Context, db.Querier) ([]db.DeadLetterRow, error)) func(context.Context, db.Querier) ([]deadLetter, error) {
+func withLetterDetails[Row db.DeadLetterRow | db.ListDeadLetterPreviewsRow | db.SearchDeadLetterPreviewsRow](find func(context.Context, db.Querier) ([]Row, error),
+) func(context.Context, db.Querier) ([]deadLetter, error) {
 	return func(ctx context.Context, q db.Querier) ([]deadLetter, error) {
 		rows, err := find(ctx, q)
 		if err != nil || len(rows) == 0 {
@@ -29,7 +30,7 @@ func withLetterDetails(find func(context.Context, db.Querier) ([]db.DeadLetterRo
 		}
 		ids := make([]uuid.UUID, len(rows))
 		for i := range rows {
-			ids[i] = rows[i].ID
+			ids[i] = db.DeadLetterRow(rows[i]).ID
 		}
 		headers, err := q.DeadLetterHeaders(ctx, auth.Tenant(ctx), ids)
 		if err != nil {
@@ -42,7 +43,7 @@ func withLetterDetails(find func(context.Context, db.Querier) ([]db.DeadLetterRo
 		stacks, err := q.DeadLetterStacks(ctx, auth.Tenant(ctx), ids)
 		letters := make([]deadLetter, len(stacks))
 		for i := range stacks {
-			letters[i] = deadLetter{rows[i], headers[i], stacks[i], keys[i]}
+			letters[i] = deadLetter{db.DeadLetterRow(rows[i]), headers[i], stacks[i], keys[i]}
 		}
 		return letters, err
 	}
@@ -55,19 +56,20 @@ type browsedMessage struct {
 }
 
 // addMessageHeaders adds their headers to messages.
-func addMessageHeaders(ctx context.Context, q db.Querier, rows []db.MessageRow) ([]browsedMessage, error) {
+func addMessageHeaders[Row db.MessageRow | db.ListMessagePreviewsRow](ctx context.Context, q db.Querier, rows []Row) ([]browsedMessage, error) {
 	if len(rows) == 0 {
 		return nil, nil
 	}
 	args := db.MessageHeadersParams{TenantID: auth.Tenant(ctx)}
 	for i := range rows {
-		args.PartitionIds, args.MessageIds = append(args.PartitionIds, rows[i].PartitionID), append(args.MessageIds, rows[i].ID)
-		args.Offsets = append(args.Offsets, rows[i].Offset)
+		row := db.MessageRow(rows[i])
+		args.PartitionIds, args.MessageIds = append(args.PartitionIds, row.PartitionID), append(args.MessageIds, row.ID)
+		args.Offsets = append(args.Offsets, row.Offset)
 	}
 	headers, err := q.MessageHeaders(ctx, args)
 	messages := make([]browsedMessage, len(headers))
 	for i := range headers {
-		messages[i] = browsedMessage{rows[i], headers[i]}
+		messages[i] = browsedMessage{db.MessageRow(rows[i]), headers[i]}
 	}
 	return messages, err
 }

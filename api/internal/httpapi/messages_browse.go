@@ -25,6 +25,7 @@ type listMessagesInput struct {
 	Offset    int32     `query:"offset" default:"0" minimum:"0" maximum:"2147483647" doc:"Number of rows to skip."`
 	Group     string    `query:"consumerGroup" doc:"Only of partitions that this group reads; state then refers to it."`
 	State     string    `query:"state" doc:"Only with this state: pending, processing, completed, canceled or dead_letter."`
+	Previewing
 }
 
 func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput) (*rawReply, error) {
@@ -33,10 +34,15 @@ func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput
 		return nil, invalid
 	}
 	args.TenantID = auth.Tenant(ctx)
+	previews, invalid := in.Preview.parse("preview", false)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args.MaxChars = maxChars(previews)
 	var rows []browsedMessage
 	var mode db.MessageModeRow
 	err := h.pool.Call(ctx, func(ctx context.Context, q db.Querier) (err error) {
-		found, err := q.ListMessages(ctx, args)
+		found, err := q.ListMessagePreviews(ctx, args)
 		if err != nil {
 			return err
 		}
@@ -49,19 +55,19 @@ func (h *messageHandler) listMessages(ctx context.Context, in *listMessagesInput
 	if err != nil {
 		return nil, h.fail(ctx, "list messages", err)
 	}
-	out := []byte(`{"messages":[`)
+	out := append(listBuffer(rows, func(m *browsedMessage) int { return 2 * len(codec.Deref(m.Payload)) }), `{"messages":[`...)
 	for i := range rows {
 		if i > 0 {
 			out = append(out, ',')
 		}
-		out = appendBrowsed(out, h.keyring.For(args.TenantID), &rows[i])
+		out = appendBrowsed(out, payloadView{h.keyring.For(args.TenantID), previews}, &rows[i])
 	}
 	out = appendMode(append(out, `],"mode":`...), mode.HasQueueMode, mode.BusGroups)
 	out = strconv.AppendInt(append(out, `,"total":`...), int64(len(rows)), 10)
 	return &rawReply{ContentType: "application/json", Body: append(out, '}')}, nil
 }
 
-func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.Error) {
+func (in *listMessagesInput) args() (args db.ListMessagePreviewsParams, invalid *wire.Error) {
 	if in.Namespace == "" {
 		in.Namespace = in.NS
 	}
@@ -70,7 +76,7 @@ func (in *listMessagesInput) args() (args db.ListMessagesParams, invalid *wire.E
 	if invalid != nil {
 		return args, invalid
 	}
-	args = db.ListMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
+	args = db.ListMessagePreviewsParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition), Namespace: codec.NilIfEmpty(in.Namespace), Task: codec.NilIfEmpty(in.Task),
 		Status: codec.NilIfEmpty(in.Status), ConsumerGroup: codec.NilIfEmpty(in.Group), State: codec.NilIfEmpty(in.State), MaxRows: min(in.Limit, maxListed), Skip: in.Offset}
 	args.Since, args.Until, invalid = readRange(in.From, in.To)
 	return args, invalid
@@ -101,8 +107,8 @@ func (h *messageHandler) getMessage(ctx context.Context, in *MessagePath) (*rawR
 	return &rawReply{ContentType: "application/json", Body: renderDetail(h.keyring.For(args.TenantID), &rows[0])}, nil
 }
 
-func appendBrowsed(out []byte, keys encryption.Cipher, row *browsedMessage) []byte {
-	available := row.Payload != nil && codec.IsJSON(*row.Payload)
+func appendBrowsed(out []byte, view payloadView, row *browsedMessage) []byte {
+	available := view.cuts(row.Payload) || row.Payload != nil && codec.IsJSON(*row.Payload)
 	out = append(out, `{"id":`...)
 	if available {
 		out = append(codec.AppendUUID(append(out, '"'), row.ID), '"')
@@ -123,7 +129,7 @@ func appendBrowsed(out []byte, keys encryption.Cipher, row *browsedMessage) []by
 	if !available {
 		return append(out, `,"data":null,"payload":null}`...)
 	}
-	out, encrypted := appendPayload(out, keys, row.Payload)
+	out, encrypted := view.appendPayload(out, row.Payload, "data", "payload")
 	if encrypted {
 		out = append(out, `,"isEncrypted":true`...)
 	}
@@ -149,18 +155,11 @@ func appendPlace(out []byte, row *browsedMessage) []byte {
 	return codec.AppendOptional(append(out, `,"leaseExpiresAt":`...), lease)
 }
 
-// appendPayload appends the payload under both of its names.
-func appendPayload(out []byte, keys encryption.Cipher, payload *string) (_ []byte, encrypted bool) {
-	text, encrypted := keys.Display(payload)
-	out = codec.AppendData(append(out, `,"data":`...), text)
-	return codec.AppendData(append(out, `,"payload":`...), text), encrypted
-}
-
 func renderDetail(keys encryption.Cipher, row *browsedMessage) []byte {
 	out := append(codec.AppendUUID([]byte(`{"id":"`), row.ID), '"')
 	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
 	out = appendPlace(out, row)
-	out, encrypted := appendPayload(out, keys, row.Payload)
+	out, encrypted := payloadView{Cipher: keys}.appendPayload(out, row.Payload, "data", "payload")
 	out = strconv.AppendBool(append(out, `,"isEncrypted":`...), encrypted)
 	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)
 	out = strconv.AppendInt(append(out, `,"retryCount":`...), int64(row.RetryCount), 10)

@@ -36,6 +36,7 @@ type searchInput struct {
 	Offset        int64     `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
 	Order         string    `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
 	Paging
+	Previewing
 }
 
 type messageAtInput struct {
@@ -81,12 +82,12 @@ func (h *searchHandler) register(api *router) {
 	}, h.getState)
 }
 
-func (in *searchInput) args() (args db.SearchMessagesParams, invalid *wire.Error) {
+func (in *searchInput) args() (args db.SearchMessagePreviewsParams, invalid *wire.Error) {
 	order, err := input.Enum(in.Order, "newest", "oldest")
 	if err != nil {
 		return args, wire.BadField("order", "must be newest or oldest")
 	}
-	args = db.SearchMessagesParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition),
+	args = db.SearchMessagePreviewsParams{Queue: codec.NilIfEmpty(in.Queue), Partition: codec.NilIfEmpty(in.Partition),
 		TransactionID: codec.NilIfEmpty(in.TransactionID), Key: codec.NilIfEmpty(in.Key), Text: codec.NilIfEmpty(in.Text),
 		Sort: order, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After)}
 	if in.Match != "" {
@@ -107,14 +108,18 @@ func (h *searchHandler) search(ctx context.Context, in *searchInput) (*rawReply,
 	if invalid != nil {
 		return nil, invalid
 	}
-	args.TenantID = auth.Tenant(ctx)
+	previews, invalid := in.Preview.parse("preview", false)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args.TenantID, args.MaxBytes = auth.Tenant(ctx), maxBytes(previews)
 	found, err := readDocument[searchResult](ctx, h.base, "search messages", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.SearchMessages(ctx, args)
+		return q.SearchMessagePreviews(ctx, args)
 	})
 	if err != nil {
 		return nil, err
 	}
-	out := []byte(`{"messages":[`)
+	out := append(listBuffer(found.Messages, func(m *storedMessage) int { return len(codec.Deref(m.Payload)) }), `{"messages":[`...)
 	for i := range found.Messages {
 		if i > 0 {
 			out = append(out, ',')
@@ -154,6 +159,9 @@ func (m *storedMessage) appendTo(out []byte, cipher encryption.Cipher) []byte {
 	out = codec.AppendOptional(append(out, `,"producerSub":`...), m.ProducerSub)
 	out = codec.AppendHeaders(out, m.RawHeaders)
 	out = codec.AppendText(append(out, `,"createdAt":`...), m.CreatedAt.Format(millisLayout))
+	if m.PayloadPreview != nil {
+		out, encrypted = appendPreview(out, *m.PayloadPreview)
+	}
 	out = strconv.AppendBool(append(out, `,"isEncrypted":`...), encrypted)
 	return append(codec.AppendData(append(out, `,"data":`...), payload), '}')
 }

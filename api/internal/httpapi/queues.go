@@ -44,9 +44,10 @@ type queueDetailInput struct {
 }
 
 type depthInput struct {
-	Queue         string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
-	Group         string `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
-	MaxPartitions int32  `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages." example:"1000"`
+	Queue         string    `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
+	Group         string    `query:"group" doc:"Consumer group whose backlog is asked for. Absent or empty: the slowest group of each partition." example:"billing"`
+	MaxPartitions int32     `query:"maxPartitions" minimum:"1" doc:"In a queue with more partitions, list only those with pending messages." example:"1000"`
+	Partitions    boolParam `query:"partitions" doc:"With false, the response has only the totals, and its list of partitions is empty." example:"false"`
 }
 
 func (h *queueHandler) register(api *router) {
@@ -164,7 +165,11 @@ func (h *queueHandler) getQueueDepth(ctx context.Context, in *depthInput) (*rawR
 	if invalid := checkName("group", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	args := db.QueueDepthParams{Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions}
+	lists, invalid := in.Partitions.parse("partitions", true)
+	if invalid != nil {
+		return nil, invalid
+	}
+	args := db.QueueDepthParams{OmitPartitions: !lists, Queue: in.Queue, ConsumerGroup: &in.Group, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions}
 	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.QueueDepth(ctx, args)
 	})

@@ -125,3 +125,17 @@ func TestQueueRoutesReportTheSameCounts(t *testing.T) {
 	ts.Get("/api/v1/resources/queues/q/depth?group=new").Decode(t, &depth)
 	require.EqualValues(t, 10, depth.Pending, "a group without a cursor has all messages pending")
 }
+
+func TestDepthCanOmitThePartitions(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Exec(`SELECT queen.push_v1('q', '1', 'p' || i % 3) FROM generate_series(1, 7) i`)
+	ts.Exec(`SELECT queen.pop_v1('q', 2, 'g', 'p0', p_auto_ack => true), queen.pop_v1('q', 1, 'g', 'p1')`)
+	for _, group := range []string{"", "g", "new"} {
+		const route = "/api/v1/resources/queues/q/depth?group="
+		want := apitest.DecodeOK[wire.QueueDepth](t, ts.Get(route+group))
+		require.Len(t, want.Partitions, 3)
+		want.Partitions = []wire.PartitionDepth{}
+		require.Equal(t, want, apitest.DecodeOK[wire.QueueDepth](t, ts.Get(route+group+"&partitions=false")), group)
+	}
+}

@@ -17,10 +17,10 @@ func RenderRow(row, into any) (_ []byte, err error) {
 	var response any
 	switch row := row.(type) {
 	case db.DeadLetterRow:
-		return appendLetterWithOffset(nil, keys, &deadLetter{DeadLetterRow: row}), nil
+		return appendLetterWithOffset(nil, payloadView{Cipher: keys}, &deadLetter{DeadLetterRow: row}), nil
 	case db.MessageRow:
 		if string(row.Groups) == "null" { // a row of a list
-			return appendBrowsed(nil, keys, &browsedMessage{MessageRow: row}), nil
+			return appendBrowsed(nil, payloadView{Cipher: keys}, &browsedMessage{MessageRow: row}), nil
 		}
 		return renderDetail(keys, &browsedMessage{MessageRow: row}), nil
 	case db.ScheduleRow:

@@ -143,13 +143,22 @@ func traceNames(raw jsontext.Value) []string {
 	return names
 }
 
-func (h *traceHandler) listTraces(ctx context.Context, in *MessagePath) (*rawReply, error) {
+type tracesInput struct {
+	MessagePath
+	Preview boolParam `query:"preview" doc:"With true, data of more than 16 KiB is null, and data_preview has its beginning." example:"true"`
+}
+
+func (h *traceHandler) listTraces(ctx context.Context, in *tracesInput) (*rawReply, error) {
+	previews, invalid := in.Preview.parse("preview", false)
+	if invalid != nil {
+		return nil, invalid
+	}
 	partition, ok := in.address()
 	if !ok {
 		return &rawReply{ContentType: "application/json", Body: []byte(`{"traces":[]}`)}, nil
 	}
-	args := db.ListTracesParams{PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
-	return h.readJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTraces(ctx, args) })
+	args := db.ListTracePreviewsParams{MaxBytes: maxBytes(previews), PartitionID: partition, TransactionID: in.TransactionID, TenantID: auth.Tenant(ctx)}
+	return h.readJSON(ctx, "trace", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListTracePreviews(ctx, args) })
 }
 
 func (h *traceHandler) listTracesByName(ctx context.Context, in *namedTracesInput) (*rawReply, error) {

@@ -37,7 +37,7 @@ func newDLQListCmd() *cobra.Command {
 				return err
 			}
 			defer c.Close()
-			letters, err := c.DeadLetters(cmd.Context(), f, limit, offset)
+			letters, err := c.DeadLetters(cmd.Context(), f, limit, offset, format.Resolve(cmd.OutOrStdout(), "json") == "table")
 			if err == nil && len(letters) == 0 {
 				err = client.MissingQueue(cmd.Context(), c, f.Queue)
 			}

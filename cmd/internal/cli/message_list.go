@@ -70,6 +70,7 @@ the key.`,
 }
 
 func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r client.BrowseRequest) error {
+	r.Preview = format.Resolve(cmd.OutOrStdout(), "json") == "table"
 	messages, err := c.Messages(cmd.Context(), r)
 	switch {
 	case err != nil:
@@ -134,6 +135,9 @@ func browsedTable(messages []client.BrowsedMessage, r client.BrowseRequest) term
 	for _, m := range messages {
 		if byStatus {
 			m.State = m.Status
+		}
+		if m.PayloadPreview != nil {
+			m.Data, m.Headers = []byte(cmp.Or(*m.PayloadPreview, "(encrypted)")), nil
 		}
 		t.Rows = append(t.Rows, slices.Concat([]string{m.CreatedAt, m.Queue, m.Partition}, group,
 			[]string{m.State, term.OneLine(client.Deref(m.TransactionID), 40), m.PartitionID, valueCell(m.Data, m.Headers, 60)}))

@@ -66,3 +66,17 @@ func TestMessageCommands(t *testing.T) {
 		require.Empty(t, letters(t, backend, queue))
 	}
 }
+
+func TestOnlyTablesShortenLargePayloads(t *testing.T) {
+	eachBackend(t, func(s session) {
+		payload := `"` + strings.Repeat("0123456789", 2000) + `"`
+		s.pipe(0, payload, "push Q")
+		s.pipe(0, s.run(0, "pop Q --group g --from all -o ndjson"), "ack - --status dlq --error refused")
+		require.Contains(s.t, s.run(0, "message list Q -o table"), `"0123456789`)
+		require.Contains(s.t, s.run(0, "dlq list Q -o table"), "refused")
+		for _, command := range []string{"message list Q", "dlq list Q"} {
+			require.Contains(s.t, s.run(0, command+" -o ndjson"), payload, command)
+		}
+		require.NotContains(s.t, s.run(0, "dlq redrive Q --dry-run"), "null or lost")
+	})
+}

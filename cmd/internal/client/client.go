@@ -62,7 +62,7 @@ type Client interface {
 	// RetryMessage replays the newest dead letter of a message, for all groups or only the one that failed.
 	RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error)
 	// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
-	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error)
+	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error)
 	// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.
 	MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error)
 	// DeadLetterSummary counts the matching dead letters by cause.

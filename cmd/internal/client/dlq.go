@@ -11,18 +11,19 @@ import (
 
 // DeadLetter is a dead letter as the HTTP API returns it.
 type DeadLetter struct {
-	ID            string          `json:"id"`
-	TransactionID string          `json:"transactionId"`
-	PartitionID   string          `json:"partitionId"`
-	Queue         string          `json:"queue"`
-	Partition     string          `json:"partition"`
-	ConsumerGroup string          `json:"consumerGroup"`
-	ErrorMessage  *string         `json:"errorMessage"`
-	RetryCount    int             `json:"retryCount"`
-	FailedAt      time.Time       `json:"failedAt"`
-	Headers       wire.Headers    `json:"headers,omitempty"`
-	Data          json.RawMessage `json:"data"`
-	Stack         string          `json:"stack,omitempty"`
+	ID             string          `json:"id"`
+	TransactionID  string          `json:"transactionId"`
+	PartitionID    string          `json:"partitionId"`
+	Queue          string          `json:"queue"`
+	Partition      string          `json:"partition"`
+	ConsumerGroup  string          `json:"consumerGroup"`
+	ErrorMessage   *string         `json:"errorMessage"`
+	RetryCount     int             `json:"retryCount"`
+	FailedAt       time.Time       `json:"failedAt"`
+	Headers        wire.Headers    `json:"headers,omitempty"`
+	Data           json.RawMessage `json:"data"`
+	Stack          string          `json:"stack,omitempty"`
+	PayloadPreview *string         `json:"payloadPreview,omitempty"` // in place of Data
 }
 
 // DeadLetterFilter selects dead letters. Empty fields match all.
@@ -94,8 +95,8 @@ func collectLetters(next func() (page []DeadLetter, last bool, err error)) (all 
 			return nil, fmt.Errorf("list dead letters: %w", err)
 		}
 		for _, l := range page {
-			if l.Headers = nil; string(l.Data) != "null" {
-				l.Data = nil
+			if l.Headers = nil; string(l.Data) != "null" || l.PayloadPreview != nil {
+				l.Data, l.PayloadPreview = nil, nil
 			}
 			all = append(all, l)
 		}

@@ -15,9 +15,9 @@ import (
 )
 
 // DeadLetters implements Client.
-func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error) {
+func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
 	rows, skip := int32(limit), int32(offset)
-	params := &rest.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Limit: &rows, Offset: &skip}
+	params := &rest.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Limit: &rows, Offset: &skip, Preview: optionalTrue(preview)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListDeadLetters(ctx, params) })
 	if err != nil {
 		return nil, fmt.Errorf("list dead letters: %w", err)
@@ -32,7 +32,7 @@ func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offse
 func (c *HTTP) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
 	params := &rest.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
-		From: formatTime(f.Since), To: formatTime(f.Until), Limit: new(int32(MaxPage))}
+		From: formatTime(f.Since), To: formatTime(f.Until), Limit: new(int32(MaxPage)), Preview: optionalTrue(true)}
 	return collectLetters(func() ([]DeadLetter, bool, error) {
 		var page struct {
 			Messages []DeadLetter `json:"messages"`

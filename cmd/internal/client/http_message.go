@@ -16,7 +16,8 @@ import (
 func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	limit, offset := int32(r.Limit), int32(r.Offset)
 	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
-		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset}
+		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset,
+		Preview: optionalTrue(r.Preview)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListMessages(ctx, params) })
 	if err != nil {
 		return nil, fmt.Errorf("list messages: %w", err)
@@ -26,6 +27,13 @@ func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage,
 	}
 	err = Decode(body, &list)
 	return list.Messages, err
+}
+
+func optionalTrue(flag bool) *string {
+	if !flag {
+		return nil
+	}
+	return new("true")
 }
 
 func timeText(t *time.Time) *string {

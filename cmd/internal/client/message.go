@@ -27,6 +27,7 @@ type BrowsedMessage struct {
 	ConsumerGroups json.RawMessage `json:"consumerGroups,omitempty"` // state per group; not set in lists
 	Headers        wire.Headers    `json:"headers,omitempty"`
 	Data           json.RawMessage `json:"data"`
+	PayloadPreview *string         `json:"payloadPreview,omitempty"` // in place of Data; empty if that is encrypted
 }
 
 // Line encodes the message as one NDJSON line, preserving the payload's bytes.
@@ -51,4 +52,5 @@ type BrowseRequest struct {
 	Group            string // the group that State refers to; empty: the whole queue
 	From, To         *time.Time
 	Limit, Offset    int
+	Preview          bool // large payloads may be replaced by their beginnings
 }

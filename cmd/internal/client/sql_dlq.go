@@ -14,11 +14,11 @@ import (
 )
 
 // DeadLetters implements Client.
-func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int) ([]DeadLetter, error) {
-	arg := db.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), MaxRows: int32(limit), Skip: int32(offset), TenantID: OwnTenant()}
-	var rows []db.DeadLetterRow
+func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
+	arg := db.ListDeadLetterPreviewsParams{MaxChars: previewChars(preview), Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), MaxRows: int32(limit), Skip: int32(offset), TenantID: OwnTenant()}
+	var rows []db.ListDeadLetterPreviewsRow
 	err := c.Run(ctx, RetryIdempotent, func() (err error) {
-		rows, err = c.Queries.ListDeadLetters(ctx, arg)
+		rows, err = c.Queries.ListDeadLetterPreviews(ctx, arg)
 		return err
 	})
 	if err != nil {
@@ -40,9 +40,22 @@ func (c *SQL) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset
 	if err != nil {
 		return nil, fmt.Errorf("read stack traces: %w", err)
 	}
-	letters, err := fromRows[DeadLetter](rows)
+	letters, err := lettersOf(rows, arg.MaxChars)
 	for i := range letters {
 		letters[i].Headers, letters[i].Stack = headers[i], stacks[i]
+	}
+	return letters, err
+}
+
+func lettersOf[Row db.ListDeadLetterPreviewsRow | db.SearchDeadLetterPreviewsRow](found []Row, maxChars *int32) ([]DeadLetter, error) {
+	rows, previews := make([]db.DeadLetterRow, len(found)), make([]*string, len(found))
+	for i := range found {
+		rows[i] = db.DeadLetterRow(found[i])
+		rows[i].Payload, previews[i] = splitPreview(rows[i].Payload, maxChars)
+	}
+	letters, err := fromRows[DeadLetter](rows)
+	for i := range letters {
+		letters[i].PayloadPreview = previews[i]
 	}
 	return letters, err
 }
@@ -55,11 +68,13 @@ func searchParams(f DeadLetterFilter) db.SearchDeadLettersParams {
 
 // MatchingDeadLetters implements Client.
 func (c *SQL) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
-	arg := searchParams(f)
+	s := searchParams(f)
+	arg := db.SearchDeadLetterPreviewsParams{Queue: s.Queue, ConsumerGroup: s.ConsumerGroup, Partition: s.Partition, TransactionID: s.TransactionID,
+		Error: s.Error, Signature: s.Signature, Since: s.Since, Until: s.Until, TenantID: s.TenantID, MaxRows: s.MaxRows, MaxChars: previewChars(true)}
 	return collectLetters(func() ([]DeadLetter, bool, error) {
-		var rows []db.DeadLetterRow
+		var rows []db.SearchDeadLetterPreviewsRow
 		err := c.Run(ctx, RetryIdempotent, func() (err error) {
-			rows, err = c.Queries.SearchDeadLetters(ctx, arg)
+			rows, err = c.Queries.SearchDeadLetterPreviews(ctx, arg)
 			return err
 		})
 		if err != nil {
@@ -68,7 +83,7 @@ func (c *SQL) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]De
 		if len(rows) == MaxPage {
 			arg.AfterFailedAt, arg.AfterID = &rows[MaxPage-1].FailedAt, &rows[MaxPage-1].ID
 		}
-		letters, err := fromRows[DeadLetter](rows)
+		letters, err := lettersOf(rows, arg.MaxChars)
 		return letters, len(rows) < MaxPage, err
 	})
 }

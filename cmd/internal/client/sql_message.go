@@ -12,17 +12,42 @@ import (
 
 // Messages implements Client.
 func (c *SQL) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
-	arg := db.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
+	arg := db.ListMessagePreviewsParams{MaxChars: previewChars(r.Preview), Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
 		ConsumerGroup: Optional(r.Group), State: Optional(r.State), Since: r.From, Until: r.To, MaxRows: int32(r.Limit), Skip: int32(r.Offset), TenantID: OwnTenant()}
-	var rows []db.MessageRow
+	var found []db.ListMessagePreviewsRow
 	err := c.Run(ctx, RetryIdempotent, func() (err error) {
-		rows, err = c.Queries.ListMessages(ctx, arg)
+		found, err = c.Queries.ListMessagePreviews(ctx, arg)
 		return err
 	})
 	if err != nil {
 		return nil, fmt.Errorf("list messages: %w", err)
 	}
-	return c.browsed(ctx, rows)
+	rows, previews := make([]db.MessageRow, len(found)), make([]*string, len(found))
+	for i := range found {
+		rows[i] = db.MessageRow(found[i])
+		rows[i].Payload, previews[i] = splitPreview(rows[i].Payload, arg.MaxChars)
+	}
+	messages, err := c.browsed(ctx, rows)
+	for i := range messages {
+		messages[i].PayloadPreview = previews[i]
+	}
+	return messages, err
+}
+
+// previewChars returns how much of each payload a list reads, or nil for all.
+func previewChars(preview bool) *int32 {
+	if !preview {
+		return nil
+	}
+	return new(int32(16 << 10))
+}
+
+// splitPreview replaces a payload that may have been cut by null and its preview.
+func splitPreview(payload *string, maxChars *int32) (whole, preview *string) {
+	if maxChars == nil || len(Deref(payload)) < int(*maxChars) {
+		return payload, nil
+	}
+	return new("null"), payload
 }
 
 // browsed converts rows and adds their headers.

@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen.log_queue_depth_v1(
     p_queue text,
     p_group text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
-    p_max_partitions integer DEFAULT NULL
+    p_max_partitions integer DEFAULT NULL,
+    p_list_partitions boolean DEFAULT true
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -19,7 +20,7 @@ DECLARE
     v_group text := nullif(p_group, '');
     r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
     v_conflation boolean := queen._conflates(r_queue.id, v_group);
-    v_pending_only boolean := queen._is_wide(r_queue.id, p_max_partitions);
+    v_pending_only boolean := NOT p_list_partitions OR queen._is_wide(r_queue.id, p_max_partitions);
     -- A group without a subscription has messages pending even in finished partitions.
     v_is_subscribed boolean := v_group IS NULL OR queen._subscribed_groups(r_queue.id, v_group) <> '{}';
     v_approximate boolean := EXISTS (SELECT FROM queen._too_large_to_count(ARRAY[r_queue.id]))
@@ -42,7 +43,7 @@ BEGIN
             'pending', b.pending,
             'processing', b.processing,
             'ready', b.pending - b.processing - b.backing_off,
-            'retrying', b.retrying) ORDER BY b.name COLLATE "C"), '[]') AS partitions
+            'retrying', b.retrying) ORDER BY b.name COLLATE "C") FILTER (WHERE p_list_partitions), '[]') AS partitions
     INTO r
     FROM (
         SELECT x.*, least(coalesce(t.retrying, 0), x.pending - x.processing) AS retrying,
@@ -93,8 +94,8 @@ BEGIN
         'retrying', r.retrying,
         'approximate', v_approximate);
 END $$;
-COMMENT ON FUNCTION queen.log_queue_depth_v1(text, text, uuid, integer) IS
+COMMENT ON FUNCTION queen.log_queue_depth_v1(text, text, uuid, integer, boolean) IS
 'Returns the backlog of a queue, in total and per partition. pending counts unconsumed messages, processing those '
 'under an active lease, and ready the others that are not in a back-off. retrying counts those that have this state as '
 'a job, during their back-off and after it. The counts are for p_group, or by default for the slowest group. In a queue with more than p_max_partitions, it lists only the '
-'partitions with pending messages. If approximate is true, the totals are stored or estimated, and the partitions a sample.';
+'partitions with pending messages, and without p_list_partitions none. If approximate is true, the totals are stored or estimated, and the partitions a sample.';

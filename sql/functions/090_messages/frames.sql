@@ -10,12 +10,15 @@ LANGUAGE sql STABLE AS $$
     LIMIT 1
 $$;
 
--- Returns the message at an offset with its stored payload as a string, or no row if there is none.
+-- Returns the message at an offset with its stored payload as a string, or no row if there is none. A payload of more than
+-- p_max_bytes is replaced by a preview, which includes the first occurrence of p_text.
 CREATE OR REPLACE FUNCTION queen._stored_message(
     p_queue text,
     p_partition text,
     p_partition_id uuid,
-    p_offset bigint
+    p_offset bigint,
+    p_max_bytes integer DEFAULT NULL,
+    p_text text DEFAULT NULL
 ) RETURNS SETOF json
 LANGUAGE sql STABLE AS $$
     SELECT json_build_object(
@@ -30,14 +33,27 @@ LANGUAGE sql STABLE AS $$
         'producerSub', s.producer_subs[m.pos],
         'headers', s.headers[m.pos]::json,
         'createdAt', queen._utc_ms(s.created_at),
-        'payload', s.payloads[m.pos])
+        'payload', CASE WHEN NOT v.is_cut THEN v.payload END,
+        'payloadPreview', CASE WHEN v.is_cut THEN queen._preview(v.payload, p_text) END)
     FROM queen._segment_at(p_partition_id, p_offset) s
     CROSS JOIN LATERAL (
         SELECT queen._frame_position(s, p_offset) AS pos,
             queen._message_id(s.id_base, s.message_ids, p_offset - s.base_offset) AS id
     ) m
+    CROSS JOIN LATERAL (
+        SELECT x.payload, (octet_length(x.payload) > p_max_bytes) IS TRUE AS is_cut FROM (SELECT s.payloads[m.pos] OFFSET 0) x (payload)
+    ) v
     WHERE m.pos IS NOT NULL
 $$;
+
+-- Returns the beginning of a large text, or the part around p_around if that comes later.
+CREATE OR REPLACE FUNCTION queen._preview(p_text text, p_around text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_at integer := strpos(p_text, p_around);
+BEGIN
+    RETURN CASE WHEN v_at > 100 THEN '...' || substr(p_text, v_at - 40, 1001) ELSE left(p_text, 1001) END;
+END $$;
 
 -- Returns JSON text as jsonb, or NULL if that type cannot hold it.
 CREATE OR REPLACE FUNCTION queen._as_jsonb(p_text text) RETURNS jsonb

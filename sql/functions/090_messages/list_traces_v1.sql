@@ -1,8 +1,4 @@
-/*
- * Lists the traces of one message.
- *
- * Bounds:    the first 1000 traces.
- */
+-- Lists the traces of one message. The bounds are those of log_list_traces_v1.
 CREATE OR REPLACE FUNCTION queen.list_traces_v1(
     p_partition_id uuid,
     p_transaction_id text,
@@ -10,20 +6,8 @@ CREATE OR REPLACE FUNCTION queen.list_traces_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-DECLARE
-    v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
-    RETURN (
-        SELECT json_build_object('traces', coalesce(json_agg(queen._trace_document(x.t, '{}')
-            ORDER BY (x.t).created_at, (x.t).id), '[]'))
-        FROM (
-            SELECT t FROM queen.message_traces t
-            WHERE t.partition_id = p_partition_id
-              AND hashtextextended(t.transaction_id, 0) = hashtextextended(p_transaction_id COLLATE "C", 0)
-              AND t.transaction_id = p_transaction_id AND t.tenant_id = v_tenant
-            ORDER BY t.created_at, t.id
-            LIMIT 1000
-        ) x);
+    RETURN queen.log_list_traces_v1(p_partition_id, p_transaction_id, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.list_traces_v1(uuid, text, uuid) IS
 'Returns the first 1000 traces of a message, oldest first. Traces remain after the message or its queue is deleted.';

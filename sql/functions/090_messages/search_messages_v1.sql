@@ -1,10 +1,4 @@
-/*
- * Performs one step of a search through the log.
- *
- * Isolation: any; all reads use one snapshot.
- * Bounds:    as _search_partition, where a partition costs at least one unit; returns about 4 MiB at most.
- * Raises:    QN400 for an invalid order, limit, cursor, offset or match; QN404 for an unknown queue.
- */
+-- Performs one step of a search through the log. Isolation, bounds and errors are those of log_search_messages_v1.
 CREATE OR REPLACE FUNCTION queen.search_messages_v1(
     p_queue text DEFAULT NULL,
     p_partition text DEFAULT NULL,
@@ -23,76 +17,9 @@ CREATE OR REPLACE FUNCTION queen.search_messages_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-DECLARE
-    v_tenant uuid := queen._tenant(p_tenant_id);
-    r_after record := queen._parse_page(p_order, '{newest,oldest}', p_limit, p_after);
-    v_newest boolean := p_order = 'newest';
-    v_budget bigint := greatest(p_budget, 1);
-    v_match jsonb := queen._as_jsonb(p_match::text);
-    v_messages json[] := '{}';
-    v_bytes bigint := 0;
-    v_partitions bigint := 0;
-    v_at bigint;
-    v_low bigint;
-    v_high bigint;
-    v_next text;
-    r_queue record;
-    r_part queen.partition_head;
-    r_found record;
 BEGIN
-    IF p_offset IS NOT NULL AND num_nulls(p_queue, p_partition) > 0 THEN
-        PERFORM queen._raise('QN400', 'offset requires a queue and a partition', 'offset');
-    ELSIF p_match IS NOT NULL AND v_match IS NULL THEN
-        PERFORM queen._raise('QN400', 'match must be JSON that the type jsonb accepts', 'match');
-    ELSIF p_queue IS NOT NULL THEN
-        PERFORM queen._find_queue(p_queue, v_tenant);
-    END IF;
-    -- Loops read both indexes in name order, and only as far as the budget reaches.
-    <<queues>>
-    FOR r_queue IN
-        SELECT q.id, q.name FROM queen.queues q
-        WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL
-          AND q.name >= greatest(p_queue, r_after.name, '' COLLATE "C")
-        ORDER BY q.name
-    LOOP
-        EXIT WHEN r_queue.name <> p_queue;
-        FOR r_part IN
-            SELECT h.* FROM queen.partition_head h
-            WHERE h.queue_id = r_queue.id AND h.name
-                >= greatest(p_partition, CASE WHEN r_queue.name = r_after.name THEN r_after.subname END, '' COLLATE "C")
-            ORDER BY h.name
-        LOOP
-            EXIT WHEN r_part.name <> p_partition;
-            v_at := CASE WHEN (r_queue.name, r_part.name) = (r_after.name, r_after.subname) THEN r_after.rank
-                ELSE coalesce(p_offset, CASE WHEN v_newest THEN r_part.head_offset ELSE 0 END) END;
-            IF v_budget <= 0 THEN
-                v_next := queen._page_cursor(p_order, v_at, r_queue.name, r_part.name);
-                EXIT queues;
-            END IF;
-            v_partitions := v_partitions + 1;
-            v_low := greatest(CASE WHEN NOT v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
-                r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_from, '-infinity')));
-            v_high := least(CASE WHEN v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
-                r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_to, 'infinity')) - 1);
-            r_found := queen._search_partition(r_part.id, v_low, v_high, r_part.txns_start, v_newest,
-                p_transaction_id, p_key, p_text, v_match, p_limit - cardinality(v_messages), v_budget);
-            v_budget := v_budget - greatest(r_found.cost, 1);
-            FOREACH v_at IN ARRAY r_found.offsets LOOP
-                IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN
-                    r_found.next_offset := v_at;
-                    EXIT;
-                END IF;
-                v_messages := v_messages
-                    || (SELECT m FROM queen._stored_message(r_queue.name, r_part.name, r_part.id, v_at) m);
-                v_bytes := v_bytes + octet_length(v_messages[cardinality(v_messages)]::text);
-            END LOOP;
-            IF r_found.next_offset IS NOT NULL THEN
-                v_next := queen._page_cursor(p_order, r_found.next_offset, r_queue.name, r_part.name);
-                EXIT queues;
-            END IF;
-        END LOOP;
-    END LOOP;
-    RETURN json_build_object('messages', v_messages, 'scannedPartitions', v_partitions, 'next', v_next);
+    RETURN queen.log_search_messages_v1(p_queue, p_partition, p_transaction_id, p_key, p_text, p_from, p_to, p_offset, p_order, p_limit,
+        p_after, p_budget, p_tenant_id, p_match);
 END $$;
 COMMENT ON FUNCTION queen.search_messages_v1(text, text, text, text, text, timestamptz, timestamptz, bigint, text,
     integer, text, integer, uuid, json) IS
@@ -100,18 +27,3 @@ COMMENT ON FUNCTION queen.search_messages_v1(text, text, text, text, text, times
 'JSON that the payload must contain, as with @>. p_order is '
 'newest or oldest. A call examines at most p_budget segments. Pass the result''s next as p_after until it is null, '
 'even after a result without messages.';
-
--- Returns the first offset of a partition stored at or after p_at, or the head + 1.
-CREATE OR REPLACE FUNCTION queen._offset_at_time(
-    p_partition_id uuid,
-    p_log_start bigint,
-    p_head bigint,
-    p_oldest timestamptz,
-    p_newest timestamptz,
-    p_at timestamptz
-) RETURNS bigint
-LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_at <= p_oldest THEN p_log_start
-                WHEN p_at > p_newest THEN p_head + 1
-                ELSE coalesce(queen._first_base_since(p_partition_id, p_log_start, p_head, p_at), p_head + 1) END
-$$;

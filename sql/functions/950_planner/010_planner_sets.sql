@@ -49,7 +49,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_replay_spool_v1', 'log_restore_v1', 'log_sink_read_v1', 'log_touch_groups_v1',
             'log_transaction_v2', 'pop_discovery_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
             'put_stream_state_v1', 'read_v1', 'replay_dead_letter_v1', 'retry_message_v1', 'schedule_v1',
-            'search_messages_v1', 'verify_partitions_v1']),
+            'log_search_messages_v1', 'verify_partitions_v1']),
 
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
@@ -85,7 +85,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_report_worker_v1', 'log_request_announcements_v1', 'log_restore_v1', 'log_retention_due_v1',
             'log_seconds_until_timer_v1', 'log_touch_groups_v1', 'log_walk_watermarks_step_v1', 'push_many_v1',
             'push_many_v2', 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v2', 'replay_dead_letter_v1',
-            'retry_message_v1', 'search_messages_v1', 'verify_partitions_v1']),
+            'retry_message_v1', 'log_search_messages_v1', 'verify_partitions_v1']),
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
@@ -113,7 +113,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_repair_searches_step_v1', 'log_restore_v1', 'log_seconds_until_ready_v1',
             'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_sink_read_v2', 'log_subscribe_v1',
             'pop_discovery_v2', 'pop_v1', 'pop_v2', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
-            'search_messages_v1', 'verify_partitions_v1']),
+            'log_search_messages_v1', 'verify_partitions_v1']),
 
         -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues. For
         -- example, statistics from a time with one queue would make the planner scan all partitions for each queue.
@@ -173,7 +173,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_retention_due_v1', 'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_touch_groups_v1',
             'log_walk_watermarks_step_v1', 'message_mode_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
             'put_stream_state_v1', 'read_v2', 'repair_clock_v1', 'repair_sequences_v1', 'replay_dead_letter_v1',
-            'retry_message_v1', 'search_dead_letters_v1', 'search_messages_v1', 'set_group_controls_v1',
+            'retry_message_v1', 'search_dead_letters_v1', 'log_search_messages_v1', 'set_group_controls_v1',
             'summarize_dead_letters_v1', 'verify_orphans_v1', 'verify_partitions_v1', 'verify_v1'])
     ) s (name, settings, functions)
 $$;

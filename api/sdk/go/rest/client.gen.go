@@ -1073,8 +1073,11 @@ type BrowsedMessage struct {
 	Payload json.RawMessage `json:"payload"`
 
 	// PayloadAvailable false: the stored payload cannot be read; id, transactionId and data are null.
-	PayloadAvailable bool    `json:"payloadAvailable"`
-	ProducerSub      *string `json:"producerSub"`
+	PayloadAvailable bool `json:"payloadAvailable"`
+
+	// PayloadPreview With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+	PayloadPreview *string `json:"payloadPreview,omitempty"`
+	ProducerSub    *string `json:"producerSub"`
 
 	// Queue Example: orders
 	Queue string `json:"queue"`
@@ -1641,6 +1644,9 @@ type DeadLetter struct {
 
 	// PartitionID Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID openapi_types.UUID `json:"partitionId"`
+
+	// PayloadPreview With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+	PayloadPreview *string `json:"payloadPreview,omitempty"`
 
 	// ProducerSub Always null here; a redrive keeps it.
 	ProducerSub *string `json:"producerSub"`
@@ -3671,6 +3677,9 @@ type NamedTrace struct {
 	ConsumerGroup string          `json:"consumer_group"`
 	CreatedAt     time.Time       `json:"created_at"`
 	Data          json.RawMessage `json:"data"`
+
+	// DataPreview With the parameter preview, the beginning of large data, which is then null.
+	DataPreview *string `json:"data_preview,omitempty"`
 
 	// EventType Example: info
 	EventType string             `json:"event_type"`
@@ -6548,7 +6557,10 @@ type StoredMessage struct {
 	// Partition Example: customer-17
 	Partition   string             `json:"partition"`
 	PartitionID openapi_types.UUID `json:"partitionId"`
-	ProducerSub *string            `json:"producerSub"`
+
+	// PayloadPreview With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+	PayloadPreview *string `json:"payloadPreview,omitempty"`
+	ProducerSub    *string `json:"producerSub"`
 
 	// Queue Example: orders
 	Queue   string  `json:"queue"`
@@ -7478,6 +7490,9 @@ type Trace struct {
 	CreatedAt     time.Time       `json:"created_at"`
 	Data          json.RawMessage `json:"data"`
 
+	// DataPreview With the parameter preview, the beginning of large data, which is then null.
+	DataPreview *string `json:"data_preview,omitempty"`
+
 	// EventType Example: info
 	EventType  string             `json:"event_type"`
 	ID         openapi_types.UUID `json:"id"`
@@ -8359,6 +8374,9 @@ type ListDeadLettersParams struct {
 
 	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
+
+	// Preview With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // SearchDeadLettersParams defines parameters for SearchDeadLetters.
@@ -8392,6 +8410,9 @@ type SearchDeadLettersParams struct {
 
 	// After The value of next from the previous page.
 	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Preview With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // SummarizeDeadLettersParams defines parameters for SummarizeDeadLetters.
@@ -8570,6 +8591,9 @@ type ListMessagesParams struct {
 
 	// State Only with this state: pending, processing, completed, canceled or dead_letter.
 	State *string `form:"state,omitempty" json:"state,omitempty"`
+
+	// Preview With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // GetLatestParams defines parameters for GetLatest.
@@ -8621,6 +8645,9 @@ type SearchMessagesParams struct {
 
 	// After The value of next from the previous page.
 	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Preview With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // RetryMessage500JSONResponseBody defines parameters for RetryMessage.
@@ -8801,6 +8828,9 @@ type GetQueueDepthParams struct {
 
 	// MaxPartitions In a queue with more partitions, list only those with pending messages.
 	MaxPartitions *int32 `form:"maxPartitions,omitempty" json:"maxPartitions,omitempty"`
+
+	// Partitions With false, the response has only the totals, and its list of partitions is empty.
+	Partitions *string `form:"partitions,omitempty" json:"partitions,omitempty"`
 }
 
 // ListPartitionsParams defines parameters for ListPartitions.
@@ -9050,6 +9080,12 @@ type ListTraceNamesParams struct {
 
 	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
+}
+
+// ListTracesParams defines parameters for ListTraces.
+type ListTracesParams struct {
+	// Preview With true, data of more than 16 KiB is null, and data_preview has its beginning.
+	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // ListStreamPartitionsParams defines parameters for ListStreamPartitions.
@@ -10957,7 +10993,7 @@ type ClientInterface interface {
 	// Returns an empty list if there are no traces, whether or not the message exists.
 	//
 	// Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-	ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
+	ListTraces(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// TransactionWithBody Store and acknowledge messages, all or nothing
 	//
@@ -14259,8 +14295,8 @@ func (c *Client) ListTraceNames(ctx context.Context, params *ListTraceNamesParam
 // Returns an empty list if there are no traces, whether or not the message exists.
 //
 // Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-func (c *Client) ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
-	req, err := NewListTracesRequest(c.Server, partitionID, transactionID)
+func (c *Client) ListTraces(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListTracesRequest(c.Server, partitionID, transactionID, params)
 	if err != nil {
 		return nil, err
 	}
@@ -16843,6 +16879,18 @@ func NewListDeadLettersRequest(server string, params *ListDeadLettersParams) (*h
 
 		}
 
+		if params.Preview != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -17076,6 +17124,18 @@ func NewSearchDeadLettersRequest(server string, params *SearchDeadLettersParams)
 		if params.After != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Preview != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -18667,6 +18727,18 @@ func NewListMessagesRequest(server string, params *ListMessagesParams) (*http.Re
 
 		}
 
+		if params.Preview != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -18914,6 +18986,18 @@ func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*htt
 		if params.After != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Preview != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -20508,6 +20592,18 @@ func NewGetQueueDepthRequest(server string, queue string, params *GetQueueDepthP
 		if params.MaxPartitions != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "maxPartitions", *params.MaxPartitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partitions != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partitions", *params.Partitions, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -23053,7 +23149,7 @@ func NewListTraceNamesRequest(server string, params *ListTraceNamesParams) (*htt
 }
 
 // NewListTracesRequest constructs an http.Request for the ListTraces method
-func NewListTracesRequest(server string, partitionID string, transactionID string) (*http.Request, error) {
+func NewListTracesRequest(server string, partitionID string, transactionID string, params *ListTracesParams) (*http.Request, error) {
 	var err error
 
 	var pathParam0 string
@@ -23083,6 +23179,33 @@ func NewListTracesRequest(server string, partitionID string, transactionID strin
 	queryURL, err := serverURL.Parse(operationPath)
 	if err != nil {
 		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Preview != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
 	}
 
 	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
@@ -25514,7 +25637,7 @@ type ClientWithResponsesInterface interface {
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-	ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*ListTracesReply, error)
+	ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*ListTracesReply, error)
 
 	// TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 	//
@@ -44141,8 +44264,8 @@ func (c *ClientWithResponses) ListTraceNamesWithResponse(ctx context.Context, pa
 // Returns a wrapper object for the known response body format(s).
 //
 // Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*ListTracesReply, error) {
-	rsp, err := c.ListTraces(ctx, partitionID, transactionID, reqEditors...)
+func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*ListTracesReply, error) {
+	rsp, err := c.ListTraces(ctx, partitionID, transactionID, params, reqEditors...)
 	if err != nil {
 		return nil, err
 	}

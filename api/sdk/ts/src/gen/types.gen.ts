@@ -244,6 +244,10 @@ export type BrowsedMessage = {
      * false: the stored payload cannot be read; id, transactionId and data are null.
      */
     payloadAvailable: boolean;
+    /**
+     * With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+     */
+    payloadPreview?: string;
     producerSub: string | null;
     queue: string;
     queuePath: string;
@@ -784,6 +788,10 @@ export type DeadLetter = {
     offset?: number;
     partition: string;
     partitionId: string;
+    /**
+     * With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+     */
+    payloadPreview?: string;
     /**
      * Always null here; a redrive keeps it.
      */
@@ -2819,6 +2827,10 @@ export type NamedTrace = {
     consumer_group: string;
     created_at: string;
     data: unknown;
+    /**
+     * With the parameter preview, the beginning of large data, which is then null.
+     */
+    data_preview?: string;
     event_type: string;
     id: string;
     /**
@@ -5422,6 +5434,10 @@ export type StoredMessage = {
     offset: number;
     partition: string;
     partitionId: string;
+    /**
+     * With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted.
+     */
+    payloadPreview?: string;
     producerSub: string | null;
     queue: string;
     traceId: string | null;
@@ -6403,6 +6419,10 @@ export type Trace = {
     consumer_group: string;
     created_at: string;
     data: unknown;
+    /**
+     * With the parameter preview, the beginning of large data, which is then null.
+     */
+    data_preview?: string;
     event_type: string;
     id: string;
     trace_names: Array<string>;
@@ -8987,6 +9007,10 @@ export type ListDeadLettersData = {
          * Number of rows to skip.
          */
         offset?: number;
+        /**
+         * With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+         */
+        preview?: string;
     };
     url: '/api/v1/dlq';
 };
@@ -9185,6 +9209,10 @@ export type SearchDeadLettersData = {
          * The value of next from the previous page.
          */
         after?: string;
+        /**
+         * With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+         */
+        preview?: string;
     };
     url: '/api/v1/dlq/search';
 };
@@ -10720,6 +10748,10 @@ export type ListMessagesData = {
          * Only with this state: pending, processing, completed, canceled or dead_letter.
          */
         state?: string;
+        /**
+         * With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+         */
+        preview?: string;
     };
     url: '/api/v1/messages';
 };
@@ -10880,6 +10912,10 @@ export type SearchMessagesData = {
          * The value of next from the previous page.
          */
         after?: string;
+        /**
+         * With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
+         */
+        preview?: string;
     };
     url: '/api/v1/messages/search';
 };
@@ -12491,6 +12527,10 @@ export type GetQueueDepthData = {
          * In a queue with more partitions, list only those with pending messages.
          */
         maxPartitions?: number;
+        /**
+         * With false, the response has only the totals, and its list of partitions is empty.
+         */
+        partitions?: string;
     };
     url: '/api/v1/resources/queues/{queue}/depth';
 };
@@ -15149,7 +15189,12 @@ export type ListTracesData = {
          */
         transactionId: string;
     };
-    query?: never;
+    query?: {
+        /**
+         * With true, data of more than 16 KiB is null, and data_preview has its beginning.
+         */
+        preview?: string;
+    };
     url: '/api/v1/traces/{partitionId}/{transactionId}';
 };
 

@@ -52,6 +52,8 @@ class BrowsedMessage:
         state (str | Unset): pending, processing, completed, canceled or dead_letter, for the requested group or as the
             queue's counts define them.
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
+        payload_preview (str | Unset): With the parameter preview, a part of a large payload, whose data is then null.
+            Empty if it is encrypted.
     """
 
     bus_status: BusStatus
@@ -77,6 +79,7 @@ class BrowsedMessage:
     is_encrypted: bool | Unset = UNSET
     state: str | Unset = UNSET
     headers: Any | Unset = UNSET
+    payload_preview: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -137,6 +140,8 @@ class BrowsedMessage:
 
         headers = self.headers
 
+        payload_preview = self.payload_preview
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -169,6 +174,8 @@ class BrowsedMessage:
             field_dict["state"] = state
         if headers is not UNSET:
             field_dict["headers"] = headers
+        if payload_preview is not UNSET:
+            field_dict["payloadPreview"] = payload_preview
 
         return field_dict
 
@@ -265,6 +272,8 @@ class BrowsedMessage:
 
         headers = d.pop("headers", UNSET)
 
+        payload_preview = d.pop("payloadPreview", UNSET)
+
         browsed_message = cls(
             bus_status=bus_status,
             created_at=created_at,
@@ -289,6 +298,7 @@ class BrowsedMessage:
             is_encrypted=is_encrypted,
             state=state,
             headers=headers,
+            payload_preview=payload_preview,
         )
 
         browsed_message.additional_properties = d

@@ -37,6 +37,8 @@ class DeadLetter:
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
         stack (str | Unset): Stack trace of the last failure. Absent if the consumer sent none.
         key (str | Unset): The message key. Absent if the message has none.
+        payload_preview (str | Unset): With the parameter preview, a part of a large payload, whose data is then null.
+            Empty if it is encrypted.
     """
 
     consumer_group: str
@@ -56,6 +58,7 @@ class DeadLetter:
     headers: Any | Unset = UNSET
     stack: str | Unset = UNSET
     key: str | Unset = UNSET
+    payload_preview: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -95,6 +98,8 @@ class DeadLetter:
 
         key = self.key
 
+        payload_preview = self.payload_preview
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -123,6 +128,8 @@ class DeadLetter:
             field_dict["stack"] = stack
         if key is not UNSET:
             field_dict["key"] = key
+        if payload_preview is not UNSET:
+            field_dict["payloadPreview"] = payload_preview
 
         return field_dict
 
@@ -173,6 +180,8 @@ class DeadLetter:
 
         key = d.pop("key", UNSET)
 
+        payload_preview = d.pop("payloadPreview", UNSET)
+
         dead_letter = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -191,6 +200,7 @@ class DeadLetter:
             headers=headers,
             stack=stack,
             key=key,
+            payload_preview=payload_preview,
         )
 
         dead_letter.additional_properties = d

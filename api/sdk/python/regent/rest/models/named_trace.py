@@ -8,6 +8,8 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 from . import _restorable
 
 T = TypeVar("T", bound="NamedTrace")
@@ -30,6 +32,7 @@ class NamedTrace:
         trace_names (list[str]):
         transaction_id (str):
         worker_id (str):
+        data_preview (str | Unset): With the parameter preview, the beginning of large data, which is then null.
     """
 
     consumer_group: str
@@ -44,6 +47,7 @@ class NamedTrace:
     trace_names: list[str]
     transaction_id: str
     worker_id: str
+    data_preview: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -74,6 +78,8 @@ class NamedTrace:
 
         worker_id = self.worker_id
 
+        data_preview = self.data_preview
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -92,6 +98,8 @@ class NamedTrace:
                 "worker_id": worker_id,
             }
         )
+        if data_preview is not UNSET:
+            field_dict["data_preview"] = data_preview
 
         return field_dict
 
@@ -137,6 +145,8 @@ class NamedTrace:
 
         worker_id = d.pop("worker_id")
 
+        data_preview = d.pop("data_preview", UNSET)
+
         named_trace = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -150,6 +160,7 @@ class NamedTrace:
             trace_names=trace_names,
             transaction_id=transaction_id,
             worker_id=worker_id,
+            data_preview=data_preview,
         )
 
         named_trace.additional_properties = d

@@ -33,6 +33,8 @@ class StoredMessage:
         trace_id (None | str):
         transaction_id (str):
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
+        payload_preview (str | Unset): With the parameter preview, a part of a large payload, whose data is then null.
+            Empty if it is encrypted.
     """
 
     created_at: datetime.datetime
@@ -48,6 +50,7 @@ class StoredMessage:
     trace_id: None | str
     transaction_id: str
     headers: Any | Unset = UNSET
+    payload_preview: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -80,6 +83,8 @@ class StoredMessage:
 
         headers = self.headers
 
+        payload_preview = self.payload_preview
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -100,6 +105,8 @@ class StoredMessage:
         )
         if headers is not UNSET:
             field_dict["headers"] = headers
+        if payload_preview is not UNSET:
+            field_dict["payloadPreview"] = payload_preview
 
         return field_dict
 
@@ -147,6 +154,8 @@ class StoredMessage:
 
         headers = d.pop("headers", UNSET)
 
+        payload_preview = d.pop("payloadPreview", UNSET)
+
         stored_message = cls(
             created_at=created_at,
             data=data,
@@ -161,6 +170,7 @@ class StoredMessage:
             trace_id=trace_id,
             transaction_id=transaction_id,
             headers=headers,
+            payload_preview=payload_preview,
         )
 
         stored_message.additional_properties = d

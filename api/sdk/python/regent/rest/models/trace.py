@@ -8,6 +8,8 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 from . import _restorable
 
 T = TypeVar("T", bound="Trace")
@@ -25,6 +27,7 @@ class Trace:
         id (UUID):
         trace_names (list[str]):
         worker_id (str):
+        data_preview (str | Unset): With the parameter preview, the beginning of large data, which is then null.
     """
 
     consumer_group: str
@@ -34,6 +37,7 @@ class Trace:
     id: UUID
     trace_names: list[str]
     worker_id: str
+    data_preview: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -51,6 +55,8 @@ class Trace:
 
         worker_id = self.worker_id
 
+        data_preview = self.data_preview
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -64,6 +70,8 @@ class Trace:
                 "worker_id": worker_id,
             }
         )
+        if data_preview is not UNSET:
+            field_dict["data_preview"] = data_preview
 
         return field_dict
 
@@ -84,6 +92,8 @@ class Trace:
 
         worker_id = d.pop("worker_id")
 
+        data_preview = d.pop("data_preview", UNSET)
+
         trace = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -92,6 +102,7 @@ class Trace:
             id=id,
             trace_names=trace_names,
             worker_id=worker_id,
+            data_preview=data_preview,
         )
 
         trace.additional_properties = d

@@ -24,6 +24,7 @@ def _get_kwargs(
     offset: int | Unset = 0,
     consumer_group: str | Unset = UNSET,
     state: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -50,6 +51,8 @@ def _get_kwargs(
     params["consumerGroup"] = consumer_group
 
     params["state"] = state
+
+    params["preview"] = preview
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -132,6 +135,7 @@ def sync_detailed(
     offset: int | Unset = 0,
     consumer_group: str | Unset = UNSET,
     state: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
@@ -154,6 +158,8 @@ def sync_detailed(
             to it.
         state (str | Unset): Only with this state: pending, processing, completed, canceled or
             dead_letter.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -176,6 +182,7 @@ def sync_detailed(
         offset=offset,
         consumer_group=consumer_group,
         state=state,
+        preview=preview,
     )
 
     response = client.get_httpx_client().request(
@@ -200,6 +207,7 @@ def sync(
     offset: int | Unset = 0,
     consumer_group: str | Unset = UNSET,
     state: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
@@ -222,6 +230,8 @@ def sync(
             to it.
         state (str | Unset): Only with this state: pending, processing, completed, canceled or
             dead_letter.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -245,6 +255,7 @@ def sync(
         offset=offset,
         consumer_group=consumer_group,
         state=state,
+        preview=preview,
     ).parsed
 
 
@@ -263,6 +274,7 @@ async def asyncio_detailed(
     offset: int | Unset = 0,
     consumer_group: str | Unset = UNSET,
     state: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[Error | MessageList]:
     """Browse messages, newest first
 
@@ -285,6 +297,8 @@ async def asyncio_detailed(
             to it.
         state (str | Unset): Only with this state: pending, processing, completed, canceled or
             dead_letter.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -307,6 +321,7 @@ async def asyncio_detailed(
         offset=offset,
         consumer_group=consumer_group,
         state=state,
+        preview=preview,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -329,6 +344,7 @@ async def asyncio(
     offset: int | Unset = 0,
     consumer_group: str | Unset = UNSET,
     state: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Error | MessageList | None:
     """Browse messages, newest first
 
@@ -351,6 +367,8 @@ async def asyncio(
             to it.
         state (str | Unset): Only with this state: pending, processing, completed, canceled or
             dead_letter.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -375,5 +393,6 @@ async def asyncio(
             offset=offset,
             consumer_group=consumer_group,
             state=state,
+            preview=preview,
         )
     ).parsed

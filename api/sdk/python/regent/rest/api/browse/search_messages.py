@@ -24,6 +24,7 @@ def _get_kwargs(
     order: str | Unset = "newest",
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -50,6 +51,8 @@ def _get_kwargs(
     params["limit"] = limit
 
     params["after"] = after
+
+    params["preview"] = preview
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -137,6 +140,7 @@ def sync_detailed(
     order: str | Unset = "newest",
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[Error | MessageSearchPage]:
     """Search messages by transaction id, key, content or time
 
@@ -161,6 +165,8 @@ def sync_detailed(
             Default: 'newest'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -183,6 +189,7 @@ def sync_detailed(
         order=order,
         limit=limit,
         after=after,
+        preview=preview,
     )
 
     response = client.get_httpx_client().request(
@@ -207,6 +214,7 @@ def sync(
     order: str | Unset = "newest",
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Error | MessageSearchPage | None:
     """Search messages by transaction id, key, content or time
 
@@ -231,6 +239,8 @@ def sync(
             Default: 'newest'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -254,6 +264,7 @@ def sync(
         order=order,
         limit=limit,
         after=after,
+        preview=preview,
     ).parsed
 
 
@@ -272,6 +283,7 @@ async def asyncio_detailed(
     order: str | Unset = "newest",
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[Error | MessageSearchPage]:
     """Search messages by transaction id, key, content or time
 
@@ -296,6 +308,8 @@ async def asyncio_detailed(
             Default: 'newest'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -318,6 +332,7 @@ async def asyncio_detailed(
         order=order,
         limit=limit,
         after=after,
+        preview=preview,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -340,6 +355,7 @@ async def asyncio(
     order: str | Unset = "newest",
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Error | MessageSearchPage | None:
     """Search messages by transaction id, key, content or time
 
@@ -364,6 +380,8 @@ async def asyncio(
             Default: 'newest'.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -388,5 +406,6 @@ async def asyncio(
             order=order,
             limit=limit,
             after=after,
+            preview=preview,
         )
     ).parsed

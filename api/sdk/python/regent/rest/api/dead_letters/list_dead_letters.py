@@ -16,6 +16,7 @@ def _get_kwargs(
     consumer_group: str | Unset = UNSET,
     limit: int | Unset = 100,
     offset: int | Unset = 0,
+    preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -26,6 +27,8 @@ def _get_kwargs(
     params["limit"] = limit
 
     params["offset"] = offset
+
+    params["preview"] = preview
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -100,6 +103,7 @@ def sync_detailed(
     consumer_group: str | Unset = UNSET,
     limit: int | Unset = 100,
     offset: int | Unset = 0,
+    preview: str | Unset = UNSET,
 ) -> Response[DeadLetterList | Error]:
     """List dead letters, newest first
 
@@ -111,6 +115,8 @@ def sync_detailed(
         consumer_group (str | Unset): Only those of this group.
         limit (int | Unset): Page size, at most 1000. Default: 100.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -125,6 +131,7 @@ def sync_detailed(
         consumer_group=consumer_group,
         limit=limit,
         offset=offset,
+        preview=preview,
     )
 
     response = client.get_httpx_client().request(
@@ -141,6 +148,7 @@ def sync(
     consumer_group: str | Unset = UNSET,
     limit: int | Unset = 100,
     offset: int | Unset = 0,
+    preview: str | Unset = UNSET,
 ) -> DeadLetterList | Error | None:
     """List dead letters, newest first
 
@@ -152,6 +160,8 @@ def sync(
         consumer_group (str | Unset): Only those of this group.
         limit (int | Unset): Page size, at most 1000. Default: 100.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -167,6 +177,7 @@ def sync(
         consumer_group=consumer_group,
         limit=limit,
         offset=offset,
+        preview=preview,
     ).parsed
 
 
@@ -177,6 +188,7 @@ async def asyncio_detailed(
     consumer_group: str | Unset = UNSET,
     limit: int | Unset = 100,
     offset: int | Unset = 0,
+    preview: str | Unset = UNSET,
 ) -> Response[DeadLetterList | Error]:
     """List dead letters, newest first
 
@@ -188,6 +200,8 @@ async def asyncio_detailed(
         consumer_group (str | Unset): Only those of this group.
         limit (int | Unset): Page size, at most 1000. Default: 100.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -202,6 +216,7 @@ async def asyncio_detailed(
         consumer_group=consumer_group,
         limit=limit,
         offset=offset,
+        preview=preview,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -216,6 +231,7 @@ async def asyncio(
     consumer_group: str | Unset = UNSET,
     limit: int | Unset = 100,
     offset: int | Unset = 0,
+    preview: str | Unset = UNSET,
 ) -> DeadLetterList | Error | None:
     """List dead letters, newest first
 
@@ -227,6 +243,8 @@ async def asyncio(
         consumer_group (str | Unset): Only those of this group.
         limit (int | Unset): Page size, at most 1000. Default: 100.
         offset (int | Unset): Number of rows to skip. Default: 0.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -243,5 +261,6 @@ async def asyncio(
             consumer_group=consumer_group,
             limit=limit,
             offset=offset,
+            preview=preview,
         )
     ).parsed

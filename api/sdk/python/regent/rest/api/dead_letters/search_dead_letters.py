@@ -22,6 +22,7 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -44,6 +45,8 @@ def _get_kwargs(
     params["limit"] = limit
 
     params["after"] = after
+
+    params["preview"] = preview
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -124,6 +127,7 @@ def sync_detailed(
     to: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[DeadLetterPage | Error]:
     """Search dead letters, newest first
 
@@ -140,6 +144,8 @@ def sync_detailed(
         to (str | Unset): Only failures before this time.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -160,6 +166,7 @@ def sync_detailed(
         to=to,
         limit=limit,
         after=after,
+        preview=preview,
     )
 
     response = client.get_httpx_client().request(
@@ -182,6 +189,7 @@ def sync(
     to: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> DeadLetterPage | Error | None:
     """Search dead letters, newest first
 
@@ -198,6 +206,8 @@ def sync(
         to (str | Unset): Only failures before this time.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -219,6 +229,7 @@ def sync(
         to=to,
         limit=limit,
         after=after,
+        preview=preview,
     ).parsed
 
 
@@ -235,6 +246,7 @@ async def asyncio_detailed(
     to: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> Response[DeadLetterPage | Error]:
     """Search dead letters, newest first
 
@@ -251,6 +263,8 @@ async def asyncio_detailed(
         to (str | Unset): Only failures before this time.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -271,6 +285,7 @@ async def asyncio_detailed(
         to=to,
         limit=limit,
         after=after,
+        preview=preview,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -291,6 +306,7 @@ async def asyncio(
     to: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
+    preview: str | Unset = UNSET,
 ) -> DeadLetterPage | Error | None:
     """Search dead letters, newest first
 
@@ -307,6 +323,8 @@ async def asyncio(
         to (str | Unset): Only failures before this time.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
+        preview (str | Unset): With true, a payload of more than 16 KiB is null, and
+            payloadPreview has its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -329,5 +347,6 @@ async def asyncio(
             to=to,
             limit=limit,
             after=after,
+            preview=preview,
         )
     ).parsed

@@ -16,12 +16,15 @@ def _get_kwargs(
     *,
     group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
+    partitions: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["group"] = group
 
     params["maxPartitions"] = max_partitions
+
+    params["partitions"] = partitions
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -102,6 +105,7 @@ def sync_detailed(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
+    partitions: str | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
     """Get the backlog of a queue
 
@@ -114,6 +118,8 @@ def sync_detailed(
             slowest group of each partition.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
             pending messages.
+        partitions (str | Unset): With false, the response has only the totals, and its list of
+            partitions is empty.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -127,6 +133,7 @@ def sync_detailed(
         queue=queue,
         group=group,
         max_partitions=max_partitions,
+        partitions=partitions,
     )
 
     response = client.get_httpx_client().request(
@@ -142,6 +149,7 @@ def sync(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
+    partitions: str | Unset = UNSET,
 ) -> Error | QueueDepth | None:
     """Get the backlog of a queue
 
@@ -154,6 +162,8 @@ def sync(
             slowest group of each partition.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
             pending messages.
+        partitions (str | Unset): With false, the response has only the totals, and its list of
+            partitions is empty.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -168,6 +178,7 @@ def sync(
         client=client,
         group=group,
         max_partitions=max_partitions,
+        partitions=partitions,
     ).parsed
 
 
@@ -177,6 +188,7 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
+    partitions: str | Unset = UNSET,
 ) -> Response[Error | QueueDepth]:
     """Get the backlog of a queue
 
@@ -189,6 +201,8 @@ async def asyncio_detailed(
             slowest group of each partition.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
             pending messages.
+        partitions (str | Unset): With false, the response has only the totals, and its list of
+            partitions is empty.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -202,6 +216,7 @@ async def asyncio_detailed(
         queue=queue,
         group=group,
         max_partitions=max_partitions,
+        partitions=partitions,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -215,6 +230,7 @@ async def asyncio(
     client: AuthenticatedClient,
     group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
+    partitions: str | Unset = UNSET,
 ) -> Error | QueueDepth | None:
     """Get the backlog of a queue
 
@@ -227,6 +243,8 @@ async def asyncio(
             slowest group of each partition.
         max_partitions (int | Unset): In a queue with more partitions, list only those with
             pending messages.
+        partitions (str | Unset): With false, the response has only the totals, and its list of
+            partitions is empty.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -242,5 +260,6 @@ async def asyncio(
             client=client,
             group=group,
             max_partitions=max_partitions,
+            partitions=partitions,
         )
     ).parsed
