@@ -200,6 +200,40 @@ func TestIdleWatchesShareTheirCalls(t *testing.T) {
 	require.LessOrEqual(t, measure(200)["probe"], 12*3)
 }
 
+// The jobs that follow a pause read none of the partitions that wait in a back-off.
+func TestAnIdleWorkerKeepsALongList(t *testing.T) {
+	t.Parallel()
+	for _, unordered := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			const blocked = 1000
+			s, pop := newTestServer(newFakeDatabase(1), 0), wholeQueue("a", "g")
+			defer s.stop()
+			pop.watches, s.db.unordered["a"] = true, unordered
+			for range blocked {
+				p := s.db.addPartition("a")
+				p.head, p.cursors["g"] = 0, &fakeCursor{committed: -1, blockedUntil: time.Now().Add(24 * time.Hour)}
+			}
+			p := s.db.addPartition("a")
+			for i := range int64(4) {
+				calls, rowsRead := s.cost(func() {
+					received := s.waitLater(pop)
+					time.Sleep(5 * time.Minute)
+					s.db.locked(func() { s.db.push(p) })
+					rows := <-received
+					require.Len(t, rows, 1)
+					s.db.locked(func() { *p.cursor("g") = fakeCursor{committed: i} })
+					s.Released("g", p.id, rows[0].LeaseID, true)
+				})
+				if i > 0 {
+					require.Less(t, rowsRead, blocked/10, "unordered: %t, calls: %v", unordered, calls)
+				}
+			}
+			time.Sleep(time.Minute)
+			require.False(t, s.IsSubscribed(queueKey("a"), "g"), "without a watch, the list is dropped")
+		})
+	}
+}
+
 // A message wakes one of many workers. The others follow only if it is left over.
 func TestAWriteWakesOneWatchAndThenAll(t *testing.T) {
 	t.Parallel()

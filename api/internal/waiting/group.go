@@ -29,7 +29,7 @@ const idleTimeout = 10 * time.Second
 //	filling          → listed                the listing fits into the list
 //	filling, listed  → searching             the list overflows or reaches its horizon, or the first listing fails
 //	all but direct   → unsubscribed          the queue or its groups have changed, or the feed has lost its position
-//	all              → removed               no pop has waited or arrived for idleTimeout
+//	all              → removed               no pop has waited or arrived for idleTimeout, unless it isKept
 type groupState uint8
 
 const (
@@ -122,11 +122,15 @@ func (g *Group) step() error {
 		return nil
 	}
 	if len(g.waiters) == 0 && len(g.claims) == 0 {
-		if now.Sub(g.usedAt) >= idleTimeout {
+		switch {
+		case now.Sub(g.usedAt) < idleTimeout:
+			next = earlier(next, g.usedAt.Add(idleTimeout))
+		case g.isKept(now):
+			next = earlier(next, now.Add(idleTimeout))
+		default:
 			g.retire()
 			return nil
 		}
-		next = earlier(next, g.usedAt.Add(idleTimeout))
 	}
 	if g.list != nil {
 		next = earlier(next, g.list.horizon)

@@ -36,6 +36,14 @@ func (h entryHeap) countUntil(i int, end time.Time, limit int) int {
 	return n + h.countUntil(2*i+2, end, limit-n)
 }
 
+// appendUntil appends the entries in the subtree at i whose time is not after end, until found has limit.
+func (h entryHeap) appendUntil(found []candidate, i int, end time.Time, limit int) []candidate {
+	if len(found) >= limit || i >= len(h) || h[i].at.After(end) {
+		return found
+	}
+	return h.appendUntil(h.appendUntil(append(found, h[i].candidate()), 2*i+1, end, limit), 2*i+2, end, limit)
+}
+
 // first returns the earliest time, or never.
 func (h entryHeap) first() time.Time {
 	if len(h) == 0 {

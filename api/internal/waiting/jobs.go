@@ -176,26 +176,22 @@ func (g *Group) probeAfterAttempt() {
 
 // probe asks the database when groups without a list may have messages, and wakes a pop of those that have some now.
 func (t *Tracker) probe(groups []*Group) error {
-	args, began := keyArguments(groups), time.Now()
+	began := time.Now()
 	for _, g := range groups {
 		g.probeAt = never
 	}
-	var seconds []float64
-	err := t.read(t.ctx, func(ctx context.Context, q db.Querier) (err error) {
-		seconds, err = q.SecondsUntilReady(ctx, args)
-		return err
-	})
+	seconds, err := t.secondsUntilReady(groups)
 	now := time.Now()
 	repairAt := later(t.afterRepairs(1), now.Add(repairCostFactor*now.Sub(began)))
-	for i, g := range groups {
+	for _, g := range groups {
 		if err == nil && g.key.watched {
-			g.noteDue(seconds[i], now)
+			g.noteDue(seconds[g], now)
 		}
 		at := roundUp(now, slowInterval)
 		switch {
 		case err != nil:
-		case seconds[i] > 0:
-			at = earlier(roundUp(after(now, seconds[i]), slowInterval), repairAt)
+		case seconds[g] > 0:
+			at = earlier(roundUp(after(now, seconds[g]), slowInterval), repairAt)
 		case g.key.watched: // the next watch must ask again
 			g.changes, at = g.idle.Len(), now
 		default:
@@ -204,6 +200,21 @@ func (t *Tracker) probe(groups []*Group) error {
 		g.probeAt = earlier(g.probeAt, at)
 	}
 	return err
+}
+
+func (t *Tracker) secondsUntilReady(groups []*Group) (map[*Group]float64, error) {
+	seconds, unlisted, err := t.probeLists(groups)
+	if err != nil || len(unlisted) == 0 {
+		return seconds, err
+	}
+	args := keyArguments(unlisted)
+	return seconds, t.read(t.ctx, func(ctx context.Context, q db.Querier) error {
+		rows, err := q.SecondsUntilReady(ctx, args)
+		for i := range rows {
+			seconds[unlisted[i]] = rows[i]
+		}
+		return err
+	})
 }
 
 func (g *Group) touchDue() time.Time {

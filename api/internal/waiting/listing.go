@@ -58,6 +58,9 @@ func (t *Tracker) listPending(groups []*Group) error {
 		if slow && n >= average { // the groups with the most rows took the time
 			g.listAt = later(repairAt, t.repairsUntil)
 		}
+		if len(g.waiters) == 0 && now.Sub(g.usedAt) >= idleTimeout { // it is only kept for watches
+			g.listAt = later(g.listAt, t.afterRepairs(6))
+		}
 		// Of more partitions than fit, the list keeps the earliest in half of its room, and the time of the next becomes
 		// its horizon. Any number of blocked partitions can therefore wait outside the list.
 		switch tooMany := n == int(args.MaxRows); {

@@ -445,6 +445,9 @@ func runModel(t *testing.T, seed uint64) {
 	if m.smallLists = m.db.random.IntN(3) == 0; m.smallLists {
 		m.SetCapacity(pick(m, 2, 4))
 	}
+	if seed%2 == 0 {
+		m.longList = 0
+	}
 	m.queues, m.groups, m.autoAck = some(m, "a", "b"), some(m, "g", "h"), some(m, false, false, true)
 	m.pushes, m.statuses = some(m, "here", "in a transaction", "with a hint", "elsewhere"), some(m, "completed", "completed", "retry", "back-off", "unstarted")
 	m.kinds = some(m, wholeQueue, wholeQueue, wholeQueue, func(queue, group string) testPop { return onePartition(queue, "p0", group) },

@@ -91,6 +91,7 @@ type Tracker struct {
 	// and only unlocked releases it in between.
 	mu           sync.Mutex
 	capacity     int
+	longList     int
 	groups       map[Key]*Group
 	bySource     index[Source, *Group]
 	byQueue      index[ident.QueueKey, *Group]
@@ -104,7 +105,7 @@ type Tracker struct {
 // New returns a Tracker. It starts goroutines when there is work, and they end when there is none.
 func New(cfg Config, deps Deps) *Tracker {
 	t := &Tracker{
-		Deps: deps, cfg: cfg, createdAt: time.Now(), capacity: DefaultCapacity, feed: feed{signal: make(chan struct{}, 1)},
+		Deps: deps, cfg: cfg, createdAt: time.Now(), capacity: DefaultCapacity, longList: longList, feed: feed{signal: make(chan struct{}, 1)},
 		groups: map[Key]*Group{}, bySource: index[Source, *Group]{}, byQueue: index[ident.QueueKey, *Group]{},
 		readers: index[ident.QueueKey, *Reader]{},
 	}
