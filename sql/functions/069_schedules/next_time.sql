@@ -38,7 +38,10 @@ BEGIN
         IF (r.months >> date_part('month', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('month', v_at) + interval '1 month';
         ELSIF NOT queen._matches_day(r, v_at) THEN
-            v_at := date_trunc('day', v_at) + interval '1 day';
+            -- Only plain days of the month have a next value that their bits tell.
+            v_at := CASE WHEN r.weekdays <> 0 OR r.days >> 32 <> 0 THEN date_trunc('day', v_at) + interval '1 day'
+                ELSE least(date_trunc('month', v_at) + interval '1 month',
+                    date_trunc('month', v_at) + (queen._next_bit(r.days, date_part('day', v_at)::integer) - 1) * interval '1 day') END;
         ELSIF (r.hours >> date_part('hour', v_at)::integer) & 1 = 0 THEN
             v_at := date_trunc('day', v_at)
                 + coalesce(queen._next_bit(r.hours, date_part('hour', v_at)::integer), 24) * interval '1 hour';
