@@ -153,6 +153,7 @@ sql:
           queen_fetch_row: FetchRow
           queen_fetch_row_v2: FetchRowV2
           queen_changed_row: ChangedRow
+          queen_changed_partition: ChangedPartition
           queen_api_key_row: APIKeyRow
           queen_kafka_outcome_row: KafkaOutcomeRow
           queen_kafka_producer_row: KafkaProducerRow

@@ -7,6 +7,7 @@ package db
 
 import (
 	"context"
+	"time"
 
 	"github.com/google/uuid"
 )
@@ -171,6 +172,49 @@ func (q *Queries) PartitionsChanged(ctx context.Context, arg PartitionsChangedPa
 			&i.LastWriteAt,
 			&i.Next,
 			&i.Error,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
+const queuePartitionsChanged = `-- name: QueuePartitionsChanged :many
+SELECT name, last_offset, log_start, last_write_at, next, safe_time, safe_time_degraded, safe_time_held_by FROM queen.partitions_changed_v1(
+    p_queue => $1::text,
+    p_since => $2::timestamptz,
+    p_after => $3::text)
+`
+
+type QueuePartitionsChangedParams struct {
+	Queue string
+	Since *time.Time
+	After *string
+}
+
+// QueuePartitionsChanged is PartitionsChanged for one queue of the caller's tenant. A row without a name has only the safe time.
+func (q *Queries) QueuePartitionsChanged(ctx context.Context, arg QueuePartitionsChangedParams) ([]ChangedPartition, error) {
+	rows, err := q.db.Query(ctx, queuePartitionsChanged, arg.Queue, arg.Since, arg.After)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []ChangedPartition
+	for rows.Next() {
+		var i ChangedPartition
+		if err := rows.Scan(
+			&i.Name,
+			&i.LastOffset,
+			&i.LogStart,
+			&i.LastWriteAt,
+			&i.Next,
+			&i.SafeTime,
+			&i.SafeTimeDegraded,
+			&i.SafeTimeHeldBy,
 		); err != nil {
 			return nil, err
 		}

@@ -45,6 +45,18 @@ type CanceledMessageRow struct {
 	Offset      int64
 }
 
+// A partition returned by partitions_changed_v1. If no partition matches, one row with a null name carries the safe time.
+type ChangedPartition struct {
+	Name             *string
+	LastOffset       *int64
+	LogStart         *int64
+	LastWriteAt      *time.Time
+	Next             *string
+	SafeTime         time.Time
+	SafeTimeDegraded bool
+	SafeTimeHeldBy   *string
+}
+
 // A partition or an error for the request entry with the zero-based index entry. The first row has entry -1 and describes the call. All rows have the same safe time. next is set on the last row of a full page.
 type ChangedRow struct {
 	Entry            int32

@@ -519,6 +519,8 @@ type Querier interface {
 	PushMessage(ctx context.Context, arg PushMessageParams) (PushedMessage, error)
 	// QueueDepth returns the backlog of a queue, in total and per partition.
 	QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error)
+	// QueuePartitionsChanged is PartitionsChanged for one queue of the caller's tenant. A row without a name has only the safe time.
+	QueuePartitionsChanged(ctx context.Context, arg QueuePartitionsChangedParams) ([]ChangedPartition, error)
 	// QueueStats returns one row of counts per queue, newest first.
 	QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error)
 	// ReadPartition reads messages from a partition without consuming them.

@@ -25,3 +25,10 @@ SELECT * FROM queen.log_partitions_changed_v1(
     p_afters => (@afters::varchar[])::text[],
     p_limits => @limits::integer[],
     p_tenant_id => @tenant_id::uuid);
+
+-- name: QueuePartitionsChanged :many
+-- QueuePartitionsChanged is PartitionsChanged for one queue of the caller's tenant. A row without a name has only the safe time.
+SELECT * FROM queen.partitions_changed_v1(
+    p_queue => @queue::text,
+    p_since => sqlc.narg('since')::timestamptz,
+    p_after => sqlc.narg('after')::text);

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,8 +24,6 @@ import (
 const (
 	tailRetryFor = time.Minute
 	tailPage     = 1000
-	// relistEvery is how often a following tail looks for new partitions.
-	relistEvery = 2 * time.Second
 )
 
 type tailFlags struct {
@@ -102,10 +101,9 @@ type tailer struct {
 	client   *client.SQL
 	queue    string
 	format   term.Format
-	names    []string         // of the partitions to read
 	next     map[string]int64 // by partition: the offset to read from, once a message was read
 	since    *time.Time       // where partitions without next begin; nil: at their first message
-	listed   time.Time
+	listed   *time.Time       // the safe time of the previous listing
 	buffered []client.Message // for formats that are one document
 }
 
@@ -156,15 +154,17 @@ func (f *tailFlags) begin(now time.Time) (tailStart, error) {
 }
 
 func (t *tailer) run(ctx context.Context, begin tailStart) error {
-	t.since = begin.since
-	if err := t.list(ctx); err != nil {
+	t.since, t.listed = begin.since, begin.since
+	if _, err := t.client.Queue(ctx, t.queue, client.OnePartition); err != nil {
 		return err
-	}
-	if t.flags.partition != "" && len(t.names) == 0 && !t.flags.follow {
-		return fmt.Errorf("queue %q has no partition %q", t.queue, t.flags.partition)
 	}
 	if err := t.first(ctx, begin); err != nil {
 		return err
+	}
+	if t.flags.partition != "" && len(t.next) == 0 && !t.flags.follow {
+		if err := t.requirePartition(ctx); err != nil {
+			return err
+		}
 	}
 	for t.flags.follow {
 		if err := client.Sleep(ctx, client.PollEvery); err != nil {
@@ -180,62 +180,61 @@ func (t *tailer) run(ctx context.Context, begin tailStart) error {
 	return nil
 }
 
-// list refreshes the partition names.
-func (t *tailer) list(ctx context.Context) error {
-	limit := int32(client.AllPartitions)
-	if t.flags.partition != "" {
-		limit = client.ManyPartitions
+func (t *tailer) requirePartition(ctx context.Context) error {
+	all, _, err := t.client.WrittenPartitions(ctx, t.queue, nil)
+	if err == nil && !slices.ContainsFunc(all, func(p client.WrittenPartition) bool { return p.Name == t.flags.partition }) {
+		return fmt.Errorf("queue %q has no partition %q", t.queue, t.flags.partition)
 	}
-	text, err := t.client.Queue(ctx, t.queue, limit)
-	if err != nil {
-		return err
+	return err
+}
+
+// list returns the partitions that may have been written since the previous call.
+func (t *tailer) list(ctx context.Context) ([]client.WrittenPartition, error) {
+	if t.flags.partition != "" { // reading it costs no more than asking
+		return []client.WrittenPartition{{Name: t.flags.partition, Head: math.MaxInt64}}, nil
 	}
-	q, parts, err := readQueue(text)
-	if err != nil {
-		return err
-	}
-	if q.PartitionCount > len(parts) {
-		if t.flags.partition == "" {
-			return fmt.Errorf("queue %q has too many partitions to read each; give --partition, or use regent message list", t.queue)
-		}
-		parts = []partitionInfo{{Name: t.flags.partition}}
-	}
-	t.listed, t.names = time.Now(), t.names[:0]
-	for _, p := range parts {
-		if t.flags.partition == "" || p.Name == t.flags.partition {
-			t.names = append(t.names, p.Name)
-		}
-	}
-	return nil
+	written, safeTime, err := t.client.WrittenPartitions(ctx, t.queue, t.listed)
+	t.listed = &safeTime
+	return written, err
 }
 
 // first prints the existing messages.
 func (t *tailer) first(ctx context.Context, begin tailStart) error {
 	if begin.all || begin.since != nil {
-		return t.drainAll(ctx)
+		return t.poll(ctx)
 	}
+	written, err := t.list(ctx)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(written, func(a, b client.WrittenPartition) int { return b.WrittenBefore.Compare(a.WrittenBefore) })
 	var last []client.Message
-	for _, name := range t.names {
-		got, err := t.client.Read(ctx, client.ReadRequest{Queue: t.queue, Partition: name, Limit: max(begin.last, 1)})
+	var oldest string // the time of the oldest message to print, once enough have been read
+	for _, p := range written {
+		if t.flags.partition == "" && (begin.last == 0 || oldest >= p.WrittenBefore.UTC().Format(client.TimestampLayout)) {
+			t.next[p.Name] = p.Head + 1
+			continue
+		}
+		got, err := t.client.Read(ctx, client.ReadRequest{Queue: t.queue, Partition: p.Name, Limit: max(begin.last, 1)})
 		if err != nil {
 			return err
 		}
-		t.advance(name, got)
+		t.advance(p.Name, got)
 		last = append(last, got...)
-	}
-	slices.SortStableFunc(last, func(a, b client.Message) int {
-		return cmp.Or(cmp.Compare(a.CreatedAt, b.CreatedAt), cmp.Compare(a.Partition, b.Partition))
-	})
-	return t.show(last[max(0, len(last)-begin.last):])
-}
-
-func (t *tailer) drainAll(ctx context.Context) error {
-	for _, name := range t.names {
-		if err := t.drain(ctx, name); err != nil {
-			return err
+		if begin.last > 0 && (len(last) >= 2*begin.last || len(last) >= begin.last && oldest == "") {
+			last = newestMessages(last, begin.last)
+			oldest = last[0].CreatedAt
 		}
 	}
-	return nil
+	return t.show(newestMessages(last, begin.last))
+}
+
+// newestMessages returns up to n messages, the oldest first.
+func newestMessages(messages []client.Message, n int) []client.Message {
+	slices.SortStableFunc(messages, func(a, b client.Message) int {
+		return cmp.Or(cmp.Compare(a.CreatedAt, b.CreatedAt), cmp.Compare(a.Partition, b.Partition))
+	})
+	return messages[max(0, len(messages)-n):]
 }
 
 // drain prints a partition from where reading stopped to its end.
@@ -269,12 +268,19 @@ func (t *tailer) advance(name string, got []client.Message) {
 
 // poll prints the messages added since the last read.
 func (t *tailer) poll(ctx context.Context) error {
-	if time.Since(t.listed) > relistEvery {
-		if err := t.list(ctx); err != nil {
+	written, err := t.list(ctx)
+	if err != nil {
+		return err
+	}
+	slices.SortFunc(written, func(a, b client.WrittenPartition) int { return cmp.Compare(a.Name, b.Name) })
+	for _, p := range written {
+		if p.Head < t.next[p.Name] {
+			continue
+		} else if err := t.drain(ctx, p.Name); err != nil {
 			return err
 		}
 	}
-	return t.drainAll(ctx)
+	return nil
 }
 
 func (t *tailer) show(messages []client.Message) error {

@@ -54,9 +54,5 @@ func TestCommandsOnAQueueWithTooManyPartitionsToList(t *testing.T) {
 		require.Contains(t, missing.Err, "Partition not found", name)
 	}
 	require.Contains(t, clitest.Call(t, "", "tail", "q", "--partition", "open", "--dsn", s.DSN(t)).Out, "first")
-
-	exec(`ALTER ROLE CURRENT_USER SET regent.max_counted_partitions = 100`)
-	refused := clitest.Call(t, "", "tail", "q", "--dsn", s.DSN(t))
-	require.Equal(t, 1, refused.Code)
-	require.Contains(t, refused.Err, "give --partition")
+	require.Contains(t, clitest.Call(t, "", "tail", "q", "-n", "1", "--dsn", s.DSN(t)).Out, "first")
 }

@@ -77,10 +77,8 @@ type Client interface {
 	Close()
 }
 
-// Limits for the partitions that Queue returns. Listing a million would exceed the server's statement timeout,
-// so even with AllPartitions it leaves out that many.
+// Limits for the partitions that Queue returns. Listing a million would exceed the server's statement timeout.
 const (
-	AllPartitions  = 0
 	OnePartition   = 1
 	ManyPartitions = 100_000
 )

@@ -30,9 +30,7 @@ func (c *HTTP) Queue(ctx context.Context, name string, maxPartitions int32) (jso
 // upTo sets the parameter maxPartitions, which the generated methods lack.
 func upTo(partitions int32) rest.RequestEditorFn {
 	return func(_ context.Context, r *http.Request) error {
-		if partitions != AllPartitions {
-			r.URL.RawQuery = fmt.Sprint("maxPartitions=", partitions)
-		}
+		r.URL.RawQuery = fmt.Sprint("maxPartitions=", partitions)
 		return nil
 	}
 }

@@ -249,6 +249,36 @@ func (c *SQL) Read(ctx context.Context, req ReadRequest) ([]Message, error) {
 	return sqlMessages(req.Queue, "", rows)
 }
 
+// WrittenPartition is a partition that WrittenPartitions returns.
+type WrittenPartition struct {
+	Name          string
+	Head          int64
+	WrittenBefore time.Time // none of its messages up to Head is as new
+}
+
+// WrittenPartitions returns the partitions of a queue that have been written since a time, or all if that is nil. A later call
+// from safeTime on misses no write.
+func (c *SQL) WrittenPartitions(ctx context.Context, queue string, since *time.Time) (all []WrittenPartition, safeTime time.Time, err error) {
+	arg := db.QueuePartitionsChangedParams{Queue: queue, Since: since}
+	for more := true; more; more = arg.After != nil {
+		var rows []db.ChangedPartition
+		err := c.Run(ctx, RetryIdempotent, func() (err error) {
+			rows, err = c.Queries.QueuePartitionsChanged(ctx, arg)
+			return err
+		})
+		if err != nil {
+			return nil, safeTime, fmt.Errorf("list the partitions of %q: %w", queue, err)
+		}
+		for _, row := range rows {
+			if safeTime, arg.After = row.SafeTime, row.Next; row.Name != nil {
+				// The time is truncated to seconds, and can lag by another second.
+				all = append(all, WrittenPartition{*row.Name, *row.LastOffset, row.LastWriteAt.Add(2 * time.Second)})
+			}
+		}
+	}
+	return all, safeTime, nil
+}
+
 // ReadRequest holds the parameters of SQL.Read.
 type ReadRequest struct {
 	Queue, Partition string
