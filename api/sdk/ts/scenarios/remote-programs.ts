@@ -30,7 +30,7 @@ export const remotePrograms: Record<string, Program> = {
 
   async echoWorker(regent) {
     const validate = (value: unknown) => (typeof value === 'string' ? { value } : { issues: [{ message: 'expected a string' }] });
-    regent.task('echo', { schema: { '~standard': { version: 1, vendor: 'test', validate } } }, (text: string) => text);
+    regent.task('echo', { schema: { '~standard': { validate } } }, (text: string) => text);
     await regent.work();
   },
 };
