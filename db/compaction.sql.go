@@ -119,3 +119,23 @@ func (q *Queries) GetLatest(ctx context.Context, arg GetLatestParams) ([]LatestR
 	}
 	return items, nil
 }
+
+const tryCompactStep = `-- name: TryCompactStep :one
+SELECT worked, done, frames_read, frames_kept FROM queen.log_compact_step_v1(
+    p_partition_id => $1::uuid,
+    p_max_frames => $2::integer,
+    p_wait => false)
+`
+
+// TryCompactStep is CompactStep, but fails instead of waiting for a locked partition.
+func (q *Queries) TryCompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error) {
+	row := q.db.QueryRow(ctx, tryCompactStep, partitionID, maxFrames)
+	var i CompactRow
+	err := row.Scan(
+		&i.Worked,
+		&i.Done,
+		&i.FramesRead,
+		&i.FramesKept,
+	)
+	return i, err
+}

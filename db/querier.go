@@ -698,6 +698,8 @@ type Querier interface {
 	Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error)
 	// TransactionV2 is Transaction with the operations of ApplyKVWithLimits and ApplyTimers, which may be nil.
 	TransactionV2(ctx context.Context, arg TransactionV2Params) ([]TransactionResultRow, error)
+	// TryCompactStep is CompactStep, but fails instead of waiting for a locked partition.
+	TryCompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error)
 	// UpdateSubscription sets the time from which a consumer group starts in partitions that it has not read yet.
 	UpdateSubscription(ctx context.Context, arg UpdateSubscriptionParams) ([]byte, error)
 	// UseAPIKey returns the active API key with the given SHA-256 hash, or no row.

@@ -38,7 +38,7 @@ const (
 	sweepSteps = 100
 	// sweepPartitions is the number of partitions that share a transaction. Pushes to them wait for its end.
 	sweepPartitions = 50
-	// lockedTime is the time after which a sweep starts to wait for no further locked partition.
+	// lockedTime is the time after which a sweep or a round of compaction waits for no further locked partition.
 	lockedTime = 2 * time.Second
 )
 

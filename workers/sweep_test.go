@@ -3,6 +3,7 @@ package workers_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,20 +99,48 @@ func TestOpenTransactionDoesNotStopRetention(t *testing.T) {
 	}
 }
 
-// countWaits watches for waits for a partition, until the function that it returns reports for how many it has seen.
+// Compaction likewise waits for at most one of the partitions that an open transaction holds.
+//
+//test:slow
+func TestOpenTransactionDoesNotStopCompaction(t *testing.T) {
+	t.Parallel()
+	const pushToEach = `SELECT FROM queen.push_many_v1('latest', array_fill('1'::json, '{%[1]d}'), ARRAY(SELECT 'p' || generate_series(1, %[1]d)),
+		NULL, array_fill('k'::text, '{%[1]d}'));`
+	for name, compact := range map[string]func(*testing.T, *dbtest.Database){
+		"server": func(t *testing.T, d *dbtest.Database) {
+			runStep(t, workers.Compaction(db.New(d.Pool), time.Hour, quiet))
+		},
+		"procedure": func(t *testing.T, d *dbtest.Database) { sweepers["procedure"](t, d, workers.RetentionConfig{}) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d := dbtest.Reused(t)
+			execScript(t, d.Conn(t), withOptions("latest", `{"cleanupPolicy": "compact"}`)+strings.Repeat(fmt.Sprintf(pushToEach, 12), 2))
+			application := d.Conn(t)
+			execScript(t, application, `BEGIN;`+fmt.Sprintf(pushToEach, 10))
+			stopCounting := countWaits(t, d)
+			compact(t, d)
+			require.LessOrEqual(t, stopCounting(), 1)
+			require.Equal(t, 2, number(t, d, `SELECT sum(messages_deleted) FROM queen.retention_history`))
+			execScript(t, application, `ROLLBACK`)
+		})
+	}
+}
+
+// countWaits watches for long waits for a lock, until the function that it returns reports how many it has seen.
 func countWaits(t *testing.T, d *dbtest.Database) (stop func() int) {
 	ctx, cancel := context.WithCancel(t.Context())
 	counted := make(chan int)
 	go func() {
-		rows := map[string]bool{}
+		waits := map[string]bool{}
 		for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
-			var row string
-			if d.Pool.QueryRow(t.Context(), `SELECT concat(l.page, ',', l.tuple) FROM pg_locks l JOIN pg_stat_activity a USING (pid)
-				WHERE l.locktype = 'tuple' AND a.datname = current_database() AND a.wait_event_type = 'Lock'`).Scan(&row) == nil {
-				rows[row] = true
+			var began string
+			if d.Pool.QueryRow(t.Context(), `SELECT l.waitstart::text FROM pg_locks l JOIN pg_stat_activity a USING (pid)
+				WHERE a.datname = current_database() AND l.waitstart < now() - interval '0.6 s'`).Scan(&began) == nil {
+				waits[began] = true
 			}
 		}
-		counted <- len(rows)
+		counted <- len(waits)
 	}()
 	return func() int {
 		cancel()

@@ -4,6 +4,13 @@ SELECT * FROM queen.log_compact_step_v1(
     p_partition_id => @partition_id::uuid,
     p_max_frames => @max_frames::integer);
 
+-- name: TryCompactStep :one
+-- TryCompactStep is CompactStep, but fails instead of waiting for a locked partition.
+SELECT * FROM queen.log_compact_step_v1(
+    p_partition_id => @partition_id::uuid,
+    p_max_frames => @max_frames::integer,
+    p_wait => false);
+
 -- name: CompactDue :many
 -- CompactDue returns the partitions that are due for compaction, in id order.
 SELECT * FROM queen.log_compact_due_v1(

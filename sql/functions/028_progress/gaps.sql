@@ -17,9 +17,10 @@ END $$;
 
 -- Returns the offsets that a rewritten segment covers but no longer has.
 CREATE OR REPLACE FUNCTION queen._missing_offsets(p_base bigint, p_end bigint, p_kept bigint[]) RETURNS int8multirange
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT queen._offsets(p_base, p_end) - coalesce(range_agg(queen._just(k)), '{}') FROM unnest(p_kept) k
-$$;
+LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN
+    RETURN (SELECT queen._offsets(p_base, p_end) - coalesce(range_agg(queen._just(k)), '{}') FROM unnest(p_kept) k);
+END $$;
 
 -- Reports whether a partition has lost messages that _gaps does not return, so that _states includes their offsets.
 CREATE OR REPLACE FUNCTION queen._is_compacted(p_partition_id uuid) RETURNS boolean

@@ -3,16 +3,17 @@
  * segments without their obsolete frames, or prunes keys below the log start.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); then as _index_keys,
- *            _merge_next_emptied, _rewrite_segments or _prune_keys. Waits at most 1 s.
+ *            _merge_next_emptied, _rewrite_segments or _prune_keys. Waits at most 1 s, or 1 ms without p_wait.
  * Isolation: READ COMMITTED only: results are rechecked after locking.
  * Bounds:    p_max_frames frames (three times as many when indexing) or 16 MiB, in whole segments; 5000 keys.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level; 55P03 if a
- *            push holds the partition for 1 s.
+ *            push holds the partition for longer.
  */
 CREATE OR REPLACE FUNCTION queen.log_compact_step_v1(
     p_partition_id uuid,
     p_max_frames integer DEFAULT 20000,
-    p_now timestamptz DEFAULT NULL
+    p_now timestamptz DEFAULT NULL,
+    p_wait boolean DEFAULT true
 ) RETURNS SETOF queen.compact_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -22,7 +23,7 @@ SET enable_material = off
 SET work_mem = '32MB'
 AS $$
 DECLARE
-    v_timeout text := queen._limit_lock_wait('1s');
+    v_timeout text := queen._limit_lock_wait(CASE WHEN p_wait IS FALSE THEN '1ms' ELSE '1s' END);
     r_rule record;
     r_at queen.log_compaction;
     r_out queen.compact_row;
@@ -63,10 +64,11 @@ BEGIN
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
-COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz) IS
+COMMENT ON FUNCTION queen.log_compact_step_v1(uuid, integer, timestamptz, boolean) IS
 'Runs one bounded compaction step on a partition. Compaction keeps the newest message of each key, messages without a '
 'key and messages younger than minCompactionLagSeconds. It removes a key''s final tombstone after '
-'deleteRetentionSeconds. Returns the number of messages examined and kept; repeat until done is true.';
+'deleteRetentionSeconds. Returns the number of messages examined and kept; repeat until done is true. Without '
+'p_wait, it fails at once if it needs a partition that another transaction has locked.';
 
 /*
  * Schedules the next compaction of a partition for the time when its first obsolete frame or tombstone can be

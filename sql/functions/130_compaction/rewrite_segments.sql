@@ -88,7 +88,8 @@ BEGIN
 END $$;
 
 /*
- * Returns the base offset of the newest segment, or NULL if there is none.
+ * Returns the base offset of the newest segment, or NULL if there is none. An SQL function would be planned again by
+ * every statement that calls it.
  *
  * Isolation: READ COMMITTED.
  * Bounds:    one index lookup.
@@ -97,12 +98,14 @@ CREATE OR REPLACE FUNCTION queen._newest_base(
     p_partition_id uuid,
     p_log_start bigint
 ) RETURNS bigint
-LANGUAGE sql STABLE AS $$
-    SELECT s.base_offset FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
-    ORDER BY s.base_offset DESC
-    LIMIT 1
-$$;
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT s.base_offset FROM queen.log_segments s
+        WHERE s.partition_id = p_partition_id AND s.base_offset >= p_log_start
+        ORDER BY s.base_offset DESC
+        LIMIT 1);
+END $$;
 
 /*
  * Adds the removed frames and bytes to the partition's counters and to retention_history. Call it once per rewrite.

@@ -14,6 +14,8 @@ DECLARE
     v_done boolean;
     v_function text;
     v_id uuid;
+    v_ids uuid[];
+    v_locked uuid[];
     v_fence bigint;
     r_due queen.retention_due_row[];
     r_batch record;
@@ -21,7 +23,7 @@ DECLARE
     r_rest queen.sweep_row[];
     r_left queen.sweep_row[];
     v_state text;
-    v_wait boolean := true;
+    v_wait boolean;
     r_walk queen.walk_row;
     r_feed queen.feed_row;
     v_warning text;
@@ -96,20 +98,28 @@ BEGIN
         PERFORM queen.log_release_task_v1('retained_bytes', v_fence, true);
         COMMIT;
     END IF;
-    FOR v_id IN SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d LOOP
-        FOR v_step IN 1 .. p_max_steps LOOP
-            -- A locked or corrupt partition must not stop other partitions or retention.
-            BEGIN
-                SELECT s.done INTO v_done FROM queen.log_compact_step_v1(v_id) s;
-            EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
-                v_done := true;
-            WHEN OTHERS THEN
-                RAISE WARNING 'compaction of partition % failed: %', v_id, sqlerrm;
-                v_done := true;
-            END;
-            COMMIT;
-            EXIT WHEN v_done;
+    -- The first pass waits for no lock. The second returns to the locked partitions, until a wait fails.
+    v_ids := ARRAY(SELECT d.partition_id FROM queen.log_compact_due_v1(10000) d);
+    <<compaction>>
+    FOREACH v_wait IN ARRAY ARRAY[false, true] LOOP
+        FOREACH v_id IN ARRAY v_ids LOOP
+            FOR v_step IN 1 .. p_max_steps LOOP
+                -- A locked or corrupt partition must not stop other partitions or retention.
+                BEGIN
+                    SELECT s.done INTO v_done FROM queen.log_compact_step_v1(v_id, p_wait => v_wait) s;
+                EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
+                    EXIT compaction WHEN v_wait;
+                    v_locked := pg_catalog.array_append(v_locked, v_id);
+                    v_done := true;
+                WHEN OTHERS THEN
+                    RAISE WARNING 'compaction of partition % failed: %', v_id, sqlerrm;
+                    v_done := true;
+                END;
+                COMMIT;
+                EXIT WHEN v_done;
+            END LOOP;
         END LOOP;
+        v_ids := ARRAY(SELECT i FROM pg_catalog.unnest(v_locked) i ORDER BY pg_catalog.random());
     END LOOP;
     -- Retention finds due partitions by their watermarks, so these are repaired first.
     PERFORM queen.log_register_task_v1('retention_watermark', 86400000, true);
@@ -140,6 +150,7 @@ BEGIN
         RETURN;
     END IF;
     r_due := ARRAY(SELECT d FROM queen.log_retention_due_v1(100000, p_resume => true) d);
+    v_wait := true;
     <<sweep>>
     FOR v_phase IN 1 .. 3 LOOP
         FOR r_batch IN
