@@ -36,3 +36,28 @@ WHERE false;
 CREATE OR REPLACE VIEW queen._health AS
 SELECT NULL::text AS state, NULL::bigint AS affected, NULL::text AS reason, NULL::bigint AS delay_seconds
 WHERE false;
+
+-- The jobs of a task in some of its partitions. Most columns are those of task_counts. hung counts the running jobs that
+-- seem stuck, and uncompleted the stored ones that have ended without completing.
+CREATE OR REPLACE VIEW queen._job_counts AS
+SELECT
+    ''::text AS consumer_group,
+    0::bigint AS pending,
+    0::bigint AS running,
+    0::bigint AS retrying,
+    0::bigint AS postponed,
+    0::bigint AS canceled,
+    0::bigint AS failing,
+    0::bigint AS failures,
+    0::bigint AS stuck,
+    0::bigint AS hung,
+    0::bigint AS due,
+    NULL::timestamptz AS due_at,
+    0::bigint AS unpassed_canceled,
+    0::bigint AS unpassed_expired,
+    NULL::timestamptz AS changes_at,
+    0::bigint AS uncompleted,
+    0::bigint AS uncompleted_canceled,
+    false AS has_more_unfinished,
+    false AS has_more_uncompleted
+WHERE false;

@@ -21,7 +21,8 @@ END $$;
 
 /*
  * Records a group's activity on a queue, at most once a second. A consumer that pops or waits passes p_lease_seconds,
- * which records that it did, and how long it may hold a lease.
+ * which records that it did, and how long it may hold a lease. p_waits means that it has changed nothing, so that
+ * maintenance need not read its cursors again.
  *
  * Locks:     as _lock_activity_row.
  * Isolation: READ COMMITTED.
@@ -30,7 +31,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._touch_group(
     p_queue_id uuid,
     p_group text,
-    p_lease_seconds integer DEFAULT NULL
+    p_lease_seconds integer DEFAULT NULL,
+    p_waits boolean DEFAULT false
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -39,7 +41,8 @@ DECLARE
     v_tid tid;
 BEGIN
     PERFORM FROM queen.group_activity a
-    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group AND a.last_active_at > v_now - interval '1 second'
+    WHERE a.queue_id = p_queue_id AND a.consumer_group = p_group
+      AND least(a.last_active_at, CASE WHEN NOT p_waits THEN a.worked_at END) > v_now - interval '1 second'
       AND (a.leased_until > v_until - interval '1 second' AND a.popped_at > v_now - interval '1 second'
         OR p_lease_seconds IS NULL)
     ORDER BY a.slot DESC LIMIT 1;
@@ -49,7 +52,8 @@ BEGIN
     v_tid := queen._lock_activity_row(p_queue_id, p_group);
     UPDATE queen.group_activity a
     SET last_active_at = greatest(a.last_active_at, v_now), leased_until = greatest(a.leased_until, v_until),
-        popped_at = CASE WHEN p_lease_seconds IS NULL THEN a.popped_at ELSE v_now END
+        popped_at = CASE WHEN p_lease_seconds IS NULL THEN a.popped_at ELSE v_now END,
+        worked_at = CASE WHEN p_waits THEN least(a.worked_at, a.last_active_at) END
     WHERE a.ctid = v_tid;
 END $$;
 

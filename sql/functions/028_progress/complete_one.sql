@@ -28,7 +28,7 @@ BEGIN
     SELECT p.queue_id, EXISTS (
         SELECT FROM queen.group_activity a
         WHERE a.queue_id = p.queue_id AND a.consumer_group = p_group
-          AND a.last_active_at > clock_timestamp() - interval '1 second'), (
+          AND least(a.last_active_at, a.worked_at) > clock_timestamp() - interval '1 second'), (
         SELECT CASE WHEN q.tenant_id = p_tenant_id AND q.deleted_at IS NULL THEN q.records_completions END
         FROM queen.queues q WHERE q.id = p.queue_id)
     INTO v_queue_id, v_touched, v_records

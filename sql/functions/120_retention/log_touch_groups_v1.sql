@@ -21,7 +21,7 @@ AS $$
 BEGIN
     PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues), queen._list_length(p_namespaces),
         queen._list_length(p_tasks), queen._list_length(p_consumer_groups), queen._list_length(p_tenant_ids));
-    PERFORM queen._touch_group(x.id, x.grp, 0)
+    PERFORM queen._touch_group(x.id, x.grp, 0, p_waits => true)
     FROM (
         SELECT q.id, w.grp
         FROM unnest(p_queues, p_consumer_groups, p_tenant_ids) w (queue, grp, tenant)

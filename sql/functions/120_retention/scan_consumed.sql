@@ -127,7 +127,7 @@ LANGUAGE sql STABLE AS $$
         CASE WHEN n.restart THEN p_horizon ELSE s.started_at END, s.started_at, s.return_to
     FROM unnest(r_rules) r
     CROSS JOIN LATERAL (
-        SELECT max(a.last_active_at) AS active_at,
+        SELECT max(least(a.last_active_at, a.worked_at)) AS active_at,
             concat(bit_xor(DISTINCT hashtextextended(a.consumer_group, 0)), r.idle_groups) AS settings
         FROM queen.group_activity a
         WHERE a.queue_id = r.queue_id

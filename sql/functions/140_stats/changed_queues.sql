@@ -32,9 +32,9 @@ END $$;
 
 /*
  * Returns the queues whose counts may have changed since the previous call. Pushes, pops and acks do no work for this:
- * it reads the times that they record anyway. Pops and acks record only that a group was active. That counts as a
+ * it reads the times that they record anyway. Pops and acks record only that a group has worked. That counts as a
  * change unless the group has consumed everything: then only a push or a seek can give it something to change.
- * The ranges that may have changed are no longer finished.
+ * The ranges that may have changed lose the marks that would spare them a count.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED: count the queues in a later statement.
@@ -53,8 +53,8 @@ BEGIN
         DELETE FROM queen.dead_letter_changes RETURNING queue_id
     ), reopened AS (
         -- In this statement, so that _changed_ranges sees exactly the notes that are deleted.
-        UPDATE queen.counted_ranges r SET finished = false
-        WHERE r.finished AND (r.queue_id, r.first_id) IN (
+        UPDATE queen.counted_ranges r SET finished = false, row_versions = NULL
+        WHERE (r.finished OR r.row_versions IS NOT NULL) AND (r.queue_id, r.first_id) IN (
             SELECT q.queue_id, unnest(queen._changed_ranges(q.queue_id, v_since))
             FROM (SELECT DISTINCT x.queue_id FROM queen.counted_ranges x) q)
     )
@@ -75,7 +75,7 @@ BEGIN
         FROM queen.group_activity a
         LEFT JOIN queen.group_stats g ON g.queue_id = a.queue_id AND g.consumer_group = a.consumer_group
         LEFT JOIN queen.stats s ON s.queue_id = a.queue_id
-        WHERE a.last_active_at >= v_since AND (g.lag = 0 AND g.partitions = s.child_count) IS NOT TRUE
+        WHERE least(a.last_active_at, a.worked_at) >= v_since AND (g.lag = 0 AND g.partitions = s.child_count) IS NOT TRUE
         UNION
         -- A lease can expire and a rate falls to zero without any write.
         SELECT g.queue_id FROM queen.group_stats g WHERE g.leases > 0 OR g.consumed_per_second > 0

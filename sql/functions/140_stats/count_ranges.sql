@@ -12,6 +12,7 @@ DECLARE
     r_counted record;
     r_counts queen.queue_count_row;
     r queen.counted_ranges;
+    v_leases bigint;
 BEGIN
     SELECT * INTO r_counted FROM queen._count_queues(ARRAY[p_queue_id], true, p_at, p_first_id, p_next_id);
     r_counts := r_counted.queues[1];
@@ -22,9 +23,12 @@ BEGIN
     r.counts := jsonb_strip_nulls(to_jsonb(r_counts) - 'queue_id');
     SELECT coalesce(jsonb_agg(jsonb_strip_nulls(to_jsonb(g) - '{queue_id,registered,consumed_per_second}'::text[])), '[]'),
         r_counts.pending + r_counts.open_messages + coalesce(sum(g.lag + g.leases + g.stuck_partitions), 0) = 0,
-        r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0)
-    INTO r.groups, r.finished, r.size
+        r_counts.partitions + r_counts.dead + r_counts.open_messages / 10 + coalesce(sum(g.partitions), 0),
+        coalesce(sum(g.leases), 0)
+    INTO r.groups, r.finished, r.size, v_leases
     FROM unnest(r_counted.groups) g WHERE g.partitions + g.lag > 0;
+    -- A lease ends without a write.
+    r.row_versions := CASE WHEN NOT r.finished AND v_leases = 0 THEN queen._hash_row_versions(p_first_id, p_next_id) END;
     r.received_by := CASE WHEN r.finished THEN queen._received_by(p_queue_id, p_first_id, p_next_id, r_counts.total) END;
     RETURN r;
 END $$;

@@ -43,8 +43,8 @@ END $$;
  * rates are 0.
  *
  * Isolation: any; one snapshot.
- * Bounds:    as _count_whole_queues; for a queue with ranges, as _ranges and as _count_range for those that are not
- *            current.
+ * Bounds:    as _count_whole_queues; for a queue with ranges, as _ranges and as _count_range for those that have
+ *            changed.
  */
 CREATE OR REPLACE FUNCTION queen._current_counts(p_queue_ids uuid[], p_at timestamptz)
 RETURNS TABLE (queues queen.queue_count_row[], groups queen.group_stats[])
@@ -57,7 +57,7 @@ BEGIN
     RETURN QUERY SELECT * FROM queen._count_whole_queues(ARRAY(SELECT unnest(p_queue_ids) EXCEPT SELECT unnest(v_ranged)), p_at);
     FOREACH v_queue_id IN ARRAY v_ranged LOOP
         r_ranges := ARRAY(
-            SELECT CASE WHEN r.is_current THEN r.stored
+            SELECT CASE WHEN queen._is_unchanged(r.stored, r.next_id, r.is_current) THEN r.stored
                 ELSE queen._count_range(v_queue_id, (r.stored).first_id, r.next_id, p_at) END
             FROM queen._ranges(v_queue_id) r);
         RETURN QUERY SELECT * FROM queen._sum_ranges(v_queue_id, r_ranges);

@@ -34,22 +34,23 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Returns the same as _measure_queues for queues with ranges. A current range keeps its measurement until it is counted
- * again, which replaces its row.
+ * Returns the same as _measure_queues for queues with ranges. A range to which nothing was written keeps its
+ * measurement until it is counted again, which replaces its row.
  *
  * Locks:     the measured ranges, SKIP LOCKED, after all are measured.
- * Bounds:    as _ranges; the visible segment rows of the ranges that are not current or have no measurement.
+ * Bounds:    as _ranges; the visible segment rows of the ranges that have changed or have no measurement.
  */
 CREATE OR REPLACE FUNCTION queen._measure_ranges(p_queue_ids uuid[])
 RETURNS TABLE (queue_id uuid, bytes bigint, segments bigint)
 LANGUAGE sql VOLATILE AS $$
     WITH measured AS MATERIALIZED (
-        SELECT q.id, (r.stored).first_id, (r.stored).counted_at, r.is_current AND NOT k.is_known AS is_new,
+        SELECT q.id, (r.stored).first_id, (r.stored).counted_at, w.is_unwritten AND NOT k.is_known AS is_new,
             CASE WHEN k.is_known THEN (r.stored).retained_bytes ELSE m.bytes END AS bytes,
             CASE WHEN k.is_known THEN (r.stored).segments ELSE m.segments END AS segments
         FROM unnest(p_queue_ids) q (id)
         CROSS JOIN LATERAL queen._ranges(q.id) r
-        CROSS JOIN LATERAL (SELECT r.is_current AND (r.stored).segments IS NOT NULL AS is_known) k
+        CROSS JOIN LATERAL (SELECT r.is_current OR (r.stored).row_versions IS NOT NULL AS is_unwritten) w
+        CROSS JOIN LATERAL (SELECT w.is_unwritten AND (r.stored).segments IS NOT NULL AS is_known) k
         CROSS JOIN LATERAL (
             SELECT coalesce(sum(s.bytes), 0) AS bytes, coalesce(sum(s.segments), 0) AS segments
             FROM queen._range_partitions(q.id, (r.stored).first_id, r.next_id) p

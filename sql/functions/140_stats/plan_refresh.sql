@@ -26,7 +26,8 @@ $$;
  *
  * A queue waits as long as it would take to count it if all changed queues were counted side by side at that rate. A
  * small queue therefore does not wait for a large one, and none waits longer than it would take to count all. Unchanged
- * queues are counted a hundred times less often, which corrects the counts after a manual edit.
+ * queues are counted a hundred times less often, and on average at most ten in a refresh. That corrects the counts after a
+ * manual edit.
  *
  * Locks:     the caller holds the task's advisory lock.
  * Isolation: READ COMMITTED.
@@ -63,8 +64,8 @@ BEGIN
         WHERE q.deleted_at IS NULL
     ),
     waiting AS (
-        SELECT z.*, (sum(z.size) OVER smaller + z.size * (count(*) OVER alike - count(*) OVER smaller))
-            / CASE WHEN z.changed THEN 100000 ELSE 1000 END AS periods
+        SELECT z.*, greatest((sum(z.size) OVER smaller + z.size * (count(*) OVER alike - count(*) OVER smaller))
+            / CASE WHEN z.changed THEN 100000 ELSE 1000 END, CASE WHEN NOT z.changed THEN count(*) OVER alike / 10.0 END) AS periods
         FROM sized z
         WINDOW alike AS (PARTITION BY z.changed), smaller AS (alike ORDER BY z.size)
     )

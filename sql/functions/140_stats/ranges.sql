@@ -4,7 +4,11 @@
 -- its counts then, and everything else leaves a trace that _changed_ranges finds. A finished range without such a trace
 -- is current, and readers take its stored counts.
 --
--- The exception is a pop that finds nothing but creates a cursor. It shows in the group's number of cursors when
+-- If a few jobs in every range wait for a retry, none is finished. Pops and acks leave no trace there, but they do leave
+-- new row versions. An unfinished range without a lease therefore stores a hash of those, which is far cheaper to compute
+-- than its counts, and _is_unchanged compares it.
+--
+-- A finished range misses a pop that finds nothing but creates a cursor. It shows in the group's number of cursors when
 -- _refresh_ranges reaches the range in its rotation, which also corrects the counts after a manual edit.
 
 CREATE OR REPLACE FUNCTION queen._has_ranges(p_queue_id uuid) RETURNS boolean
@@ -76,7 +80,8 @@ END $$;
 
 /*
  * Returns the ranges of a queue, each with the id before which it ends. The refresh has already applied the changes
- * before its position to the column finished.
+ * before its position to the columns finished and row_versions, and the result has row_versions only if
+ * there has been none since.
  *
  * Isolation: any; read the partitions in the same snapshot.
  * Bounds:    as _changed_ranges.
@@ -90,10 +95,39 @@ DECLARE
         FROM queen._task_position('stats_refresh', NULL) p));
 BEGIN
     RETURN QUERY
-    SELECT r, lead(r.first_id, 1, 'ffffffff-ffff-ffff-ffff-ffffffffffff') OVER (ORDER BY r.first_id),
+    SELECT CASE WHEN r.row_versions IS NOT NULL AND r.first_id IN (SELECT unnest(v_changed))
+            THEN jsonb_populate_record(r, '{"row_versions": null}') ELSE r END,
+        lead(r.first_id, 1, 'ffffffff-ffff-ffff-ffff-ffffffffffff') OVER (ORDER BY r.first_id),
         r.finished AND r.first_id NOT IN (SELECT unnest(v_changed))
     FROM queen.counted_ranges r WHERE r.queue_id = p_queue_id;
 END $$;
+
+/*
+ * Returns a hash that changes when a cursor or an open message in a range is inserted, updated or deleted.
+ *
+ * Bounds:    those rows, of all queues.
+ */
+CREATE OR REPLACE FUNCTION queen._hash_row_versions(p_first_id uuid, p_next_id uuid) RETURNS bigint
+LANGUAGE plpgsql STABLE
+-- A bitmap scan reads each page once.
+SET enable_indexscan = off
+SET enable_bitmapscan = on AS $$
+BEGIN
+    RETURN (
+        SELECT coalesce(sum(hashtext(v.xmin::text) # hashtid(v.ctid)), 0)
+        FROM (
+            SELECT c.xmin, c.ctid FROM queen.log_consumers c WHERE c.partition_id >= p_first_id AND c.partition_id < p_next_id
+            UNION ALL
+            SELECT m.xmin, m.ctid FROM queen.log_open_messages m WHERE m.partition_id >= p_first_id AND m.partition_id < p_next_id
+        ) v);
+END $$;
+
+-- Reports whether the stored counts of a row of _ranges still hold. Call it in the same snapshot.
+CREATE OR REPLACE FUNCTION queen._is_unchanged(r_stored queen.counted_ranges, p_next_id uuid, p_is_current boolean) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_is_current THEN true WHEN r_stored.row_versions IS NULL THEN false
+        ELSE r_stored.row_versions = queen._hash_row_versions(r_stored.first_id, p_next_id) END
+$$;
 
 -- Returns a queue's partitions in a range. The function is inlined. OFFSET 0 keeps the planner from the queue's index.
 CREATE OR REPLACE FUNCTION queen._range_partitions(p_queue_id uuid, p_first_id uuid, p_next_id uuid)

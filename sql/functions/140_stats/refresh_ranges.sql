@@ -32,7 +32,7 @@ BEGIN
 END $$;
 
 /*
- * Counts and stores the ranges of a queue that are not current, or with p_all all of them, and the one that has not been
+ * Counts and stores the ranges of a queue that have changed, or with p_all all of them, and the one that has not been
  * counted for the longest time.
  *
  * Locks:     the caller holds the task's advisory lock; the ranges.
@@ -44,10 +44,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM queen._refresh_range(x.stored, x.next_id, p_at, p_max_partitions => NULL)
     FROM (
-        SELECT y.*, row_number() OVER (PARTITION BY y.is_current ORDER BY (y.stored).counted_at, y.next_id) AS turn
-        FROM queen._ranges(p_queue_id) y
+        SELECT y.*, row_number() OVER (PARTITION BY y.is_unchanged ORDER BY (y.stored).counted_at, y.next_id) AS turn
+        FROM (
+            SELECT r.stored, r.next_id, NOT p_all AND queen._is_unchanged(r.stored, r.next_id, r.is_current) AS is_unchanged
+            FROM queen._ranges(p_queue_id) r OFFSET 0
+        ) y
     ) x
-    WHERE p_all OR NOT x.is_current OR x.turn = 1;
+    WHERE NOT x.is_unchanged OR x.turn = 1;
 END $$;
 
 /*

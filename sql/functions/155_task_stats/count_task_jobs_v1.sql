@@ -31,7 +31,8 @@ BEGIN
                 FROM queen.task_counts c WHERE c.queue_id = t.queue_id), '{"partial": true}') AS counts
             FROM task t LEFT JOIN LATERAL (
                 SELECT queen.count_jobs_v1(t.queue, t.consumer_group, v_tenant, c_max_partitions)::jsonb || jsonb_build_object('postponed',
-                    (queen._count_unfinished(t.queue_id, t.consumer_group, c_max_partitions, clock_timestamp())).postponed)
+                    (queen._count_unfinished_in(t.queue_id, t.consumer_group,
+                        ARRAY(SELECT p.head FROM queen._task_partitions(t.queue_id, t.consumer_group, c_max_partitions) p), clock_timestamp())).postponed)
                 WHERE t.is_small AND (SELECT s.jobs < c_max_timers FROM scheduled s) OFFSET 0) n (counts) ON true
         )
         SELECT json_build_object('scheduled', (SELECT s.jobs FROM scheduled s), 'moreScheduled', (SELECT s.jobs = c_max_timers FROM scheduled s),

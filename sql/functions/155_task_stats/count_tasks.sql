@@ -31,136 +31,52 @@ END $$;
 /*
  * Counts the jobs of a task whose queue has just been counted. Beyond p_max_partitions, it extrapolates to the stored total.
  *
- * Bounds:    as _count_unfinished, _count_uncompleted and _count_functions.
+ * Locks:     as _count_jobs_by_range.
+ * Bounds:    as _count_jobs_by_range, or without ranges as _count_unfinished_in and _add_uncompleted; as _count_functions.
  */
 CREATE OR REPLACE FUNCTION queen._count_task(p_queue_id uuid, p_group text, p_max_partitions bigint, p_at timestamptz)
 RETURNS queen.task_counts
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_total bigint := (SELECT s.total_messages FROM queen.stats s WHERE s.queue_id = p_queue_id);
     v_lag bigint := coalesce((SELECT g.lag FROM queen.group_stats g WHERE g.queue_id = p_queue_id AND g.consumer_group = p_group), v_total);
-    r queen.task_counts := queen._count_unfinished(p_queue_id, p_group, CASE WHEN v_lag > 0 THEN p_max_partitions ELSE 0 END, p_at);
-    r_ended record := queen._count_uncompleted(p_queue_id, p_group, CASE WHEN v_total > v_lag THEN p_max_partitions ELSE 0 END);
-    v_factor numeric := greatest(v_lag::numeric / nullif(r.pending + r.running + r.retrying + r.postponed + r.canceled, 0), 1);
+    r_heads queen.partition_head[];
+    r_parts queen._job_counts[];
+    r_sum queen._job_counts;
+    r queen.task_counts;
+    v_factor numeric;
 BEGIN
-    IF r.approximate THEN
+    IF queen._has_ranges(p_queue_id) THEN
+        r_parts := ARRAY(SELECT c FROM queen._count_jobs_by_range(p_queue_id, p_group, p_max_partitions, p_at) c);
+    ELSE
+        r_heads := ARRAY(SELECT h FROM queen._sample_partitions(p_queue_id, p_group, '{}', p_max_partitions) h WHERE v_lag > 0);
+        r_sum := queen._count_unfinished_in(p_queue_id, p_group, r_heads[:p_max_partitions], p_at);
+        r_sum.has_more_unfinished := cardinality(r_heads) > p_max_partitions;
+        r_parts := ARRAY[queen._add_uncompleted(r_sum,
+            ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND v_total > v_lag), p_max_partitions)];
+    END IF;
+    SELECT p_group, sum(c.pending), sum(c.running), sum(c.retrying), sum(c.postponed), sum(c.canceled), sum(c.failing), sum(c.failures),
+        sum(c.stuck), sum(c.hung), sum(c.due), min(c.due_at), sum(c.unpassed_canceled), sum(c.unpassed_expired), min(c.changes_at),
+        sum(c.uncompleted), sum(c.uncompleted_canceled), bool_or(c.has_more_unfinished), bool_or(c.has_more_uncompleted)
+    INTO r_sum FROM unnest(r_parts) c;
+    r := jsonb_populate_record(r, to_jsonb(r_sum));
+    IF r_sum.hung > 0 AND r.due > 0 AND r_sum.hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN
+        r.stuck := greatest(r.stuck, r_sum.hung + r.due);
+    END IF;
+    IF r_sum.has_more_unfinished THEN
+        v_factor := greatest(v_lag::numeric / nullif(r.pending + r.running + r.retrying + r.postponed + r.canceled, 0), 1);
         r.retrying := r.retrying * v_factor;
         r.postponed := r.postponed * v_factor;
         r.failing := r.failing * v_factor;
         r.due := r.due * v_factor;
         r.pending := greatest(v_lag - r.running - r.retrying - r.postponed - r.canceled, 0);
     END IF;
-    r.canceled := r.canceled + r_ended.canceled;
-    r.completed := greatest(v_total - v_lag - r_ended.jobs, 0);
-    r.approximate := r.approximate OR r_ended.is_partial;
+    r.queue_id := p_queue_id;
+    r.canceled := r.canceled + r_sum.uncompleted_canceled;
+    r.completed := greatest(v_total - v_lag - r_sum.uncompleted, 0);
+    r.approximate := r_sum.has_more_unfinished OR r_sum.has_more_uncompleted;
     IF v_lag > 0 AND queen._has_functions(p_queue_id) THEN
         r.functions := queen._count_functions(p_queue_id, p_group, p_at);
     END IF;
     RETURN r;
-END $$;
-
-/*
- * Returns the counts of the jobs that a group has not passed, in up to p_max_partitions, which can be 0.
- *
- * A job is due when it is stored, or when its back-off or postponement ends. The jobs behind a running one of the same key
- * are as late as that one was at its start, so a long job delays nothing, but a key whose jobs arrive too fast does.
- *
- * Bounds:    a few lookups for each partition, its open messages, and 10,000 of its cancellations and expiries.
- */
-CREATE OR REPLACE FUNCTION queen._count_unfinished(p_queue_id uuid, p_group text, p_max_partitions bigint, p_at timestamptz)
-RETURNS queen.task_counts
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    c_many_attempts CONSTANT integer := 5;
-    v_delay interval := (SELECT make_interval(secs => greatest(q.delayed_processing, q.window_buffer, 0)) FROM queen.queues q WHERE q.id = p_queue_id);
-    v_hung_before timestamptz := p_at - interval '1 hour'; -- for a job without a timeout
-    v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
-    v_hung bigint;
-    r queen.task_counts;
-BEGIN
-    SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0), coalesce(sum(least(x.canceled, u.pending) + u.canceled + u.expired), 0),
-        coalesce(sum(u.running), 0), coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
-        coalesce(sum(u.stuck), 0), coalesce(sum(greatest(u.due - x.canceled, 0)), 0),
-        min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), count(*) > p_max_partitions, sum(u.hung),
-        coalesce(sum(x.by_request + u.canceled), 0), coalesce(sum(x.unpassed - x.by_request + u.expired), 0), min(least(u.next_due_at, x.next_expiry))
-    INTO r.pending, r.canceled, r.running, r.retrying, r.postponed, r.failing, r.failures, r.stuck, r.due, r.due_at, r.approximate, v_hung,
-        r.unpassed_canceled, r.unpassed_expired, r.changes_at
-    FROM queen._task_partitions(p_queue_id, p_group, p_max_partitions) p
-    CROSS JOIN LATERAL (
-        SELECT coalesce(sum(j.behind + j.jobs * (j.state = 'pending')::integer), 0) AS pending,
-            sum(j.behind + j.jobs * (j.state = 'pending')::integer) FILTER (WHERE (j.at <= (p.cursor).committed) IS NOT TRUE) AS above_cursor,
-            count(*) FILTER (WHERE j.state = 'canceled') AS canceled, count(*) FILTER (WHERE j.state = 'expired') AS expired,
-            sum(j.jobs) FILTER (WHERE j.state = 'running') AS running,
-            coalesce(sum(j.jobs) FILTER (WHERE j.state = 'retrying'), 0) AS retrying,
-            coalesce(sum(j.jobs) FILTER (WHERE j.state = 'postponed'), 0) AS postponed,
-            sum(j.jobs + j.behind) FILTER (WHERE j.error IS NOT NULL) AS failing,
-            sum(greatest(j.failures, 1)) FILTER (WHERE j.error IS NOT NULL) AS failures,
-            sum(j.jobs + j.behind) FILTER (WHERE j.timed_out OR j.state <> 'postponed' AND j.attempts - j.failures >= c_many_attempts
-                OR j.behind > 0 AND (j.state IN ('running', 'retrying') AND j.failures >= c_many_attempts
-                    OR j.stalled_since < v_hung_before)) AS stuck,
-            count(*) FILTER (WHERE j.timed_out OR j.stalled_since < v_hung_before) AS hung,
-            sum(j.behind + j.jobs * (j.state <> 'running')::integer) FILTER (WHERE j.ready_at <= p_at) AS due, min(j.ready_at) AS due_at,
-            min(j.ready_at) FILTER (WHERE j.ready_at > p_at) AS next_due_at
-        FROM (
-            SELECT y.at, y.jobs, y.behind, coalesce(e.ending, y.state) AS state, y.error, y.failures, y.attempts, y.timed_out, y.stalled_since, CASE
-                WHEN y.at <= (p.cursor).committed THEN CASE WHEN y.state <> 'running' AND e.ending IS NULL THEN y.due_at END
-                WHEN y.state <> 'running' OR y.behind > 0 AND y.attempts <= 1 THEN (
-                    SELECT CASE WHEN y.state = 'running' THEN s.at + (p_at - queen._clamp_time((p.cursor).lease_acquired_at))
-                        ELSE greatest(s.at, y.due_at) END
-                    FROM (SELECT queen._clamp_time(z.created_at) + v_delay FROM queen._segment_at((p.head).id, y.at) z) s (at)) END AS ready_at
-            FROM queen._unfinished_jobs(p.head, p.cursor, p_at) y
-            CROSS JOIN LATERAL (
-                SELECT CASE WHEN v_has_cancellations AND y.state = 'pending' AND y.at <= (p.cursor).committed THEN (
-                    SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled' WHEN k.expires_at <= p_at THEN 'expired' END)
-                    FROM queen.log_cancellations k WHERE k.partition_id = (p.head).id AND k."offset" = y.at) END OFFSET 0) e (ending)
-            OFFSET 0
-        ) j
-    ) u
-    CROSS JOIN LATERAL (
-        SELECT count(DISTINCT k."offset") FILTER (WHERE k.consumer_group IN ('', p_group) OR k.expires_at <= p_at) AS canceled,
-            count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_at)) AS unpassed,
-            count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND k.consumer_group IN ('', p_group)) AS by_request,
-            min(k.expires_at) FILTER (WHERE k.expires_at > p_at) AS next_expiry
-        FROM (
-            SELECT y.*, (y."offset" <= greatest((p.cursor).committed, (p.cursor).attempt_end)) IS NOT TRUE AS is_unstarted FROM queen.log_cancellations y
-            WHERE v_has_cancellations AND u.above_cursor > 0 AND y.partition_id = (p.head).id
-              AND y."offset" > (p.head).head_offset - u.above_cursor::bigint LIMIT 10000) k
-    ) x
-    WHERE p_max_partitions > 0;
-    IF v_hung > 0 AND r.due > 0 AND v_hung >= (SELECT c.max_concurrency FROM queen._controls(p_queue_id, p_group) c) THEN
-        r.stuck := greatest(r.stuck, v_hung + r.due);
-    END IF;
-    r.queue_id := p_queue_id;
-    r.consumer_group := p_group;
-    RETURN r;
-END $$;
-
-/*
- * Counts the stored jobs that a group has finished without completing them, and those of them that are canceled.
- *
- * Bounds:    p_limit outcomes, each as _gaps, and a lookup for each partition of a queue without ranges.
- */
-CREATE OR REPLACE FUNCTION queen._count_uncompleted(p_queue_id uuid, p_group text, p_limit bigint, OUT jobs bigint, OUT canceled bigint,
-    OUT is_partial boolean)
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_has_ranges boolean := queen._has_ranges(p_queue_id);
-BEGIN
-    SELECT coalesce(sum(n.jobs), 0), coalesce(sum(n.jobs) FILTER (WHERE queen._job_word(o.state) = 'canceled'), 0), count(*) > p_limit
-    INTO jobs, canceled, is_partial
-    FROM (
-        -- A queue with ranges has a large share of all partitions, so it is cheaper to begin with the outcomes.
-        SELECT x.* FROM queen.log_outcomes x WHERE v_has_ranges AND x.consumer_group = p_group AND x.state <> 'completed'
-        UNION ALL
-        SELECT x.* FROM queen.log_partitions p CROSS JOIN LATERAL (
-            SELECT * FROM queen.log_outcomes y WHERE y.partition_id = p.id AND y.consumer_group = p_group AND y.state <> 'completed' OFFSET 0) x
-        WHERE NOT v_has_ranges AND p.queue_id = p_queue_id
-        LIMIT p_limit + 1
-    ) o
-    LEFT JOIN LATERAL (
-        SELECT CASE WHEN p.queue_id = p_queue_id THEN greatest(o."offset" - greatest(coalesce(o.first_offset, o."offset"), p.log_start) + 1, 0)
-            - CASE WHEN p.last_gap IS NULL THEN 0
-                ELSE queen._count_offsets(queen._gaps(p, coalesce(o.first_offset, o."offset"), o."offset")) END END
-        FROM queen.log_partitions p WHERE p.id = o.partition_id OFFSET 0) n (jobs) ON true
-    WHERE p_limit > 0;
 END $$;

@@ -13,6 +13,7 @@ DECLARE
     v_stop_at timestamptz := clock_timestamp() + interval '10 seconds';
     v_from timestamptz := '-infinity';
     r_rows queen.ended_attempts[];
+    v_changed uuid[];
 BEGIN
     DELETE FROM queen.task_history h WHERE h.expires_at < p_at;
     DELETE FROM queen.task_postponements p WHERE p.due_at < p_at - interval '1 day'; -- such as those of canceled jobs
@@ -25,7 +26,9 @@ BEGIN
         )
         SELECT array_agg(t.attempts), max(t.ended_at) INTO r_rows, v_from FROM taken t;
         EXIT WHEN r_rows IS NULL;
-        UPDATE queen.task_counts c SET changes_at = p_at WHERE c.queue_id = ANY (ARRAY(SELECT r.queue_id FROM unnest(r_rows) r WHERE r.event = 'changed'));
+        v_changed := ARRAY(SELECT DISTINCT r.queue_id FROM unnest(r_rows) r WHERE r.event = 'changed');
+        UPDATE queen.task_counts c SET changes_at = p_at WHERE c.queue_id = ANY (v_changed);
+        UPDATE queen.counted_ranges c SET jobs = NULL WHERE c.queue_id = ANY (v_changed) AND NOT c.finished AND c.jobs IS NOT NULL;
         PERFORM queen._store_postponements(r_rows), queen._add_passed_jobs(r_rows);
         PERFORM queen._add_task_history(r_rows, p_at);
         EXIT WHEN cardinality(r_rows) < c_rows OR clock_timestamp() > v_stop_at;

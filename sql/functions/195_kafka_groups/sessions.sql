@@ -49,7 +49,7 @@ CREATE OR REPLACE FUNCTION queen._kafka_renew_session(
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     -- A member without new messages may not commit. Like a waiting pop, it must not count as idle for groupIdleSeconds.
-    PERFORM queen._touch_group(q.id, r_group.name) FROM queen._kafka_untouched_queues(r_group) q;
+    PERFORM queen._touch_group(q.id, r_group.name, p_waits => true) FROM queen._kafka_untouched_queues(r_group) q;
     UPDATE queen.kafka_members m
     SET last_seen_at = clock_timestamp(),
         server_id = CASE WHEN p_report_ms * interval '1 ms' < m.session_timeout THEN p_server_id END

@@ -39,7 +39,7 @@ LANGUAGE sql IMMUTABLE AS $$
         ('generic_plans', '{plan_cache_mode=force_generic_plan}', ARRAY[
             '_affected_jobs', '_changed_ranges', '_count_endings', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
             '_count_task', '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
-            '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
+            '_hash_row_versions', '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
             '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_ready_priorities', '_refresh_range',
             '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since', '_stored_groups', '_task_activity',
             '_task_health', '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
@@ -68,7 +68,7 @@ LANGUAGE sql IMMUTABLE AS $$
             '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_open',
             '_count_open_backlog', '_count_range', '_count_retrying', '_count_written', '_doctor_spread',
             '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_jobs', '_forget_references',
-            '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_is_canceled', '_is_wide', '_kv_execute',
+            '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_is_canceled', '_is_wide', '_kv_execute',
             '_lag_limit', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
             '_message_states', '_newest_partitions', '_open_cursor', '_partition_counts', '_push', '_queue_totals',
             '_queues_with_new_dead_letters', '_ranges', '_ranked_ranges', '_refresh_range', '_sample_partitions',
@@ -136,7 +136,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Compiling a statement can take far longer than running it. A public function that disables a type of plan
         -- must also disable JIT, because using that type anyway makes the plan look costly enough to compile.
         ('no_jit', '{jit=off}', ARRAY[
-            '_configure_order', '_find_stored', '_measure_kv_usage', '_message_states', '_push', '_scan_consumed',
+            '_configure_order', '_find_stored', '_hash_row_versions', '_measure_kv_usage', '_message_states', '_push', '_scan_consumed',
             '_searched_partitions', '_start_wide_search', '_uncopied_offsets', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'count_timers_v1', 'delete_dead_letter_v1',
             'delete_dead_letters_step_v1', 'doctor_v1', 'enqueue_v2', 'get_consumer_group_v1', 'get_dead_letter_signatures_v1',
