@@ -99,7 +99,7 @@ func (h *groupHandler) register(api *router) {
 	}, h.updateSubscription)
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "seek-queue", Method: http.MethodPost, Path: root + "/{group}/queues/{queue}/seek", Tags: []string{"groups"},
-		Summary:     "Move a group on all partitions of a queue, to the end or to a time",
+		Summary: "Move a group on all partitions of a queue, to the end or to a time",
 		Description: "Ends the group's leases. Leased messages may be delivered again, and their acknowledgments are rejected. " +
 			"A seek that repeats finished jobs of a task leaves the earlier ones alone if they have started.",
 		RequestBody: requiredBody("Where to.", seekExample()),

@@ -6,6 +6,8 @@ BEGIN;
 -- Every queue is wide, and a step takes two partitions or open messages.
 CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer LANGUAGE sql AS 'SELECT 2';
 CREATE OR REPLACE FUNCTION queen._is_wide(p_queue_id uuid, p_partitions integer DEFAULT 1024) RETURNS boolean LANGUAGE sql AS 'SELECT $2 = 1024';
+-- No transaction keeps a seek from setting the group's watermark.
+CREATE OR REPLACE FUNCTION queen._quiet_mark() RETURNS timestamptz LANGUAGE sql AS 'SELECT now()';
 CREATE FUNCTION pg_temp.seek(p_queue text, p_since timestamptz, p_in_steps boolean) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     v_preview json := queen.seek_consumer_group_v1(p_queue, '__QUEUE_MODE__', p_since IS NULL, p_since::text, p_dry_run => true) -> 'preview';
