@@ -34,27 +34,29 @@ $$;
  * request and r_queue its result. Only options that the request names, or that depend on one it names, are reported.
  */
 CREATE OR REPLACE FUNCTION queen._option_warnings(p_options jsonb, r_queue queen.queues) RETURNS jsonb
-LANGUAGE sql STABLE AS $$
-    SELECT jsonb_agg(w.text ORDER BY w.key COLLATE "C", w.text COLLATE "C")
-    FROM (
-        SELECT o.key, CASE
-            WHEN o.key = 'retryDelay' THEN 'retryDelay is stored but not enforced; use retryBackoffMs'
-            WHEN o.key = 'ttl' THEN 'ttl is stored but not enforced; use retentionSeconds'
-            WHEN o.key IN ('maxSize', 'priority') THEN o.key || ' is stored but not enforced'
-            WHEN o.key = 'leaseTime' AND v.value <= '0' THEN format('leaseTime %s acts as 60', v.value)
-            WHEN v.value < '0' THEN format('%s %s acts as 0', o.key, v.value)
-            WHEN v.value > to_jsonb(o.clamp_above) THEN format('%s %s acts as %s', o.key, v.value, o.clamp_above)
-        END
-        FROM queen._option_catalog() o, LATERAL (SELECT p_options -> o.key) v (value)
-        WHERE jsonb_typeof(v.value) = 'number' AND v.value <> o.default_value
-        UNION ALL
-        SELECT o.key, format('%s has no effect unless %s', o.key, u.unless)
-        FROM queen._unmet_options(r_queue) u
-        JOIN queen._option_catalog() o ON o.key = ANY (u.keys)
-        WHERE p_options ?| (u.needs || o.key) AND to_jsonb(r_queue) -> o.column_name NOT IN (o.default_value, 'null')
-    ) w (key, text)
-    WHERE w.text IS NOT NULL
-$$;
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT jsonb_agg(w.text ORDER BY w.key COLLATE "C", w.text COLLATE "C")
+        FROM (
+            SELECT o.key, CASE
+                WHEN o.key = 'retryDelay' THEN 'retryDelay is stored but not enforced; use retryBackoffMs'
+                WHEN o.key = 'ttl' THEN 'ttl is stored but not enforced; use retentionSeconds'
+                WHEN o.key IN ('maxSize', 'priority') THEN o.key || ' is stored but not enforced'
+                WHEN o.key = 'leaseTime' AND v.value <= '0' THEN format('leaseTime %s acts as 60', v.value)
+                WHEN v.value < '0' THEN format('%s %s acts as 0', o.key, v.value)
+                WHEN v.value > to_jsonb(o.clamp_above) THEN format('%s %s acts as %s', o.key, v.value, o.clamp_above)
+            END
+            FROM queen._option_catalog() o, LATERAL (SELECT p_options -> o.key) v (value)
+            WHERE jsonb_typeof(v.value) = 'number' AND v.value <> o.default_value
+            UNION ALL
+            SELECT o.key, format('%s has no effect unless %s', o.key, u.unless)
+            FROM queen._unmet_options(r_queue) u
+            JOIN queen._option_catalog() o ON o.key = ANY (u.keys)
+            WHERE p_options ?| (u.needs || o.key) AND to_jsonb(r_queue) -> o.column_name NOT IN (o.default_value, 'null')
+        ) w (key, text)
+        WHERE w.text IS NOT NULL);
+END $$;
 
 /*
  * Returns a warning if a change of the option ordered sends transaction ids to other partitions than those in which

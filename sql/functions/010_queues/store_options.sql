@@ -26,10 +26,12 @@ END $$;
 
 -- Returns the options of a queue as JSON, in catalog order.
 CREATE OR REPLACE FUNCTION queen._options_document(p_queue queen.queues) RETURNS json
-LANGUAGE sql STABLE AS $$
-    SELECT json_object_agg(o.key, v.value ORDER BY o.pos)
-    FROM queen._option_catalog() o
-    CROSS JOIN (SELECT to_jsonb(p_queue) AS columns) r
-    CROSS JOIN LATERAL (SELECT coalesce(nullif(r.columns -> o.column_name, 'null'), o.default_value) AS value) v
-    WHERE NOT o.quiet OR v.value <> o.default_value
-$$;
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT json_object_agg(o.key, v.value ORDER BY o.pos)
+        FROM queen._option_catalog() o
+        CROSS JOIN (SELECT to_jsonb(p_queue) AS columns) r
+        CROSS JOIN LATERAL (SELECT coalesce(nullif(r.columns -> o.column_name, 'null'), o.default_value) AS value) v
+        WHERE NOT o.quiet OR v.value <> o.default_value);
+END $$;
