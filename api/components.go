@@ -82,7 +82,7 @@ func (s *Server) buildMessagePath() {
 		Traffic: batch.NewTraffic(max(c.Flushers, runtime.GOMAXPROCS(0))), Tasks: &s.tasks, Log: s.log,
 	}
 	p.Producer = produce.New(produce.Config{
-		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, BehindPooler: c.ExecMode != "cache_statement",
+		AcquireTimeout: c.AcquireTimeout, ReplayBatch: c.BufferBatch, SkipOrdered: c.BufferSkipOrdered, BehindPooler: c.ExecMode != "cache_statement",
 	}, produce.Deps{
 		Pool: p.Pool, Batch: batching, Keyring: p.Keyring, Spool: p.Spool, Pause: p.Pause, Waiting: p.Waiting,
 		Notifier: p.Notifier, Counters: p.Counters, Log: s.log, Tasks: &s.tasks, Stopping: s.stopping,
@@ -105,9 +105,11 @@ func (s *Server) buildMessagePath() {
 
 func (s *Server) buildMetrics() {
 	p := &s.parts
-	p.Collector = metrics.NewCollector(metrics.CollectorConfig{
-		Port: s.cfg.Port, Waiting: p.Waiting.Waiting, PoolStat: p.Pool.Pgx().Stat,
-	}, p.Counters)
+	collecting := metrics.CollectorConfig{Port: s.cfg.Port, Waiting: p.Waiting.Waiting, PoolStat: p.Pool.Pgx().Stat}
+	if p.Spool != nil {
+		collecting.SpoolsOrdered = new(!s.cfg.BufferSkipOrdered)
+	}
+	p.Collector = metrics.NewCollector(collecting, p.Counters)
 	p.Exporter = metrics.NewExporter(metrics.ExporterConfig{
 		Version: s.cfg.Version, Commit: s.cfg.Commit,
 		MaxLagSeries: s.cfg.MetricsLimit, PushPaused: p.Pause.PushPaused, AdmissionStats: p.Budget.Stats,

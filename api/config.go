@@ -91,11 +91,12 @@ type Config struct {
 	ReadOnly      bool          // REGENT_READ_ONLY: prefer a standby and reject writes
 	MaxReplicaLag time.Duration // REGENT_MAX_REPLICA_LAG_MS: a read-only server is not ready above it; 0 is no limit
 
-	BufferDir      string        // FILE_BUFFER_DIR: folder of the spool; empty is none
-	BufferMaxBytes int64         // REGENT_FILE_BUFFER_MAX_BYTES: size of the spool; 0 is no limit
-	BufferFlush    time.Duration // FILE_BUFFER_FLUSH_MS: polling interval of the replay
-	BufferBatch    int           // FILE_BUFFER_MAX_BATCH: messages per replay call, unless one record has more
-	BufferEvents   int           // FILE_BUFFER_EVENTS_PER_FILE: messages after which the next file is begun
+	BufferDir         string        // FILE_BUFFER_DIR: folder of the spool; empty is none
+	BufferMaxBytes    int64         // REGENT_FILE_BUFFER_MAX_BYTES: size of the spool; 0 is no limit
+	BufferFlush       time.Duration // FILE_BUFFER_FLUSH_MS: polling interval of the replay
+	BufferBatch       int           // FILE_BUFFER_MAX_BATCH: messages per replay call, unless one record has more
+	BufferEvents      int           // FILE_BUFFER_EVENTS_PER_FILE: messages after which the next file is begun
+	BufferSkipOrdered bool          // REGENT_FILE_BUFFER_SKIP_ORDERED: messages with a partition or a key are not spooled
 
 	RetentionEvery       time.Duration // RETENTION_INTERVAL: time between two sweeps, over all servers
 	RetentionBatch       int           // RETENTION_BATCH_SIZE: segments a step deletes at most

@@ -49,6 +49,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.millis("FILE_BUFFER_FLUSH_MS", &cfg.BufferFlush, 1)
 	env.number("FILE_BUFFER_MAX_BATCH", &cfg.BufferBatch, 1)
 	env.number("FILE_BUFFER_EVENTS_PER_FILE", &cfg.BufferEvents, 1)
+	env.boolean("REGENT_FILE_BUFFER_SKIP_ORDERED", &cfg.BufferSkipOrdered)
 	env.millis("RETENTION_INTERVAL", &cfg.RetentionEvery, 1)
 	env.number("RETENTION_BATCH_SIZE", &cfg.RetentionBatch, 1)
 	env.number("RETENTION_PARALLELISM", &cfg.RetentionParallelism, 1)

@@ -3111,7 +3111,7 @@ components:
           description: The reference of the job that must finish first.
           type: string
         cause:
-          description: One of scheduled, paused, no_worker, backoff, behind, limit, delay and ready. Later releases may add others.
+          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
           examples:
             - no_worker
           type: string
@@ -5797,6 +5797,9 @@ components:
       type: object
     PushItem:
       properties:
+        definition:
+          $ref: "#/components/schemas/QueueDefinition"
+          description: For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job.
         headers:
           additionalProperties:
             type: string

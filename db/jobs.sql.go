@@ -812,3 +812,37 @@ func (q *Queries) StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]Enq
 	}
 	return items, nil
 }
+
+const withholdJobs = `-- name: WithholdJobs :one
+SELECT queen.log_withhold_jobs_v1(
+    p_partition_ids => $1::uuid[],
+    p_lease_ids => $2::text[],
+    p_offsets => $3::bigint[],
+    p_previous_offsets => $4::bigint[],
+    p_group => $5::text,
+    p_tenant_id => $6::uuid)::integer[]
+`
+
+type WithholdJobsParams struct {
+	PartitionIds    []uuid.UUID
+	LeaseIds        []string
+	Offsets         []int64
+	PreviousOffsets []int64
+	ConsumerGroup   string
+	TenantID        uuid.UUID
+}
+
+// WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+func (q *Queries) WithholdJobs(ctx context.Context, arg WithholdJobsParams) ([]int32, error) {
+	row := q.db.QueryRow(ctx, withholdJobs,
+		arg.PartitionIds,
+		arg.LeaseIds,
+		arg.Offsets,
+		arg.PreviousOffsets,
+		arg.ConsumerGroup,
+		arg.TenantID,
+	)
+	var column_1 []int32
+	err := row.Scan(&column_1)
+	return column_1, err
+}

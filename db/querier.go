@@ -713,6 +713,8 @@ type Querier interface {
 	WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error)
 	// WithdrawAnnouncements makes all servers poll for changes again.
 	WithdrawAnnouncements(ctx context.Context) error
+	// WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+	WithholdJobs(ctx context.Context, arg WithholdJobsParams) ([]int32, error)
 }
 
 var _ Querier = (*Queries)(nil)

@@ -180,7 +180,7 @@ func whyWaiting(j wire.Job, ofTask bool) ui.Node {
 	case cause == "paused" || cause == "limit":
 		next = ui.LinkButton(link("queue", "queue", j.Queue), "Show queue")
 	}
-	tone := cmp.Or(map[string]ui.Tone{"no_worker": ui.Danger, "paused": ui.Warning}[j.Why.Cause], ui.Accent)
+	tone := cmp.Or(map[string]ui.Tone{"no_worker": ui.Danger, "no_key": ui.Danger, "paused": ui.Warning}[j.Why.Cause], ui.Accent)
 	return ui.Advice(tone, "Why it does not run: "+j.Why.Text, next)
 }
 

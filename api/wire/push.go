@@ -7,12 +7,13 @@ type PushRequest struct {
 
 // PushItem is one message to store.
 type PushItem struct {
-	Queue         string   `json:"queue" maxLength:"255" doc:"Created with defaults on first use." example:"orders"`
-	Partition     *string  `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Defaults to Default. Order is kept inside a partition." example:"customer-17"`
-	Payload       any      `json:"payload" doc:"Any JSON value, including null. It is delivered byte for byte."`
-	TransactionID *string  `json:"transactionId,omitempty" nullable:"true" maxLength:"65535" doc:"The deduplication key. Defaults to the message id." example:"order-4711"`
-	Key           *string  `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
-	Headers       *Headers `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
+	Queue         string           `json:"queue" maxLength:"255" doc:"Created with defaults on first use." example:"orders"`
+	Partition     *string          `json:"partition,omitempty" nullable:"true" maxLength:"255" doc:"Defaults to Default. Order is kept inside a partition." example:"customer-17"`
+	Payload       any              `json:"payload" doc:"Any JSON value, including null. It is delivered byte for byte."`
+	TransactionID *string          `json:"transactionId,omitempty" nullable:"true" maxLength:"65535" doc:"The deduplication key. Defaults to the message id." example:"order-4711"`
+	Key           *string          `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
+	Headers       *Headers         `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
+	Definition    *QueueDefinition `json:"definition,omitempty" scanned:"false" doc:"For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job."`
 }
 
 // PushResult is the result for one item of a push.

@@ -47,6 +47,16 @@ SELECT queen.log_reserve_output_v1(
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => @tenant_id::uuid);
 
+-- name: WithholdJobs :one
+-- WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+SELECT queen.log_withhold_jobs_v1(
+    p_partition_ids => @partition_ids::uuid[],
+    p_lease_ids => @lease_ids::text[],
+    p_offsets => @offsets::bigint[],
+    p_previous_offsets => @previous_offsets::bigint[],
+    p_group => @consumer_group::text,
+    p_tenant_id => @tenant_id::uuid)::integer[];
+
 -- name: RefuseJob :one
 -- RefuseJob records that a worker does not understand a leased job, and returns the milliseconds to postpone it, or 0.
 SELECT queen.refuse_job_v1(

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/metrics"
@@ -46,13 +48,15 @@ type Consumer struct {
 	acks    *batch.Dispatcher[*ackGroup]
 	pops    *batch.Batcher[*turn]
 	popTurn atomic.Uint32
+
+	withheldLog rate.Sometimes
 }
 
 // New returns a Consumer.
 func New(cfg Config, deps Deps) *Consumer {
 	c := &Consumer{
 		cfg: cfg, pool: deps.Pool, keyring: deps.Keyring, pause: deps.Pause, waiting: deps.Waiting,
-		counters: deps.Counters, log: deps.Log,
+		counters: deps.Counters, log: deps.Log, withheldLog: rate.Sometimes{Interval: time.Minute},
 	}
 	c.acks = batch.NewDispatcher(deps.Batch, batch.Handler[*ackGroup]{
 		Send: c.sendAck, CanJoin: sameKind, Finished: c.finishAck,

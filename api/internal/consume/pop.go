@@ -11,7 +11,7 @@ import (
 	"regent.local/regent/db"
 )
 
-// Pop claims messages, waiting for some if r asks to. It holds no connection while it waits and
+// Pop claims and decrypts messages, waiting for some if r asks to. It holds no connection while it waits and
 // claims nothing once ctx has ended. If the rows cannot be delivered, call Release.
 func (c *Consumer) Pop(ctx context.Context, r *PopRequest) (result PopResult, err error) {
 	c.counters.Add(metrics.PopRequests, 1)
@@ -57,8 +57,21 @@ func (c *Consumer) wait(ctx context.Context, r *PopRequest) (last PopResult, err
 	return last, nil
 }
 
-// attempt claims once.
-func (c *Consumer) attempt(ctx context.Context, r *PopRequest) (result PopResult, err error) {
+// attempt claims and decrypts messages. If it has to withhold them all, it claims again for a short time, because an
+// empty result would mean that there are no others.
+func (c *Consumer) attempt(ctx context.Context, r *PopRequest) (PopResult, error) {
+	for began := time.Now(); ; {
+		result, err := c.claimOnce(ctx, r)
+		if err != nil || len(result.Rows) == 0 {
+			return result, err
+		}
+		if result.Rows, err = c.decrypt(r, result.Rows); err != nil || len(result.Rows) > 0 || time.Since(began) > shortWait {
+			return result, err
+		}
+	}
+}
+
+func (c *Consumer) claimOnce(ctx context.Context, r *PopRequest) (result PopResult, err error) {
 	if ctx.Err() != nil {
 		return result, ctx.Err()
 	}

@@ -11,11 +11,8 @@ import (
 	"regent.local/regent/db"
 )
 
-// Deliver decrypts and counts the messages of a pop, and returns the response body.
+// Deliver counts the messages of a pop, and returns the response body.
 func (c *Consumer) Deliver(r *PopRequest, result *PopResult) []byte {
-	for i := range result.Rows {
-		c.keyring.For(r.Queue.Tenant).DecryptAll(result.Rows[i].Payloads)
-	}
 	c.eachQueue(r, result.Rows, c.counters.AddDelivered)
 	return renderPop(r, result)
 }

@@ -71,11 +71,22 @@ func (c Cipher) Decrypt(payload string) string {
 	if len(c.ring.keys) == 0 {
 		return payload
 	}
-	text, key := c.open(payload)
-	if key == nil && IsEnvelope(payload) {
-		c.ring.warn("a payload that looks encrypted was delivered unchanged; it belongs to another tenant or its key is missing from REGENT_ENCRYPTION_KEYS")
+	text, ok := c.TryDecrypt(payload)
+	if !ok {
+		c.ring.WarnUndecrypted()
 	}
 	return text
+}
+
+// WarnUndecrypted logs that a client receives an envelope.
+func (r *Keyring) WarnUndecrypted() {
+	r.warn("a payload that looks encrypted was delivered unchanged; it belongs to another tenant or its key is missing from REGENT_ENCRYPTION_KEYS")
+}
+
+// TryDecrypt is Decrypt for a caller that handles an envelope which no key decrypts. It reports false for one.
+func (c Cipher) TryDecrypt(payload string) (string, bool) {
+	text, key := c.open(payload)
+	return text, key != nil || !IsEnvelope(payload)
 }
 
 // DecryptAll decrypts payloads in place.

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -16,6 +17,7 @@ import (
 type definitionHandler struct {
 	*base
 	committer *transact.Committer
+	producer  *produce.Producer
 }
 
 type definitionInput struct {
@@ -87,6 +89,9 @@ func (h *definitionHandler) ensure(ctx context.Context, in *definitionInput) (*t
 	}
 	if err := h.committer.CheckTaskSchedules(in.Body); err != nil {
 		return nil, err
+	}
+	if h.producer.DatabaseUnavailable() { // the client then sends the definition with its job, which the spool takes at once
+		return nil, wire.NewError(http.StatusServiceUnavailable, "", "the database is not available")
 	}
 	args := db.EnsureJobQueueParams{
 		Queue: in.Queue, Definition: in.RawBody, WithoutLimits: !auth.Allows(ctx, auth.Admin), TenantID: new(auth.Tenant(ctx)),

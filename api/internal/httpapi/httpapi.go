@@ -107,7 +107,7 @@ func resources(b *base, d Deps) []resource {
 		&taskStatsHandler{b},
 		&systemHandler{b},
 		&queueHandler{b, d.Keyring, d.Waiting, d.Notifier},
-		&definitionHandler{b, d.Committer},
+		&definitionHandler{b, d.Committer, d.Producer},
 		&workerHandler{b, d.Committer},
 		&inspectHandler{b},
 		&retentionHandler{b},

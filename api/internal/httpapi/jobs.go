@@ -156,7 +156,28 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 	if err != nil {
 		return nil, h.fail(ctx, what, err)
 	}
+	if err := h.dropUnreadable(ctx, &row); err != nil {
+		return nil, h.fail(ctx, what, err)
+	}
 	return &typedReply[wire.Job]{jobOf(h.keyring.For(tenant), row)}, nil
+}
+
+// dropUnreadable removes an output or progress that no key of this server decrypts, because a client would take the envelope for it.
+func (h *jobHandler) dropUnreadable(ctx context.Context, row *db.JobRowV2) error {
+	cipher := h.keyring.For(auth.Tenant(ctx))
+	_, readsOutput := cipher.TryDecrypt(string(row.Output))
+	_, readsProgress := cipher.TryDecrypt(string(row.Progress))
+	if readsOutput && readsProgress {
+		return nil
+	}
+	encrypted, err := h.keyring.EncryptedQueues(ctx, auth.Tenant(ctx), []string{row.Queue})
+	if encrypted[row.Queue] && !readsOutput {
+		row.Output, row.OutputError = nil, new("the output is stored, but this server lacks the encryption key to decrypt it")
+	}
+	if encrypted[row.Queue] && !readsProgress {
+		row.Progress = nil
+	}
+	return err
 }
 
 func jobOf(keys encryption.Cipher, row db.JobRowV2) wire.Job {

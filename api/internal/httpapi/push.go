@@ -49,6 +49,7 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 		return nil, err
 	}
 	in.warnOf(request.Unknown, codec.RequestMembers)
+	request.MayChangeLimits = auth.Allows(ctx, auth.Admin)
 	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
 		return nil, err
 	}

@@ -23,6 +23,9 @@ var (
 	errSpool = wire.NewError(http.StatusServiceUnavailable, "", "the database is away or pushes are paused, and the spool takes no messages")
 	// errPaused fails an item while pushes are paused on a server without a spool.
 	errPaused = wire.NewError(http.StatusServiceUnavailable, "", "pushes are paused and this server has no spool")
+	// errOrdered fails an item that had to be spooled and may need order.
+	errOrdered = wire.NewError(http.StatusServiceUnavailable, "",
+		"the database is away or pushes are paused, and REGENT_FILE_BUFFER_SKIP_ORDERED keeps messages with a partition or a key out of the spool")
 )
 
 // divertPushes returns the batches that may go to the database now and takes over the others: all
@@ -36,7 +39,7 @@ func (p *Producer) divertPushes(batches []*pushBatch) []*pushBatch {
 	var direct, buffered []*pushBatch
 	for _, b := range batches {
 		switch {
-		case paused || p.unavailable.Load():
+		case paused || p.unavailable.Load() || awaitsDefinition(b):
 			buffered = append(buffered, b)
 		case !p.spool.HasBacklog(spoolKey(b.Key)):
 			direct = append(direct, b)
@@ -122,6 +125,14 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 			b.Fail(err) // never write plaintext of an encrypted queue to disk
 			continue
 		}
+		if p.cfg.SkipOrdered && mayNeedOrder(b) {
+			if unknown != nil {
+				b.Fail(unknown) // the client must learn that it may have been stored
+			} else {
+				b.Fail(errOrdered)
+			}
+			continue
+		}
 		accepted = append(accepted, b)
 		var commit *spool.UnknownCommit
 		if unknown != nil {
@@ -141,6 +152,15 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 		}
 		at = markBuffered(b, records, at, unknown != nil)
 	}
+}
+
+// mayNeedOrder reports whether a batch has a partition or a key. Only the database knows whether its queue is ordered.
+func mayNeedOrder(b *pushBatch) bool {
+	keyed := b.Key.Name != ident.DefaultPartition
+	for _, entry := range b.Entries {
+		entry.Work.eachPending(func(item *pushItem, _ *result) { keyed = keyed || item.key != nil })
+	}
+	return keyed
 }
 
 // refreshEncryptedQueues reloads the encrypted queues on a server that spools plaintext. It also
@@ -163,6 +183,7 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit, refer
 		if commit == nil || len(records) == 0 {
 			records = append(records, &spool.Record{
 				Tenant: b.Key.Tenant, Queue: b.Key.Queue, Partition: b.Key.Name, UnknownCommit: commit, ReferenceTime: &referenced,
+				Definition: entry.Work.request.definitionOf(b.Key.Queue),
 			})
 		}
 		r := records[len(records)-1]

@@ -33,6 +33,9 @@ func (p *Producer) Push(ctx context.Context, r *PushRequest, tenant uuid.UUID, s
 	if len(entries) == 0 {
 		return nil
 	}
+	if err := p.applyDefinitions(ctx, r, tenant); err != nil {
+		return describe(err)
+	}
 	p.pause.Refresh(ctx)
 	p.spread.separate(entries)
 	p.pushes.Submit(entries)

@@ -15,12 +15,15 @@ import (
 // PushRequest is a parsed push: its items and their groups.
 type PushRequest struct {
 	Unknown []string // member names that were ignored
+	// MayChangeLimits means that the limits in the request's definitions apply.
+	MayChangeLimits bool
 
-	items      []pushItem
-	groups     []*pushGroup
-	partitions map[[2]string]*pushGroup // the latest group of each (queue, partition); nil while there is only one
-	producer   *string                  // the authenticated subject
-	size       func(int) int            // the size of a payload in a call, allowing for encryption
+	definitions map[string]string // the JSON of those that have not been applied, by queue
+	items       []pushItem
+	groups      []*pushGroup
+	partitions  map[[2]string]*pushGroup // the latest group of each (queue, partition); nil while there is only one
+	producer    *string                  // the authenticated subject
+	size        func(int) int            // the size of a payload in a call, allowing for encryption
 }
 
 // pushItem is one message. Its strings are slices of the request body.
@@ -85,7 +88,8 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	var queue, partition codec.OptionalText
 	var id, key codec.OptionalText
 	var headers codec.OptionalHeaders
-	var hasPayload bool
+	var hasPayload, hasDefinition bool
+	var definition string
 	partition.Text = ident.DefaultPartition
 	err := s.Object(func(name string) (err error) {
 		switch name {
@@ -105,6 +109,11 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 			}
 			item.payload, err = s.Raw()
 			return err
+		case "definition":
+			if err = s.Once(&hasDefinition, name); err == nil {
+				definition, err = scanDefinition(s)
+			}
+			return err
 		}
 		return s.Ignore(name)
 	})
@@ -120,6 +129,12 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 		if item.rank, err = rankOf(*headers.Priority, partition.Text, len(r.items)); err != nil {
 			return err
 		}
+	}
+	if definition != "" {
+		if r.definitions == nil {
+			r.definitions = map[string]string{}
+		}
+		r.definitions[queue.Text] = definition
 	}
 	item.id, item.key, item.headers = id.Pointer(), key.Pointer(), headers.Text
 	r.place(item, queue.Text, partition.Text)

@@ -133,6 +133,9 @@ func (p *Producer) replayChunk(ctx context.Context, c *spool.Chunk) error {
 		err = p.checkKeys(records)
 	}
 	if err == nil {
+		err = p.replayDefinitions(ctx, records)
+	}
+	if err == nil {
 		err = p.storeAndAdvance(ctx, c, records)
 	}
 	switch {

@@ -41,6 +41,13 @@ type Record struct {
 	Items         []Item         `json:"items"`
 	UnknownCommit *UnknownCommit `json:"doubt,omitempty"`
 	ReferenceTime *time.Time     `json:"referenceTime,omitempty"` // the time in the items' references; nil before function release 7
+	Definition    *Definition    `json:"definition,omitempty"`
+}
+
+// Definition is that of a task, which its queue must get before the messages are stored.
+type Definition struct {
+	Members         json.RawMessage `json:"members"`
+	MayChangeLimits bool            `json:"mayChangeLimits,omitempty"`
 }
 
 // Item is one message. Payload is its JSON text, or an envelope if Encrypted is set.

@@ -73,19 +73,25 @@ func SplitLeases(rows []db.SliceRow) []db.SliceRow {
 			continue
 		}
 		for i := range row.Payloads {
-			one, offset := row, row.FirstOffset+int64(i)
-			if row.Offsets != nil {
-				offset = row.Offsets[i]
-			}
-			one.LeaseID = messageLease(row.LeaseID, offset)
-			one.FirstOffset, one.LastOffset, one.Offsets = offset, offset, nil
-			one.Payloads, one.TransactionIds, one.Keys = only(row.Payloads, i), only(row.TransactionIds, i), only(row.Keys, i)
-			one.TraceIds, one.ProducerSubs, one.Headers = only(row.TraceIds, i), only(row.ProducerSubs, i), only(row.Headers, i)
+			one := OneMessage(row, i)
+			one.LeaseID = messageLease(row.LeaseID, one.FirstOffset)
 			split = append(split, one)
 			row.Skipped = nil
 		}
 	}
 	return split
+}
+
+// OneMessage returns a row with only message i of another.
+func OneMessage(row db.SliceRow, i int) db.SliceRow {
+	offset := row.FirstOffset + int64(i)
+	if row.Offsets != nil {
+		offset = row.Offsets[i]
+	}
+	row.FirstOffset, row.LastOffset, row.Offsets = offset, offset, nil
+	row.Payloads, row.TransactionIds, row.Keys = only(row.Payloads, i), only(row.TransactionIds, i), only(row.Keys, i)
+	row.TraceIds, row.ProducerSubs, row.Headers = only(row.TraceIds, i), only(row.ProducerSubs, i), only(row.Headers, i)
+	return row
 }
 
 // messageLease replaces the offset in the id of a lease.

@@ -125,6 +125,8 @@ BEGIN
     END IF;
     IF r_queue.encryption_enabled AND NOT r_before.encryption_enabled THEN
         PERFORM queen._notify_encrypted(p_tenant_id, p_queue);
+    ELSIF r_before.encryption_enabled AND NOT r_queue.encryption_enabled THEN
+        UPDATE queen.queues q SET was_encrypted = true WHERE q.id = r_queue.id;
     END IF;
     RETURN jsonb_build_object(
         'configured', true,

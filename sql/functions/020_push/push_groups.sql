@@ -18,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
     p_sealed boolean[],
     p_message_ids uuid[] DEFAULT NULL,
     p_headers text[] DEFAULT NULL,
-    p_is_spread boolean[] DEFAULT NULL
+    p_is_spread boolean[] DEFAULT NULL,
+    p_of_timers boolean DEFAULT false
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -48,7 +49,7 @@ BEGIN
         CONTINUE WHEN r_group.last_item < r_group.first_item;
         IF r_group.encrypted OR p_sealed[r_group.grp + 1] THEN
             -- _push_timers has examined the payloads for which it passes NULL.
-            IF (p_message_ids[1] IS NULL OR p_sealed[r_group.grp + 1] IS NOT NULL)
+            IF (NOT p_of_timers OR p_sealed[r_group.grp + 1] IS NOT NULL)
                AND queen._breaks_encryption(r_group, p_sealed[r_group.grp + 1], p_payloads) THEN
                 v_rows := array_append(v_rows, queen._unstored_row(r_group.grp, 'failed', r_group.encrypted));
                 CONTINUE;

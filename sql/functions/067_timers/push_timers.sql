@@ -64,9 +64,12 @@ BEGIN
         FROM due d
     ) items, (
         -- A NULL in sealed lets envelopes into a queue that is no longer encrypted. Servers still decrypt them.
-        -- It also lets the payloads from a definition into one that is.
+        -- It also lets plaintext jobs into one that is: those of a definition, and those from before the encryption, with their
+        -- failure hooks. The database already has these payloads, so a dead letter would protect nothing.
         SELECT array_agg(g.queue) AS queues, array_agg(g.partition) AS partitions, array_agg(g.size) AS counts,
-               array_agg(nullif(g.sealed, true)) AS sealed
+               array_agg(nullif(g.sealed OR EXISTS (
+                   SELECT FROM queen._named_queue(p_tenant_id, g.queue) q
+                   WHERE CASE WHEN q.encryption_enabled THEN queen._records_completions(q.id) END), true)) AS sealed
         FROM (
             SELECT d.queue, d.partition, d.sealed, count(*)::integer AS size FROM due d
             GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
@@ -74,7 +77,7 @@ BEGIN
     ) groups;
     v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, queen._unless_all_null(r.keys),
         NULL, p_skip_locked, p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids,
-        queen._unless_all_null(r.headers));
+        queen._unless_all_null(r.headers), p_of_timers => true);
     IF array_remove(r.expiries, NULL) <> '{}' THEN
         PERFORM queen._record_expiries(v_rows, r.counts, r.expiries);
     END IF;

@@ -24,6 +24,9 @@ BEGIN
         RETURN queen._job_wait('paused', CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its consumer group is paused.' END);
     ELSIF queen._kafka_hold_seconds(q.id, v_group) > 0 THEN
         RETURN queen._job_wait('ready', 'Its consumer group reads through Kafka, and has not committed it yet.');
+    ELSIF strpos(j.last_error, queen._withheld_error()) > 0 THEN
+        RETURN queen._job_wait('no_key', 'A worker''s server could not decrypt it. It runs when it reaches a server that has its key in '
+            'QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS.', j.run_at);
     ELSIF j.run_at IS NOT NULL AND v_is_suspect THEN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
             'It waits for that job or for another worker, and is tried again at %s.', j.run_at);

@@ -100,9 +100,14 @@ BEGIN
                   AND ((r_worker.started_at > t.retired_at) IS NOT TRUE OR queen._has_active_worker(t.tenant_id, t.queue))
                 OFFSET 0)),
         'warnings', v_ended || ARRAY(
-            SELECT format('queue %s: %s', to_json(u.queue), u.finding) FROM queen._unattended(v_tenant) u
-            WHERE u.queue = ANY (v_queues) ORDER BY 1 LIMIT 100));
+            SELECT format('queue %s: %s', to_json(f.queue), f.finding)
+            FROM (
+                SELECT u.queue, u.finding FROM queen._unattended(v_tenant) u WHERE u.queue = ANY (v_queues)
+                UNION ALL
+                SELECT e.queue, e.finding FROM queen._encryption_findings(v_tenant, v_queues) e
+            ) f
+            ORDER BY 1 LIMIT 100));
 END $$;
 COMMENT ON FUNCTION queen.log_report_worker_v1(uuid, text, jsonb, jsonb, boolean, uuid) IS
 'Records that a worker is running with its tasks and schedules. Returns the tasks that must be defined again, and warnings '
-'about schedules of its tasks that no worker declares, and those that this report has ended.';
+'about their encryption, their schedules that no worker declares, and those that this report has ended.';

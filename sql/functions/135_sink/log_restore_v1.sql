@@ -3,7 +3,7 @@
  * transaction. If the position is not p_from, nothing is stored. Returns the position. The messages are grouped as
  * for log_push_v1 and are not deduplicated. A numbered queue places them as _restored_numbers describes.
  *
- * Locks:     a missing queue, the position's row, then as log_push_v1.
+ * Locks:     a missing queue, or its row for the first envelopes; the position's row, then as log_push_v1.
  * Isolation: READ COMMITTED only.
  * Raises:    QN409 for plaintext if the queue is encrypted; 22P02 for invalid JSON; as log_push_v1.
  */
@@ -46,6 +46,9 @@ BEGIN
     END IF;
     PERFORM queen._await_task(v_tenant, p_queue); -- the archive does not say whether its messages were jobs
     r_queue := queen._find_queue(p_queue, v_tenant);
+    UPDATE queen.queues q SET was_encrypted = true
+    WHERE q.id = r_queue.id AND NOT queen._may_hold_envelopes(q) AND EXISTS (
+        SELECT FROM unnest(p_payloads) x WHERE CASE WHEN strpos(x, '"authTag"') > 0 THEN queen._are_envelopes(ARRAY[x]) END);
     INSERT INTO queen.sink_restores (queue_id, source, position) VALUES (r_queue.id, p_source, 0)
     ON CONFLICT DO NOTHING;
     SELECT r.position INTO v_position FROM queen.sink_restores r

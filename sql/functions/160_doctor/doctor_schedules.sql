@@ -27,10 +27,11 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT
         'schedules', 'warning', a.object,
-        format('%s set before the queue was encrypted, such as %s: the messages become dead letters until you set '
-            'each schedule again over HTTP', queen._pluralize(count(*), 'schedule'), to_json(min(a.name))),
+        format('%s set before the queue was encrypted, such as %s: the messages %s until you set each schedule again over HTTP',
+            queen._pluralize(count(*), 'schedule'), to_json(min(a.name)),
+            CASE WHEN queen._records_completions(q.id) THEN 'are stored as plaintext' ELSE 'become dead letters' END),
         NULL
-    FROM active a
-    WHERE NOT a.needs_no_key AND (SELECT q.encryption_enabled FROM queen._named_queue(a.tenant_id, a.queue) q)
-    GROUP BY a.object
+    FROM active a, queen._named_queue(a.tenant_id, a.queue) q
+    WHERE NOT a.needs_no_key AND q.encryption_enabled
+    GROUP BY a.object, q.id
 $$;

@@ -2787,7 +2787,7 @@ type JobWait struct {
 	// BlockedBy The reference of the job that must finish first.
 	BlockedBy *string `json:"blockedBy,omitempty"`
 
-	// Cause One of scheduled, paused, no_worker, backoff, behind, limit, delay and ready. Later releases may add others.
+	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
 	//
 	// Example: no_worker
 	Cause string `json:"cause"`
@@ -4380,6 +4380,8 @@ type PurgeResponse struct {
 
 // PushItem defines model for PushItem.
 type PushItem struct {
+	Definition *QueueDefinition `json:"definition,omitempty"`
+
 	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
 	Headers *map[string]string `json:"headers,omitempty"`
 

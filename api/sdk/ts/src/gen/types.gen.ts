@@ -1947,7 +1947,7 @@ export type JobWait = {
      */
     blockedBy?: string;
     /**
-     * One of scheduled, paused, no_worker, backoff, behind, limit, delay and ready. Later releases may add others.
+     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
      */
     cause: string;
     /**
@@ -3541,6 +3541,10 @@ export type PurgeResponse = {
 };
 
 export type PushItem = {
+    /**
+     * For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job.
+     */
+    definition?: QueueDefinition;
     /**
      * Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
      */

@@ -1,12 +1,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.queue_definition import QueueDefinition
+
 
 from . import _restorable
 
@@ -25,6 +29,7 @@ class PushItem:
         transaction_id (None | str | Unset): The deduplication key. Defaults to the message id.
         headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
             and values.
+        definition (QueueDefinition | Unset):
     """
 
     payload: Any
@@ -33,6 +38,7 @@ class PushItem:
     partition: None | str | Unset = UNSET
     transaction_id: None | str | Unset = UNSET
     headers: Any | Unset = UNSET
+    definition: QueueDefinition | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -60,6 +66,10 @@ class PushItem:
 
         headers = self.headers
 
+        definition: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.definition, Unset):
+            definition = self.definition.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -76,11 +86,15 @@ class PushItem:
             field_dict["transactionId"] = transaction_id
         if headers is not UNSET:
             field_dict["headers"] = headers
+        if definition is not UNSET:
+            field_dict["definition"] = definition
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.queue_definition import QueueDefinition  # noqa: PLC0415
+
         d = dict(src_dict)
         payload = d.pop("payload")
 
@@ -115,6 +129,13 @@ class PushItem:
 
         headers = d.pop("headers", UNSET)
 
+        _definition = d.pop("definition", UNSET)
+        definition: QueueDefinition | Unset
+        if isinstance(_definition, Unset):
+            definition = UNSET
+        else:
+            definition = QueueDefinition.from_dict(_definition)
+
         push_item = cls(
             payload=payload,
             queue=queue,
@@ -122,6 +143,7 @@ class PushItem:
             partition=partition,
             transaction_id=transaction_id,
             headers=headers,
+            definition=definition,
         )
 
         push_item.additional_properties = d
