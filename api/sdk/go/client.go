@@ -126,6 +126,7 @@ type Error struct {
 
 	after        time.Duration
 	proxyRefusal bool
+	release      int // of the server; see releaseOf
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%d %s)", e.Text, e.Status, e.Code) }
@@ -154,5 +155,6 @@ func Check(r *http.Response, body []byte) error {
 	// Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
 	isRegents := r.Header.Get("Regent-Release") != "" || response.Retryable != nil || strings.HasPrefix(response.Code, "QN")
 	err.proxyRefusal = !isRegents && rejected(err) && r.StatusCode != http.StatusRequestEntityTooLarge
+	err.release = releaseOf(r)
 	return err
 }

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -34,6 +35,25 @@ import (
 
 // CodeUnsupported is the Code of an *Error for a feature, such as headers or priorities, that the server is too old for.
 const CodeUnsupported = "unsupported"
+
+// releaseWithJobSafeguards is the first whose servers withhold the jobs that they cannot decrypt, and take a definition with a push.
+const releaseWithJobSafeguards = 8
+
+// releaseOf returns the release of the server that has responded, or 0 for one before release 8, and for a proxy.
+func releaseOf(r *http.Response) int {
+	release, _ := strconv.Atoi(r.Header.Get("Regent-Release"))
+	return release
+}
+
+// isEnvelope reports whether a payload is still encrypted, as an older server without the key delivers it.
+func isEnvelope(payload json.RawMessage) bool {
+	var members map[string]string
+	if !bytes.Contains(payload, []byte(`"authTag"`)) || json.Unmarshal(payload, &members) != nil {
+		return false
+	}
+	const sixteenBytes = 24 // in base64
+	return len(members) == 4 && members["encrypted"] != "" && members["kid"] != "" && len(members["iv"]) == sixteenBytes && len(members["authTag"]) == sixteenBytes
+}
 
 // requireHeaders returns an error unless the server stores headers. It asks until the answer is yes.
 func (c *Client) requireHeaders(ctx context.Context) error {
@@ -143,14 +163,15 @@ var errNoReference = errors.New("the reference is empty; an older server returns
 type definitionRoute func(context.Context, string, rest.QueueDefinition, ...rest.RequestEditorFn) (*http.Response, error)
 
 // sendDefinition leaves out the rules for jobs if the server's schema cannot store them.
-func sendDefinition[R any](ctx context.Context, c *Client, route definitionRoute, queue string, d rest.QueueDefinition, editors ...rest.RequestEditorFn) (R, error) {
-	response, err := call[R](ctx, c, transient, func(ctx context.Context) (*http.Response, error) { return route(ctx, queue, d, editors...) })
+func sendDefinition[R any](ctx context.Context, c *Client, retryable func(error) bool, route definitionRoute, queue string, d rest.QueueDefinition,
+	editors ...rest.RequestEditorFn) (R, error) {
+	response, err := call[R](ctx, c, retryable, func(ctx context.Context) (*http.Response, error) { return route(ctx, queue, d, editors...) })
 	if refusal, ok := errors.AsType[*Error](err); ok && refusal.Code == "no_such_route" {
 		// A worker would retry a status from 500 on.
 		err = &Error{Status: http.StatusNotFound, Code: CodeUnsupported, Text: "the server does not support tasks; upgrade it"}
 	} else if ok && d.Jobs != nil && strings.Contains(refusal.Text, `"jobs" is unknown`) {
 		d.Jobs = nil
-		return sendDefinition[R](ctx, c, route, queue, d, editors...)
+		return sendDefinition[R](ctx, c, retryable, route, queue, d, editors...)
 	}
 	return response, err
 }
@@ -303,6 +324,7 @@ type serverFeatures struct {
 	// the next job of an ordered lease, whose handler may send such an ack, must wait until it is stored.
 	awaitsOutputs atomic.Bool
 	lacksProgress atomic.Bool
+	lacksKey      atomic.Bool
 }
 
 func (w *worker) warnOfMissingProgress() {
@@ -332,6 +354,8 @@ type leaseTerms struct {
 	// counts means that an older server may dead-letter the message if the lease expires: it was not taken ahead, or it
 	// has been extended, which that server takes for its start. The worker's mutex guards it.
 	counts bool
+	// mayBeEncrypted means that the server delivers the jobs that it cannot decrypt.
+	mayBeEncrypted bool
 	// granted is the earliest time at which the server can have sent the lease.
 	granted time.Time
 }

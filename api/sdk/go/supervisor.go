@@ -16,6 +16,9 @@ import (
 // forcedStopTime is how long canceled handlers have to return, so that their messages are released, after a second signal.
 const forcedStopTime = 2 * time.Second
 
+// definitionPatience is how long the definition of one task may hold up those of the others.
+const definitionPatience = 500 * time.Millisecond
+
 // supervisor is one call of Worker.Run. It runs the loop of Consume for each handler, and stops them together.
 type supervisor struct {
 	*Worker
@@ -32,6 +35,8 @@ type supervisor struct {
 	errorsMu sync.Mutex
 	errors   []error
 
+	// defined has a channel for the queue of each task. It is closed when that has its definition, or the worker is stopping.
+	defined   map[string]chan struct{}
 	taskLoops sync.Map // the *worker of each task, by queue
 }
 
@@ -68,47 +73,87 @@ func (s *supervisor) run() error {
 }
 
 // runAll sets the schedules before it starts the consumers, so that an invalid one ends the worker before any handler
-// has run. If they must be retried, the consumers do not wait: timers can be switched off while pops work. The queues of
-// tasks come first in any case, because a pop or a schedule would create them with other options.
+// has run. If they must be retried, the consumers do not wait: timers can be switched off while pops work.
+//
+// The queues of tasks come first in any case, because a pop or a schedule would create them with other options. If a
+// definition takes long, as behind an application's open transaction, only what needs that queue waits for it.
 func (s *supervisor) runAll() {
-	var loops, reports sync.WaitGroup
+	var loops, background sync.WaitGroup
 	running, ended := context.WithCancel(s.forced)
-	if len(s.reportedTasks()) > 1 {
+	s.defined = map[string]chan struct{}{}
+	for _, r := range s.consumers {
+		if r.definition != nil {
+			s.defined[r.queue] = make(chan struct{})
+		}
+	}
+	if len(s.defined) > 1 {
 		s.idle = newIdleTasks(s.stopping, s.client)
 		defer s.idle.requests.Wait()
 	}
-	defer reports.Wait()
+	defer background.Wait()
 	defer ended()
-	reports.Go(func() { s.showAlive(running) })
+	background.Go(func() { s.showAlive(running) })
 	start := sync.OnceFunc(func() {
 		if s.slots != nil {
 			s.slots.expect(s.taskRanks())
 		}
-		if s.stopping.Err() == nil && len(s.reportedTasks()) > 0 {
-			reports.Go(func() { s.report(running) })
+		if len(s.defined) > 0 {
+			background.Go(func() {
+				if s.awaitFirstReport() {
+					s.report(running)
+				}
+			})
 		}
 		for _, r := range s.consumers {
-			if s.stopping.Err() == nil {
-				loops.Go(func() { s.consume(r) })
-			}
+			loops.Go(func() {
+				// Without the queue of its hook, a task's first dead letters would be missed.
+				if s.awaitDefinition(r.queue) && s.awaitDefinition(r.queue+hookSuffix) {
+					s.consume(r)
+				}
+			})
 		}
 	})
-	once := s.client.once()
 	for _, r := range s.consumers {
 		if r.definition != nil {
-			s.declare(fmt.Sprintf("task %q", r.queue), "regent: task has a warning", s.logger.With("queue", r.queue), func() {},
-				func() ([]string, error) { return once.defineQueue(s.stopping, r.queue, r.definition) })
+			background.Go(func() { s.define(r) })
+			closesWithin(s.defined[r.queue], definitionPatience)
 		}
 	}
 	for _, d := range s.schedules {
-		name, logger := fmt.Sprintf("schedule %q of queue %q", d.Name, d.queue), s.logger.With("queue", d.queue, "schedule", d.Name)
-		s.declare(name, "regent: schedule has a warning", logger, start, func() ([]string, error) {
-			schedule, err := NewSchedules(once, d.queue).set(s.stopping, d.Schedule)
-			return orZero(schedule.Warnings), err
-		})
+		if defined := s.defined[d.queue]; defined == nil || isClosed(defined) {
+			s.setSchedule(d, start)
+		} else {
+			background.Go(func() {
+				if s.awaitDefinition(d.queue) {
+					s.setSchedule(d, func() {})
+				}
+			})
+		}
 	}
 	start()
 	loops.Wait()
+}
+
+func (s *supervisor) define(r registration) {
+	defer close(s.defined[r.queue])
+	s.declare(fmt.Sprintf("task %q", r.queue), "regent: task has a warning", s.logger.With("queue", r.queue), func() {},
+		func() ([]string, error) { return s.client.once().defineQueue(s.stopping, r.queue, r.definition) })
+}
+
+// awaitDefinition waits until a queue has its definition, if it is that of a task. It reports false after a stop.
+func (s *supervisor) awaitDefinition(queue string) bool {
+	if defined := s.defined[queue]; defined != nil {
+		<-defined
+	}
+	return s.stopping.Err() == nil
+}
+
+func (s *supervisor) setSchedule(d declaration, onRetry func()) {
+	name, logger := fmt.Sprintf("schedule %q of queue %q", d.Name, d.queue), s.logger.With("queue", d.queue, "schedule", d.Name)
+	s.declare(name, "regent: schedule has a warning", logger, onRetry, func() ([]string, error) {
+		schedule, err := NewSchedules(s.client.once(), d.queue).set(s.stopping, d.Schedule)
+		return orZero(schedule.Warnings), err
+	})
 }
 
 // declare retries a request as Consume does, calls onRetry before each delay, and logs the warnings of the response.

@@ -20,6 +20,8 @@ const (
 	reportInterval = 15 * time.Second
 	// changeInterval is how soon it reports again if it has become full or free, or needs the priorities of waiting jobs.
 	changeInterval = 2 * time.Second
+	// firstReportTime is how long the first report waits for the last definition.
+	firstReportTime = 5 * time.Second
 	// removalTime is how long the end of a worker may wait for its last report, and for its removal from the server's list.
 	removalTime = time.Second
 	// aliveInterval is how often a worker writes the file that REGENT_WORKER_ALIVE_FILE names.
@@ -67,6 +69,19 @@ func (s *supervisor) report(ctx context.Context) {
 	_, _ = call[rest.WorkerRemoval](ctx, c, transient, func(ctx context.Context) (*http.Response, error) { return c.RemoveWorker(ctx, id) })
 }
 
+// awaitFirstReport waits until all tasks have their definitions, or for firstReportTime and until one has. It reports false
+// after a stop.
+func (s *supervisor) awaitFirstReport() bool {
+	for due := time.Now().Add(firstReportTime); ; {
+		if n := len(s.reportedTasks()); n == len(s.defined) || n > 0 && time.Now().After(due) {
+			return s.stopping.Err() == nil
+		}
+		if !sleep(s.stopping, 50*time.Millisecond) {
+			return false
+		}
+	}
+}
+
 // awaitReport reports whether ctx is still active when the next report is due.
 func (s *supervisor) awaitReport(ctx context.Context, reported []rest.ReportedTask, needsPriorities bool) bool {
 	same := func(a, b rest.ReportedTask) bool { return orZero(a.WaitsFor) == orZero(b.WaitsFor) }
@@ -88,9 +103,10 @@ func (s *supervisor) rankTasks(priorities map[string]string) {
 
 func isHook(task rest.ReportedTask) bool { return strings.HasSuffix(task.Queue, hookSuffix) }
 
+// reportedTasks leaves out a task that waits for its definition, because the server would also wait for it before it responds.
 func (s *supervisor) reportedTasks() (tasks []rest.ReportedTask) {
 	for _, r := range s.consumers {
-		if r.definition == nil {
+		if r.definition == nil || !isClosed(s.defined[r.queue]) {
 			continue
 		}
 		task := rest.ReportedTask{Queue: r.queue, Definition: *r.definition}

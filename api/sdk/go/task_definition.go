@@ -2,6 +2,7 @@ package regent
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -13,31 +14,44 @@ import (
 const ensureInterval = time.Minute
 
 // ensureQueue creates the queue of a task for a producer, unless it exists.
-func (c *Client) ensureQueue(ctx context.Context, queue string, d *rest.QueueDefinition) error {
+func (c *Client) ensureQueue(ctx context.Context, queue string, d *rest.QueueDefinition, retryable func(error) bool) error {
 	if c.checks == nil {
-		_, err := c.createQueue(ctx, queue, d)
-		return err
+		return c.createQueue(ctx, queue, d, retryable)
 	}
 	sent, repeated := c.checks.definitions.Load(queue)
 	if !repeated {
-		if _, err := c.createQueue(ctx, queue, d); err != nil {
+		if err := c.createQueue(ctx, queue, d, retryable); err != nil {
 			return err
 		}
 		c.checks.definitions.Store(queue, time.Now())
 	} else if time.Since(sent.(time.Time)) >= ensureInterval && c.checks.definitions.CompareAndSwap(queue, sent, time.Now()) {
-		_, _ = c.once().createQueue(ctx, queue, d) // after a failure, the server may still spool the push
+		_ = c.once().createQueue(ctx, queue, d, retryable) // after a failure, the server may still spool the push
 	}
 	return nil
 }
 
-func (c *Client) createQueue(ctx context.Context, queue string, d *rest.QueueDefinition) (created bool, err error) {
-	response, err := sendDefinition[rest.EnsureJobQueueResponse](ctx, c, c.EnsureJobQueue, queue, *d)
-	return response.Created, err
+// ensureQueueForPush is ensureQueue for a job that a spool can take. During an outage it returns the definition, which
+// must then be part of the push.
+func (c *Client) ensureQueueForPush(ctx context.Context, queue string, d *rest.QueueDefinition) (*rest.QueueDefinition, error) {
+	isOutage := func(err error) bool {
+		response, ok := errors.AsType[*Error](err)
+		return ok && response.Status == http.StatusServiceUnavailable && response.release >= releaseWithJobSafeguards
+	}
+	err := c.ensureQueue(ctx, queue, d, func(err error) bool { return transient(err) && !isOutage(err) })
+	if isOutage(err) {
+		return d, nil
+	}
+	return nil, err
+}
+
+func (c *Client) createQueue(ctx context.Context, queue string, d *rest.QueueDefinition, retryable func(error) bool) error {
+	_, err := sendDefinition[rest.EnsureJobQueueResponse](ctx, c, retryable, c.EnsureJobQueue, queue, *d)
+	return err
 }
 
 // defineQueue creates the queue of a task for a worker that will report itself, or applies the definition in force.
 func (c *Client) defineQueue(ctx context.Context, queue string, d *rest.QueueDefinition) (warnings []string, err error) {
-	response, err := sendDefinition[rest.DefineJobQueueResponse](ctx, c, c.DefineJobQueue, queue, *d, func(_ context.Context, r *http.Request) error {
+	response, err := sendDefinition[rest.DefineJobQueueResponse](ctx, c, transient, c.DefineJobQueue, queue, *d, func(_ context.Context, r *http.Request) error {
 		r.URL.RawQuery = "reports=true"
 		return nil
 	})

@@ -25,7 +25,7 @@ func (t *Task[P, R]) SetSchedule(ctx context.Context, c *Client, name, cron stri
 		err = errors.New("the name belongs to the option Cron")
 	}
 	if err == nil {
-		err = c.ensureQueue(ctx, t.name, &t.definition)
+		err = c.ensureQueue(ctx, t.name, &t.definition, transient)
 	}
 	if err == nil {
 		schedule, err = NewSchedules(c, t.name).put(ctx, name, rest.ScheduleRequest{

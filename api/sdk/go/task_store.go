@@ -95,15 +95,13 @@ func (c *Client) enqueue(ctx context.Context, jobs []newJob) ([]jobHandle, error
 			jobs[i].ID, jobs[i].generatedID = generate(j.queue), true
 		}
 	}
-	return c.sendJobs(ctx, jobs, func(ctx context.Context) ([]jobHandle, error) {
-		if err := c.ensureQueue(ctx, jobs[0].queue, jobs[0].definition); err != nil {
-			return nil, err
-		}
-		return send(ctx, jobs)
-	})
+	return c.sendJobs(ctx, jobs, func(ctx context.Context) ([]jobHandle, error) { return send(ctx, jobs) })
 }
 
 func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHandle, _ error) {
+	if err := c.ensureQueue(ctx, jobs[0].queue, jobs[0].definition, transient); err != nil {
+		return nil, err
+	}
 	requests := make([]jobRequest, len(jobs))
 	for i, j := range jobs {
 		requests[i] = j.options()
@@ -124,7 +122,13 @@ func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHand
 // pushJob is the short path of postJobs. Concurrent pushes share requests and commits, and are spooled during an outage.
 func (c *Client) pushJob(ctx context.Context, jobs []newJob) ([]jobHandle, error) {
 	j := jobs[0]
-	items := []rest.PushItem{{Queue: j.queue, Payload: j.payload, TransactionID: &j.ID, Partition: optional(j.partition), Headers: j.Priority.addTo(j.headers)}}
+	definition, err := c.ensureQueueForPush(ctx, j.queue, j.definition)
+	if err != nil {
+		return nil, err
+	}
+	items := []rest.PushItem{{
+		Queue: j.queue, Payload: j.payload, TransactionID: &j.ID, Partition: optional(j.partition), Headers: j.Priority.addTo(j.headers), Definition: definition,
+	}}
 	results, err := c.push(ctx, items, j.generatedID)
 	if err != nil {
 		return nil, err

@@ -185,11 +185,14 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		return
 	}
 	started := time.Now()
-	popped, sent, err := f.pop(ctx, size)
+	popped, sent, release, err := f.pop(ctx, size)
 	if err != nil && f.stopping.Err() == nil {
 		f.fail(err)
 	}
 	leases := f.split(&popped, size, sent)
+	for _, l := range leases {
+		l.mayBeEncrypted = release < releaseWithJobSafeguards
+	}
 	if f.Conflation && !orZero(popped.Conflation) && (len(leases) > 0 || orZero(popped.ConflationConflict)) {
 		// The dispatcher releases the leases of a worker that is stopping.
 		f.fail(fmt.Errorf("the option Conflation needs a new group, because group %q of queue %q was created without it", f.Group, f.queue))
@@ -237,8 +240,8 @@ func (f *fetcher) updateShare(leases []*lease, size popSize) {
 	}
 }
 
-// pop also returns when it sent the request that was answered.
-func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, sent time.Time, err error) {
+// pop also returns when it sent the request that was answered, and the release of the server.
+func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, sent time.Time, release int, err error) {
 	params := f.popParams()
 	params.Leases, params.Batch, params.IsolateCrashes = &size.leases, &size.batch, new(true)
 	params.UnorderedBatch = new(1) // a job must not wait for another one in its lease
@@ -260,13 +263,16 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
 		sent = time.Now()
-		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
+		response, err := f.client.PopQueue(ctx, f.queue, params)
+		if popped, err = receive[rest.PopResponse](response, err); err == nil {
+			release = releaseOf(response)
+		}
 		return err
 	})
 	if err != nil {
-		return rest.PopResponse{}, sent, err
+		return rest.PopResponse{}, sent, 0, err
 	}
-	return popped, sent, nil
+	return popped, sent, release, nil
 }
 
 // split divides a response into its leases, and reports the messages that they skip.

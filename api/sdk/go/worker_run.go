@@ -101,6 +101,9 @@ func (w *worker) handleAll(l *lease, calls *callContext) []rest.AckItem {
 		if i > 0 && (!w.acker.progress(l) || w.mustGiveWay(l)) {
 			return l.release(i)
 		}
+		if w.isTask && l.mayBeEncrypted && isEnvelope(l.messages[i].Data) {
+			return w.withhold(l, i)
+		}
 		if !w.mayStart(l, i) || w.stopping.Err() != nil || l.hasExpiredJob(i, i+size) || !w.enter(l, i, i+size, calls) {
 			return l.release(i)
 		}

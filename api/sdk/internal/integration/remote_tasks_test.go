@@ -27,6 +27,7 @@ type remoteTask struct {
 	Keyed      bool            `json:"keyed,omitempty"` // each job has a key of its own
 	RetryLimit *int            `json:"retryLimit,omitempty"`
 	TimeoutMs  int             `json:"timeoutMs,omitempty"`
+	Hook       bool            `json:"hook,omitempty"` // its failure hook requests the URL with "-hook" appended
 }
 
 func obey(_ context.Context, m regent.Message[string]) error {
@@ -49,6 +50,11 @@ func (p program) remoteTasks() map[string]*regent.Task[string, regent.NoOutput] 
 		o := regent.TaskOptions[string]{Priority: t.Priority, RetryLimit: t.RetryLimit, Timeout: millis(t.TimeoutMs)}
 		if t.Keyed {
 			o.OrderBy = func(url string) string { return url }
+		}
+		if t.Hook {
+			o.OnFailure = func(ctx context.Context, f regent.Failure[string]) error {
+				return obey(ctx, regent.Message[string]{Value: *f.Payload + "-hook"})
+			}
 		}
 		tasks[t.Name] = regent.NewTask(t.Name, o, obey)
 	}

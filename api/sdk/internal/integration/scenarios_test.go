@@ -277,7 +277,7 @@ func runScenarios(t *testing.T, of tier) {
 	t.Parallel()
 	for _, scenario := range slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
 		controlScenarios, proxyScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
-		cancelScenarios, leaseAgeScenarios, sharedPushScenarios) {
+		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, serverScenarios) {
 		if scenario.tier != of {
 			continue
 		}

@@ -77,7 +77,7 @@ class _Registry:
             raise TypeError(f"a worker cannot set the option {min(unknown)!r} for a task")
         if any(other.name == task.name for other in self._tasks.values()):
             raise ValueError(f"the worker already has a task {_quote(task.name)}")
-        handle = task_handler(task._function, task._settings.rollout)
+        handle = task_handler(task._function, task._original, task._settings.rollout)
         name = self._register(task.name, handle, task._settings.loop_options() | dict(options), batches=False)
         self._tasks[name] = task
         if "concurrency" in options or task._sets_concurrency:
@@ -142,12 +142,12 @@ class _Registry:
     def _declarations(self) -> list[Declaration]:
         """The tasks come first, because a schedule with a priority needs its queue."""
         definitions = [
-            Declaration(name, functools.partial(_definition.apply, task.name, task._worker_definition), True)
+            Declaration(name, task.name, functools.partial(_definition.apply, task.name, task._worker_definition), True)
             for name, task in self._tasks.items()
         ]
         return definitions + [
-            Declaration(name, functools.partial(_set_schedule, name, request), False)
-            for name, request in self._schedules.items()
+            Declaration(name, queue, functools.partial(_set_schedule, name, request), False)
+            for (name, request), (queue, _) in zip(self._schedules.items(), self._schedule_names, strict=True)
         ]
 
     def _reporter(self) -> Reporter:

@@ -28,6 +28,7 @@ def define_tasks(client: Any, config: Config) -> dict[str, Any]:
             task["name"],
             priority=task.get("priority"),
             order_by=(lambda url: url) if task.get("keyed") else None,
+            on_failure=(lambda failure: obey(f"{failure.payload}-hook")) if task.get("hook") else None,
             retry_limit=task.get("retryLimit"),
             timeout=task.get("timeoutMs", 0) / 1000 or None,
         )(obey)

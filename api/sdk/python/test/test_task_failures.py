@@ -67,6 +67,21 @@ class Rollouts(Case):
         self.assertEqual([((job.status().run_at or datetime.min) - datetime.now(UTC)).days for job in jobs], [89, 89])
 
 
+class Generators(Case):
+    def test_a_function_that_has_not_run_does_not_complete_its_job(self) -> None:
+        def decorated(finish: Any) -> Any:
+            def steps(user: int) -> Any:
+                yield user
+
+            return functools.wraps(steps)(lambda user: finish(steps(user)))
+
+        forgotten = self.regent.task(self.name, retry_limit=0)(decorated(lambda steps: steps)).enqueue(7)
+        consumed = self.regent.task(f"{self.name}-consumed")(decorated(list)).enqueue(7)
+        with self.working(), self.assertLogs("regent", "ERROR"):
+            self.assertRaisesRegex(JobFailed, "has not run, because it is a generator", forgotten.wait, PATIENCE)
+            self.assertEqual(consumed.wait(PATIENCE), [7])
+
+
 class StackTraces(Case):
     def test_the_first_frame_is_that_of_the_application(self) -> None:
         def plain(user: int) -> None:

@@ -4,7 +4,7 @@ import { Batcher, pushInTransaction, RegentError, Transaction, type GroupControl
 
 /** See remoteTask in remote_tasks_test.go. */
 export interface RemoteConfig {
-  tasks?: { name: string; priority?: 'high' | 'low'; keyed?: boolean; retryLimit?: number; timeoutMs?: number }[];
+  tasks?: { name: string; priority?: 'high' | 'low'; keyed?: boolean; hook?: boolean; retryLimit?: number; timeoutMs?: number }[];
   maxRunning?: number;
   leaseMs?: number;
   graceMs?: number;

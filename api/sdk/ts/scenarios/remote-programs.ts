@@ -1,6 +1,6 @@
 // The application of remote_tasks_test.go.
 import { createInterface } from 'node:readline';
-import { Postpone, type Regent } from '../src/index.js';
+import { Postpone, type Failure, type Regent } from '../src/index.js';
 import type { Program, RemoteConfig } from './programs.js';
 
 async function obey(url: string): Promise<void> {
@@ -11,7 +11,9 @@ async function obey(url: string): Promise<void> {
 }
 
 function defineTasks(regent: Regent, { tasks = [], leaseMs }: RemoteConfig) {
-  return new Map(tasks.map(({ name, keyed, ...options }) => [name, regent.task(name, { ...options, leaseMs, orderBy: keyed ? (url: string) => url : undefined }, obey)]));
+  const onFailure = ({ payload }: Failure<string>) => obey(`${payload}-hook`);
+  return new Map(tasks.map(({ name, keyed, hook, ...options }) =>
+    [name, regent.task(name, { ...options, leaseMs, orderBy: keyed ? (url: string) => url : undefined, onFailure: hook ? onFailure : undefined }, obey)]));
 }
 
 export const remotePrograms: Record<string, Program> = {

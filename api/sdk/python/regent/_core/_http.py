@@ -103,6 +103,12 @@ async def raise_for_error_page_async(response: httpx.Response) -> None:
     raise_for_error_page(response)
 
 
+def has_job_safeguards(response: httpx.Response) -> bool:
+    """Report whether the server withholds the jobs that it cannot decrypt, and takes a definition with a push."""
+    release: str = response.headers.get("Regent-Release", "")
+    return release.isdecimal() and int(release) >= 8
+
+
 def transient(error: Exception) -> bool:
     """Report whether an error is a connection error, a proxy's report of one, or retryable."""
     if isinstance(error, RegentError):

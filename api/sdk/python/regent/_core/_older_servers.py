@@ -267,6 +267,7 @@ class LeaseTerms:
         self.ahead = ahead and self.separate  # it has applied leaseAhead, so the lease may wait for a slot
         # An older server may dead-letter the message if the lease expires: it was not taken ahead or has been extended.
         self.counts = not self.governed and not self.ahead
+        self.may_be_encrypted = False  # the server delivers the jobs that it cannot decrypt
 
     def note_extension(self) -> None:
         self.counts = not self.governed
@@ -274,6 +275,14 @@ class LeaseTerms:
     @property
     def is_blamed_only_if_extended(self) -> bool:
         return not self.governed and self.ahead
+
+
+def is_envelope(payload: object) -> bool:
+    """Report whether a payload is still encrypted, as an older server without the key delivers it."""
+    if not isinstance(payload, dict) or payload.keys() != {"encrypted", "iv", "authTag", "kid"}:
+        return False
+    is_text = all(isinstance(value, str) and value for value in payload.values())
+    return is_text and len(payload["iv"]) == len(payload["authTag"]) == 24  # 16 bytes in base64
 
 
 def lacks_route(error: Exception) -> bool:

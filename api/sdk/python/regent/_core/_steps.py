@@ -31,6 +31,7 @@ class Request:
     repeatable: bool = False
     method: str | None = None
     missing_ok: bool = False  # a 404 gives None
+    outage_ok: bool = False  # so does a 503 from a server with has_job_safeguards
     wait: float = 0  # how long the server may wait before it responds
     timeout: float = 0  # replaces the client's
     decode: Callable[[bytes], Any] = json.loads
@@ -197,6 +198,8 @@ async def _send_async(caller: Caller, request: Request) -> Any:
 
 def _decode(request: Request, response: httpx.Response) -> Any:
     if request.missing_ok and response.status_code == 404:
+        return None
+    if request.outage_ok and response.status_code == 503 and _http.has_job_safeguards(response):
         return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)

@@ -15,7 +15,7 @@ from .._core._encoding import encode_json
 from .._core._event_loops import running_loop
 from .._core._headers import sending
 from .._core._http import transient
-from .._core._items import encode_items, new_id
+from .._core._items import Encoded, encode_items, new_id
 from .._core._steps import Caller, Request, Steps
 from .._core._types import Item, RegentError
 from .._transport._clients import is_unchanged
@@ -38,9 +38,16 @@ def push(self: Caller, queue: str, *items: Item) -> Steps[list[PushResult]]:
     return push_items(self, queue, items, new_id)
 
 
-def push_items(self: Caller, queue: str, items: Sequence[Item], generate: Callable[[], str]) -> Steps[list[PushResult]]:
-    """Do the same as push, with the function that generates missing ids."""
+def push_items(
+    self: Caller, queue: str, items: Sequence[Item], generate: Callable[[], str], definition: Encoded | None = None
+) -> Steps[list[PushResult]]:
+    """Do the same as push, with the function that generates missing ids.
+
+    definition is that of a task whose queue may not exist yet.
+    """
     messages = encode_items(queue, items, generate)
+    if definition is not None:
+        messages[0]["definition"] = definition
     may_share = len(items) == 1 and items[0].id in (None, "") and items[0].key is None
 
     def encode_and_send() -> Steps[list[PushResult]]:

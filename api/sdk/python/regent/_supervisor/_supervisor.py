@@ -31,6 +31,7 @@ from .._worker._lifetime import Lifetime
 from .._worker._options import Options
 from .._worker._proxy import ProxyOutage
 from .._worker._slots import Share, Slots
+from .._worker._task_failure import HOOK_SUFFIX
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
 from ._report import CHANGE_INTERVAL, REMOVAL_TIME, Reporter
@@ -39,6 +40,8 @@ from ._signals import Signals, exit_soon
 
 _POLL_INTERVAL = 0.05  # neither a threading.Event nor a signal can be awaited
 _FORCED_STOP_TIME = 2  # how long canceled handlers have to end after a second signal, so that messages are released
+_DEFINITION_PATIENCE = 0.5  # how long the definition of one task may hold up those of the others
+_FIRST_REPORT_TIME = 5  # how long the first report waits for the last definition
 
 _log = logging.getLogger("regent")
 
@@ -67,8 +70,9 @@ class Declaration:
     """Sets a schedule or defines the queue of a task. name is how errors refer to it."""
 
     name: str
+    queue: str
     steps: Callable[[], Steps[None]]
-    precedes_pops: bool  # a pop would create the queue with other options
+    is_definition: bool
     outage: ProxyOutage = field(default_factory=ProxyOutage)
 
 
@@ -100,6 +104,10 @@ class _Supervisor:
         # The consumers wait for the schedules, so that an invalid one ends the worker before any handler has run. They
         # do not wait for retries: timers can be switched off while pops work.
         self._may_consume = False
+        # The queues that have no definition yet, which a pop or a schedule would create with other options. If one
+        # takes long, as behind an application's open transaction, only what needs that queue waits for it.
+        self._undefined = {declaration.queue for declaration in declarations if declaration.is_definition}
+        self._first_report_due = time.monotonic() + _FIRST_REPORT_TIME
 
     @contextlib.contextmanager
     def _supervising(
@@ -116,6 +124,9 @@ class _Supervisor:
 
     def _add(self, consumer: Consumer, loop: Loop) -> None:
         consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
+        # Without the queue of its hook, a task's first dead letters would be missed.
+        queues = consumer.options.queue, consumer.options.queue + HOOK_SUFFIX
+        loop.awaits_definition = lambda: not self._undefined.isdisjoint(queues)
         loop.idle_tasks = self._idle if consumer.is_task else None
         if consumer.slots:
             jobs = self._reporter.definitions[consumer.options.queue].get("jobs", {})
@@ -131,6 +142,12 @@ class _Supervisor:
     async def _report(self, name: str, work: Callable[[], Coroutine[Any, Any, None]]) -> None:
         with self._reporting(name):
             await work()
+
+    def _report_tasks(self) -> Steps[None]:
+        """Leave out a task that waits for its definition, because the server would also wait for it."""
+        loops = [loop for loop in self._task_loops if loop.options.queue not in self._undefined]
+        if loops and (not self._undefined or time.monotonic() >= self._first_report_due):
+            yield from self._reporter.report(loops)
 
     def _poll(self) -> bool:
         """Pass on every reason to stop, and report whether the worker may wait any longer."""
@@ -191,7 +208,8 @@ class _Supervisor:
         if is_final or is_unsupported or attempt == self._client._tries:
             raise error
         _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
-        self._may_consume = not declaration.precedes_pops
+        if not declaration.is_definition:
+            self._may_consume = True
         return _http.retry_delay(attempt, error)
 
     def _raise_error(self) -> None:
@@ -271,7 +289,7 @@ class BlockingSupervisor(_Supervisor):
 
         def report() -> None:
             while not ended.is_set():
-                _steps.run(self._once, self._reporter.report(self._task_loops))
+                _steps.run(self._once, self._report_tasks())
                 ended.wait(CHANGE_INTERVAL)
             _steps.run(self._once, self._reporter.remove())
 
@@ -289,17 +307,27 @@ class BlockingSupervisor(_Supervisor):
     def _declare(self) -> None:
         """Nothing waits for this after a stop, because a blocking request cannot be canceled."""
         for declaration in self._declarations:
-            with self._reporting(declaration.name):
-                attempt = 0
-                while not self._stopping.is_set():
-                    try:
-                        _steps.run(self._once, declaration.steps())
-                        self._has_reached_server = True
-                        break
-                    except (RegentError, httpx.TransportError) as error:
-                        if not self._stopping.is_set():
-                            self._stopping.wait(self._retry_delay(declaration, attempt := attempt + 1, error))
+            if declaration.queue in self._undefined:
+                thread = self._start(declaration.name, functools.partial(self._send, declaration))
+                thread.join(_DEFINITION_PATIENCE if declaration.is_definition else 0)
+            else:
+                with self._reporting(declaration.name):
+                    self._send(declaration)
         self._may_consume = True
+
+    def _send(self, declaration: Declaration) -> None:
+        attempt = 0
+        while not self._stopping.is_set():
+            if declaration.queue in self._undefined and not declaration.is_definition:
+                self._stopping.wait(_POLL_INTERVAL)
+                continue
+            try:
+                _steps.run(self._once, declaration.steps())
+                self._has_reached_server = True
+                return self._undefined.discard(declaration.queue)
+            except (RegentError, httpx.TransportError) as error:
+                if not self._stopping.is_set():
+                    self._stopping.wait(self._retry_delay(declaration, attempt := attempt + 1, error))
 
 
 class AsyncSupervisor(_Supervisor):
@@ -349,7 +377,7 @@ class AsyncSupervisor(_Supervisor):
 
         async def report() -> None:
             while not ended.is_set():
-                await _steps.run_async(self._once, self._reporter.report(self._task_loops))
+                await _steps.run_async(self._once, self._report_tasks())
                 await ended.sleep(CHANGE_INTERVAL)
 
         task = asyncio.create_task(self._report("the reports", report))
@@ -368,14 +396,24 @@ class AsyncSupervisor(_Supervisor):
             await asyncio.wait(tasks, timeout=_POLL_INTERVAL)
 
     async def _declare(self) -> None:
-        for declaration in self._declarations:
-            with self._reporting(declaration.name):
-                attempt = 0
-                while not self._stopping.is_set():
-                    try:
-                        await _steps.run_async(self._once, declaration.steps())
-                        self._has_reached_server = True
-                        break
-                    except (RegentError, httpx.TransportError) as error:
-                        await asyncio.sleep(self._retry_delay(declaration, attempt := attempt + 1, error))
-        self._may_consume = True
+        async with asyncio.TaskGroup() as requests:
+            for declaration in self._declarations:
+                task = requests.create_task(self._report(declaration.name, functools.partial(self._send, declaration)))
+                if declaration.is_definition:
+                    await asyncio.wait([task], timeout=_DEFINITION_PATIENCE)
+                elif declaration.queue not in self._undefined:
+                    await task
+            self._may_consume = True
+
+    async def _send(self, declaration: Declaration) -> None:
+        attempt = 0
+        while not self._stopping.is_set():
+            if declaration.queue in self._undefined and not declaration.is_definition:
+                await asyncio.sleep(_POLL_INTERVAL)
+                continue
+            try:
+                await _steps.run_async(self._once, declaration.steps())
+                self._has_reached_server = True
+                return self._undefined.discard(declaration.queue)
+            except (RegentError, httpx.TransportError) as error:
+                await asyncio.sleep(self._retry_delay(declaration, attempt := attempt + 1, error))

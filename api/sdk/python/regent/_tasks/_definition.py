@@ -1,6 +1,7 @@
 """Sends the definition of a task's queue to the server."""
 
 import contextlib
+import functools
 import logging
 import time
 from typing import Any
@@ -16,16 +17,21 @@ _REPEAT_AFTER = 60  # the server keeps the definition of a deleted queue for fiv
 _log = logging.getLogger("regent")
 
 
-def ensure(caller: Caller, queue: str, definition: dict[str, Any]) -> Steps[None]:
-    """Create the queue for a producer unless it exists."""
+def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: bool = False) -> Steps[bool]:
+    """Create the queue for a producer unless it exists.
+
+    for_push makes it return false during an outage. The definition must then be part of the push.
+    """
     sent, now = caller._checks.definitions.get(queue), time.monotonic()
     if sent is None:
-        yield from _send("POST", queue, definition, repeatable=True)
+        if (yield from _send("POST", queue, definition, repeatable=True, outage_ok=for_push)) is None and for_push:
+            return False
         caller._checks.definitions[queue] = now
     elif now - sent >= _REPEAT_AFTER:
         caller._checks.definitions[queue] = now
         with contextlib.suppress(RegentError, httpx.TransportError):  # the server may still spool the push
             yield from _send("POST", queue, definition, repeatable=False)
+    return True
 
 
 def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
@@ -34,7 +40,8 @@ def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
         _log.warning("regent: task has a warning (%r): %s", queue, warning)
 
 
-def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool) -> Steps[Any]:
+def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool, outage_ok: bool = False) -> Steps[Any]:
     path = f"/api/v1/resources/queues/{segment(queue)}/definition"
     params = {"reports": "true"} if method == "PUT" else None
-    return send_definition(lambda body: Request(path, body, params, repeatable=repeatable, method=method), definition)
+    request = functools.partial(Request, path, params=params, repeatable=repeatable, method=method, outage_ok=outage_ok)
+    return send_definition(request, definition)

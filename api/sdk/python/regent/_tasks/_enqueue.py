@@ -135,14 +135,15 @@ def milliseconds(seconds: float) -> int:
 
 def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], many: bool) -> Steps[list[Enqueued]]:
     """Store jobs through the server."""
-    yield from _definition.ensure(client, queue, definition)
     job = jobs[0]
     if not (many or job.is_timer or job.unique or job.expires or "expires_at" in job.options):
         # The short path is a push, which shares its commit with others, and is spooled however long an outage lasts.
         item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
-        [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue))
+        pending = None if (yield from _definition.ensure(client, queue, definition, for_push=True)) else definition
+        [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue), pending)
         unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
         return [Enqueued(require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
+    yield from _definition.ensure(client, queue, definition)
     messages = as_messages(queue, jobs)
     generate = grouped_id if many else job_id
     generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]

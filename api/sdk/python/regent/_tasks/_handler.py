@@ -2,7 +2,7 @@
 
 import inspect
 import math
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from .._core._encoding import encode_json
@@ -16,11 +16,12 @@ from ._function import TaskFunction
 _MAX_OUTPUT = 65536
 
 
-def task_handler(function: TaskFunction, rollout: float) -> Handler:
-    """Return a handler of the same kind as the function."""
+def task_handler(function: TaskFunction, original: Callable[..., object], rollout: float) -> Handler:
+    """Return a handler of the same kind as the function. original is what the application has given the task."""
     may_have_value = function._signature.return_annotation not in (None, "None")
 
     def keep(message: Message, value: object) -> None:
+        require_started(original, value)
         if end_time_limit() and value is not None:
             result_of(message.info).members |= encode_result(function, message, value)
 
@@ -40,6 +41,19 @@ def task_handler(function: TaskFunction, rollout: float) -> Handler:
             await rest
 
     return handle_async if function.is_async else handle
+
+
+def require_started(function: Callable[..., object], value: object) -> None:
+    """Raise TypeError if a call has only created the function's generator, which a decorator has not consumed."""
+    if inspect.isgenerator(value):
+        code, frame = value.gi_code, value.gi_frame
+    elif inspect.isasyncgen(value):
+        code, frame = value.ag_code, value.ag_frame
+    else:
+        return
+    is_own = code is getattr(inspect.unwrap(function), "__code__", None)
+    if is_own and frame and frame.f_lineno == code.co_firstlineno:
+        raise TypeError("the function of the task has not run, because it is a generator; remove its yield")
 
 
 def encode_result(function: TaskFunction, message: Message, value: object) -> dict[str, Any]:

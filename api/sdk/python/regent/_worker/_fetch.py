@@ -14,6 +14,7 @@ import httpx
 
 from .._core import _slashes
 from .._core._decode import decode_pop
+from .._core._http import has_job_safeguards
 from .._core._steps import segment
 from .._core._waiting import Interrupted
 from ._base import WorkerBase
@@ -185,8 +186,8 @@ class Fetcher:
         elif len(leases) >= count:
             share.expected = 2 * count
 
-    async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant]:
-        """Return a response and the time at which its request was sent."""
+    async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant, bool]:
+        """Return a response, the time at which its request was sent, and whether its jobs may still be encrypted."""
         worker, options = self._worker, self._worker.options
         if self._unchecked_slashes:
             await worker.retry(self._check_slashes, worker.stopping)
@@ -209,11 +210,11 @@ class Fetcher:
             **({} if options.group is None else {"consumerGroup": options.group}),
         }
 
-        async def attempt() -> tuple[dict[str, Any], Instant]:
+        async def attempt() -> tuple[dict[str, Any], Instant, bool]:
             sent = Instant.now()
             response = await worker.pop(path, params)
             response.stream = httpx.ByteStream(b"")  # it refers to the response, which would keep the content alive
-            return decode_pop(response.content) if response.content else {}, sent
+            return decode_pop(response.content) if response.content else {}, sent, not has_job_safeguards(response)
 
         return await worker.retry(attempt, worker.stopping, worker.pop_linger)
 
@@ -221,7 +222,7 @@ class Fetcher:
         with _slashes.unless_rejected():
             _slashes.reject_decoding_proxy(await self._worker.request("GET", _slashes.PROBE))
 
-    async def _split(self, popped: dict[str, Any], sent: Instant, ahead: bool) -> list[Lease]:
+    async def _split(self, popped: dict[str, Any], sent: Instant, may_be_encrypted: bool, ahead: bool) -> list[Lease]:
         """Divide a response into its leases, and report the messages that they skip."""
         runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
         leases = [Lease(list(messages), popped, ahead, sent) for _, messages in runs]
@@ -231,7 +232,7 @@ class Fetcher:
             owner = f"group {options.group!r} of queue {options.queue!r}"
             self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))
         for lease in leases:
-            first = lease.messages[0]
+            lease.may_be_encrypted, first = may_be_encrypted, lease.messages[0]
             if skipped := (first if lease.separate else popped).get("skipped"):
                 text = f"retention deleted {skipped} unread messages of partition {first['partition']!r}"
                 await self._worker.report("messages skipped", RuntimeError(text))

@@ -5,9 +5,10 @@ import logging
 import random
 import time
 
-from .._core._older_servers import delay_members
+from .._core._older_servers import delay_members, is_envelope
 from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
 from .._core._types import DeadLetter
+from .._operations._output import leased_members
 from ..rest.models.popped_message import PoppedMessage
 from ._ack import Acker
 from ._call import CallingWorker, Outcome
@@ -19,7 +20,16 @@ from ._lease import Ack, Lease, error_text, stack_text
 from ._pace import ROTATION_TIME
 from ._renew import Renewer
 from ._scope import attempt_scope
-from ._task_failure import REPORTED, Refused, Undecodable, capture, refusal_delay_ms, refusal_members
+from ._task_failure import (
+    REFUSAL_RETRY_MS,
+    REPORTED,
+    WITHHELD_ERROR,
+    Refused,
+    Undecodable,
+    capture,
+    refusal_delay_ms,
+    refusal_members,
+)
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
 _ALONE_RETRY_MS = 5000  # the delay of a suspect that cannot start, because another one is running
@@ -51,6 +61,7 @@ class Runner:
         self._acker = acker
         self._rotates = worker.options.batch is None  # leases are kept within ROTATION_TIME
         self._tasks: dict[asyncio.Task[None], Lease] = {}
+        self._lacks_key = False  # WITHHELD_ERROR has been logged
 
     def start(self, lease: Lease, i: int = 0) -> None:
         """Run a lease that has a slot, from message i on."""
@@ -122,6 +133,8 @@ class Runner:
         worker = self._worker
         if lease.hold == "dropped" or worker.stopping.is_set() or (start and self._must_give_way(lease)):
             return lease.release(start)
+        if lease.may_be_encrypted and worker.options.retries and is_envelope(lease.messages[start].get("data")):
+            return await self._withhold(lease, start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
         with attempt_scope(worker.options.queue, lease.messages[start], attempt):
@@ -130,6 +143,16 @@ class Runner:
             except (Exception, asyncio.CancelledError) as error:  # a payload or a stream cycle is invalid
                 return await self._ending(error, lease, start, end, attempt)
             return [] if result is None else await self._ending(result, lease, start, end, attempt)
+
+    async def _withhold(self, lease: Lease, i: int) -> list[Ack]:
+        """Make a job that is still encrypted wait for a server with its key, however long that takes."""
+        worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
+        if not self._lacks_key:
+            self._lacks_key = True
+            _log.warning("regent: jobs are waiting (%s): %s", worker.describe(m), WITHHELD_ERROR)
+        members = leased_members(m) | {"error": WITHHELD_ERROR, "rolloutSeconds": 2**31 - 1}
+        delay_ms = await refusal_delay_ms(worker.request, members) or REFUSAL_RETRY_MS
+        return lease.end_at(lease.ack(i, "retry", unstarted=True, defaultRetryAfterMs=delay_ms), i, i + 1)
 
     def _must_give_way(self, lease: Lease) -> bool:
         """Report whether a lease has had its slot for so long that other partitions come before its next call.

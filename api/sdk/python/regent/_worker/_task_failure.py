@@ -27,6 +27,9 @@ _REFUSAL_TIMEOUT = 5
 REFUSAL_RETRY_MS = 1000
 """The delay of a job that the worker does not understand, if the server cannot be asked."""
 
+WITHHELD_ERROR = "the payload cannot be decrypted, because a worker's server lacks its encryption key"
+"""The text by which the database recognizes a job that waits for its key."""
+
 current_rollout = contextvars.ContextVar("regent.rollout", default=0)
 """The option rollout of the task that a worker is running, for a function that refuses jobs itself."""
 

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import contextvars
 import time
+from collections.abc import Callable
 from typing import Any, cast
 
 from .._core._outcome import HandlerTimeout, JobCanceled, deadline
@@ -25,6 +26,8 @@ from ._own_ack import dispatchers
 from ._renew import Renewer
 from ._run import Runner
 from ._stops import watching
+
+_DEFINITION_POLL = 0.05  # another thread sends the definition
 
 _current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.worker")
 
@@ -74,6 +77,7 @@ class Worker(CallingWorker):
 
     def __init__(self, options: Options, requests: Requests, calls: Calls):
         super().__init__(options, requests, calls.batches)
+        self.awaits_definition: Callable[[], bool] = lambda: False  # a pop would create the queue with other options
         self.controls = Controls(self)
         self.dispatcher = Dispatcher(
             self,
@@ -101,6 +105,8 @@ class Worker(CallingWorker):
         dispatchers.add(self.dispatcher)
         try:
             with contextlib.nullcontext() if self.options.stop is None else watching(self.is_stopping, self._stop_soon):
+                while self.awaits_definition() and not self.stop_requested():
+                    await self.stopping.sleep(_DEFINITION_POLL)
                 self.fetcher.reconsider()
                 await self.stopping.wait()
             await self._close()

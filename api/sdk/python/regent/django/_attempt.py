@@ -1,12 +1,15 @@
 """Runs one attempt at a job of django.tasks."""
 
 import functools
+import inspect
 import logging
 import time
+from collections.abc import Awaitable
 from contextvars import ContextVar
 from datetime import UTC, datetime
 from typing import Any
 
+from asgiref.sync import async_to_sync
 from django.db import connections
 
 from .._core import _outcome
@@ -15,7 +18,7 @@ from .._core._outcome import HandlerTimeout, JobCanceled, Postpone
 from .._core._types import Message
 from .._operations._output import leased_members, result_of
 from .._sql import _statements
-from .._tasks._handler import warn_of_output
+from .._tasks._handler import require_started, warn_of_output
 from .._tasks._job import capture_of
 from .._worker._options import default_name
 from .._worker._scope import name_task
@@ -67,7 +70,7 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     _outcome.deadline.set(_outcome.deadline.get() + time.monotonic() - began)  # the timeout covers only the function
     token = _running.set((id, message, record))
     try:
-        _keep(framework, message, record, task.call(*context, *call.args, **call.kwargs))
+        _keep(framework, message, record, _call(task, *context, *call.args, **call.kwargs))
     except (Postpone, KeyboardInterrupt):  # neither counts as a failure
         raise
     except BaseException as error:
@@ -94,6 +97,18 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         _running.reset(token)
     send("task_finished", "SUCCESSFUL")
     return record
+
+
+def _call(task: Any, /, *args: Any, **kwargs: Any) -> object:
+    """Django awaits only an async function, so under a plain decorator one would return without having run."""
+
+    async def finish(coroutine: Awaitable[object]) -> object:
+        return await coroutine
+
+    if inspect.iscoroutine(value := task.call(*args, **kwargs)):
+        value = async_to_sync(finish)(value)
+    require_started(task.func, value)
+    return value
 
 
 def _is_final(retries: Retries, error: BaseException, message: Message, seconds: float) -> bool:

@@ -41,6 +41,7 @@ _OPTIONS = (
     "rollout",
     "on_failure",
 )
+_LIMITS = ("concurrency", "max_concurrency", "rate_limit")
 
 
 class Backend(BaseTaskBackend):
@@ -158,6 +159,27 @@ class Backend(BaseTaskBackend):
                 self._own_task(self._import_task(path))
             except (ImproperlyConfigured, TypeError, ValueError) as error:
                 yield checks.Error(str(error), id="regent.E004")
+        yield from self._check_limits()
+
+    def _check_limits(self) -> Iterator[checks.CheckMessage]:
+        """Warn of the tasks that have left a limited queue by getting options, and have no such limit of their own."""
+        if not any(options.get(limit) for options in self.options.values() for limit in _LIMITS):
+            return  # the other checks import no tasks
+        try:
+            own_tasks = self._find_own_tasks()
+        except (ImproperlyConfigured, TypeError, ValueError):  # regent.E004 or the worker reports that
+            return
+        for task in own_tasks:
+            queue = task.django_queue
+            own = getattr(task._owner.func, OPTIONS_ATTRIBUTE, {}) | self._task_options.get(task.name, {})
+            for limit in _LIMITS:
+                if (value := self.options.get(queue, {}).get(limit)) and limit not in own:
+                    yield checks.Warning(
+                        f"The task {task.name!r} has options, so it runs beside the queue {queue!r} with another "
+                        f"{limit} of {value!r}, instead of sharing the queue's.",
+                        hint=f"Divide the limit, and give the task its own {limit}. Or remove the task's options.",
+                        id="regent.W002",
+                    )
 
     def _find_own_tasks(self) -> list[QueueTask]:
         """Import the project's tasks, and return Regent's for those that have options and could use this backend."""

@@ -16,6 +16,18 @@ type Caller = {
   read<D>(call: (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>): Promise<D>;
 };
 
+/** Reports whether the server withholds the jobs that it cannot decrypt, and takes a definition with a push. */
+export function hasJobSafeguards(response?: Response): boolean {
+  return Number(response?.headers.get('Regent-Release')) >= 8;
+}
+
+/** Reports whether a payload is still encrypted, as an older server without the key delivers it. */
+export function isEnvelope(payload: unknown): boolean {
+  const { encrypted, iv, authTag, kid } = (payload ?? {}) as Record<string, unknown>;
+  const hasSixteenBytes = (base64: unknown) => typeof base64 === 'string' && base64.length === 24;
+  return hasSixteenBytes(iv) && hasSixteenBytes(authTag) && [encrypted, kid].every((text) => typeof text === 'string' && text) && Object.keys(payload!).length === 4;
+}
+
 /** What a client has found its server and schema to support. A lack is not remembered, because an upgrade ends it. */
 export class Capabilities {
   headers = false;
@@ -206,6 +218,8 @@ export class LeaseTerms {
   readonly granted: number;
   /** An older server may dead-letter the message if the lease expires: it was not taken ahead, or it has been extended. */
   counts: boolean;
+  /** The server delivers the jobs that it cannot decrypt. */
+  mayBeEncrypted = false;
   /** An older server does not tell when in a long poll the lease began, so it may have begun at once. */
   protected readonly leasedAfterMs: number;
 

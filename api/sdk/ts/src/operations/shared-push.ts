@@ -3,7 +3,7 @@ import type { Caller } from '../core/caller.js';
 import { sending } from '../core/headers.js';
 import { transient } from '../core/retry.js';
 import type { Item } from '../core/types.js';
-import type { PushResult } from '../gen/types.gen.js';
+import type { PushResult, QueueDefinition } from '../gen/types.gen.js';
 import { Collector, itemLength, type Collected } from './collector.js';
 import { encodeItems, ItemsFailed, pushEncoded, pushOnce, type EncodedItem } from './push.js';
 
@@ -18,9 +18,10 @@ export const plainFetches = new WeakSet<typeof fetch>([globalThis.fetch].filter(
 /** The destinations with requests in flight. The key stands for a client's server, which a test can replace. */
 const active = new WeakMap<Caller['checks'], Map<string, Collector<PushResult | undefined>>>();
 
-/** Pushes an application's messages through the middleware. */
-export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string): Promise<PushResult[]> {
+/** Pushes an application's messages through the middleware. definition is that of a task whose queue may not exist yet. */
+export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string, definition?: QueueDefinition): Promise<PushResult[]> {
   const encoded = encodeItems(queue, items, generateId);
+  if (definition) encoded[0].definition = definition;
   const mayShare = items.length === 1 && (items[0].id ?? '') === '' && encoded[0].key === undefined;
   return sending(caller, encoded, () => {
     if (!mayShare || itemLength(encoded[0]) > MAX_SHARED_LENGTH || mayUseContext(caller)) return pushEncoded(caller, encoded);

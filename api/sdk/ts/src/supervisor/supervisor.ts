@@ -20,6 +20,8 @@ import { exitSoon, watchSignals } from './signals.js';
 
 /** How long canceled handlers have to end, so that their messages are released, after a second signal. */
 const FORCED_STOP_MS = 2000;
+/** How long the first report waits for the last definition. */
+const FIRST_REPORT_MS = 5000;
 
 /** The options of Worker.run. */
 export interface RunOptions {
@@ -77,7 +79,7 @@ export class Supervisor {
   private readonly errors: unknown[] = [];
   /** Aborted when all loops have ended, or nothing waits for them any more. */
   private readonly ended = new AbortController();
-  /** The loops that have sent their definition. */
+  /** The loops of the tasks that have sent their definition. */
   private readonly defined = new Map<Registration, Loop>();
   private reports?: Promise<void>;
   private hasReachedServer = false;
@@ -146,11 +148,17 @@ export class Supervisor {
     await this.reports;
   }
 
-  /** Starts the reports when the last loop has sent its definition, if there are tasks. */
+  /** Starts the reports when the last task has its definition. One that waits for a lock delays them only by FIRST_REPORT_MS. */
   private onDefined(registration: Registration, loop: Loop): void {
-    const { defined, consumers } = this;
-    defined.set(registration, loop);
-    if (defined.size < consumers.length || this.stopping.signal.aborted || !consumers.some(({ calls }) => calls.task)) return;
+    if (!registration.calls.task) return;
+    const { size } = this.defined.set(registration, loop);
+    if (size === this.consumers.filter(({ calls }) => calls.task).length) this.startReports();
+    else if (size === 1) void sleep(FIRST_REPORT_MS, this.stopping.signal).then(() => this.startReports());
+  }
+
+  private startReports(): void {
+    const { defined } = this;
+    if (this.reports || this.stopping.signal.aborted) return;
     const tasks = () => [...defined].flatMap(([{ queue, calls }, { running, waitsFor }]) => (calls.task ? [{ queue, definition: calls.task, running, waitsFor }] : []));
     const schedules = this.schedules.map(({ path }) => path);
     this.reports = report(this.caller, () => ({ tasks: tasks(), schedules }), this.slots?.shares ?? [], this.warn, this.ended.signal);

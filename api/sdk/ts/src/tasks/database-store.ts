@@ -38,8 +38,8 @@ export class DatabaseStore implements JobStore {
       const rows = await throughMiddleware(caller, messages, () => transaction.enqueueMany(queue, payloads, members()));
       return rows.map((row) => ({ ...row, unseenForMs: COMMIT_MS }));
     }
-    await this.ensureQueue();
     if (isSingle && fitsPush(jobs[0])) return [await this.push(jobs[0])];
+    await this.ensureQueue();
     // An id makes it safe to repeat a request. In a transaction it would select a partition, for which others then wait.
     for (const message of messages) message.transactionId ??= isSingle ? jobId(queue) : groupedId(queue);
     const response = await throughMiddleware(caller, messages, () => {
@@ -64,17 +64,19 @@ export class DatabaseStore implements JobStore {
     return callJob(waiting ? this.caller.singleAttempts(waiting) : this.caller, action, reference, { group: this.group });
   }
 
-  ensureQueue(): Promise<void> {
+  ensureQueue(forPush = false): Promise<boolean> {
     const { caller, creators } = this;
     const creator = creators.get(caller.checks) ?? new QueueCreator(caller, this.queue, this.definition);
     creators.set(caller.checks, creator);
-    return creator.ensure();
+    return creator.ensure(forPush);
   }
 
   /** The short path over HTTP. A push shares its request and its commit with others, and can be spooled. */
   private async push({ text, members: { partition, transactionId: id, headers } }: EncodedJob): Promise<StoredJob> {
     const { caller, queue } = this;
-    const [{ reference, status }] = await pushMessages(caller, queue, [{ value: JSON.parse(text) as unknown, partition, id, headers }], () => groupedId(queue));
+    const definition = (await this.ensureQueue(true)) ? undefined : this.definition;
+    const item = { value: JSON.parse(text) as unknown, partition, id, headers };
+    const [{ reference, status }] = await pushMessages(caller, queue, [item], () => groupedId(queue), definition);
     // The server stores a job from its spool when the database is back, however late that is.
     return { reference, duplicate: status === 'duplicate' && id !== undefined, unseenForMs: status === 'buffered' ? Infinity : 0 };
   }

@@ -1,5 +1,6 @@
 import type { Caller } from '../core/caller.js';
-import { sendDefinition } from '../core/older-releases.js';
+import { hasJobSafeguards, sendDefinition } from '../core/older-releases.js';
+import { transient } from '../core/retry.js';
 import { ensureJobQueue } from '../gen/sdk.gen.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
 
@@ -10,7 +11,8 @@ const REPEAT_TIMEOUT_MS = 2000;
 
 /** Creates a task's queue before its first push over HTTP, and again if it has been deleted. */
 export class QueueCreator {
-  private latest?: Promise<unknown>;
+  /** The requests in flight, by forPush. A push must not wait for the retries of another call. */
+  private readonly running = new Map<boolean, Promise<boolean>>();
   private succeededOnce = false;
   private dueAt = 0;
 
@@ -20,20 +22,32 @@ export class QueueCreator {
     private readonly definition: QueueDefinition,
   ) {}
 
-  /** Concurrent calls share one request. Only the first must succeed: later, a server's spool may take the push. */
-  async ensure(): Promise<void> {
-    if (performance.now() >= this.dueAt) {
-      this.dueAt = Infinity;
-      this.latest = this.request().finally(() => (this.dueAt = this.succeededOnce ? performance.now() + ENSURE_INTERVAL_MS : 0));
-    }
-    await this.latest;
+  /**
+   * Concurrent calls share one request. Only the first must succeed: later, a server's spool may take the push.
+   * forPush makes it return false during an outage. The definition must then be part of the push.
+   */
+  async ensure(forPush: boolean): Promise<boolean> {
+    const { running } = this;
+    if (!running.has(forPush) && performance.now() >= this.dueAt) running.set(forPush, this.request(forPush).finally(() => running.delete(forPush)));
+    return running.get(forPush) ?? true;
   }
 
-  private async request(): Promise<void> {
-    const path = { queue: this.queue };
-    const send = (caller: Caller) => sendDefinition(this.definition, (body) => caller.read((client) => ensureJobQueue({ client, path, body })));
-    if (this.succeededOnce) await send(this.caller.singleAttempts(AbortSignal.timeout(REPEAT_TIMEOUT_MS))).catch(() => undefined);
-    else await send(this.caller);
-    this.succeededOnce = true;
+  private async request(forPush: boolean): Promise<boolean> {
+    let isOutage = false;
+    const attempt = (caller: Caller, body: QueueDefinition) =>
+      caller.once(async (client) => {
+        const result = await ensureJobQueue({ client, path: { queue: this.queue }, body });
+        isOutage = forPush && result.response?.status === 503 && hasJobSafeguards(result.response);
+        return result;
+      });
+    const send = (caller: Caller) => sendDefinition(this.definition, (body) => caller.retry(() => attempt(caller, body), (error) => !isOutage && transient(error)));
+    try {
+      await send(this.succeededOnce ? this.caller.singleAttempts(AbortSignal.timeout(REPEAT_TIMEOUT_MS)) : this.caller);
+      this.succeededOnce = true;
+    } catch (error) {
+      if (!this.succeededOnce && !isOutage) throw error;
+    }
+    if (this.succeededOnce) this.dueAt = performance.now() + ENSURE_INTERVAL_MS;
+    return this.succeededOnce;
   }
 }

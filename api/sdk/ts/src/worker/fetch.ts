@@ -1,5 +1,6 @@
 import { check } from '../core/errors.js';
 import { pop } from '../core/pop.js';
+import { hasJobSafeguards } from '../core/older-releases.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
 import { Signal } from '../core/waiting.js';
 import type { PopResponse } from '../gen/types.gen.js';
@@ -169,11 +170,14 @@ export class Fetcher {
     const progress = () => (count.finishing + count.finished > 0 ? NaN : count.ended);
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS, progress };
     let sent!: Instant;
+    let mayBeEncrypted = false;
     const response = await this.worker.retry(stopping.signal, () =>
       bounded(limits, async (signal) => {
         await caller.guardSlashes({ queue }, signal);
         sent = new Instant();
-        return check(await pop({ client, path: { queue }, query, signal }));
+        const result = await pop({ client, path: { queue }, query, signal });
+        mayBeEncrypted = !hasJobSafeguards(result.response);
+        return check(result);
       }),
     );
     const popped: Partial<PopResponse> = response ?? {};
@@ -182,7 +186,9 @@ export class Fetcher {
       const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
       this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
     }
-    return this.split(popped, ahead, sent);
+    const received = this.split(popped, ahead, sent);
+    for (const lease of received) lease.mayBeEncrypted = mayBeEncrypted;
+    return received;
   }
 
   /** Divides a response into its leases, and reports the messages that they skip. */

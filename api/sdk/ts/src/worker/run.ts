@@ -1,4 +1,5 @@
 import { AsyncResource } from 'node:async_hooks';
+import { isEnvelope } from '../core/older-releases.js';
 import { TimeSlice } from '../core/waiting.js';
 import type { AckItem } from '../gen/types.gen.js';
 import type { Acker } from './ack.js';
@@ -14,6 +15,7 @@ import { runningLeases } from './own-ack.js';
 import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
 import { attemptContext, currentSignal } from './scope.js';
+import { withhold } from './task-failure.js';
 
 /** The delay of a suspect that cannot start, because another one is running. */
 const ALONE_RETRY_MS = 5000;
@@ -70,6 +72,7 @@ export class Runner {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;
       if (!active() || (start > 0 && this.mustGiveWay(lease))) return lease.release(start);
+      if (worker.isTask && lease.mayBeEncrypted && isEnvelope(messages[start].data)) return withhold(worker, lease, start);
       // A failure ends its lease, so only the first message can have failed before.
       const span: Span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
       const context = this.context.runInAsyncScope(() => attemptContext(worker.queue, span));

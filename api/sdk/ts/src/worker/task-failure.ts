@@ -4,8 +4,9 @@ import { bounded, hasStatus, rejected, RESPONSE_TIMEOUT_MS } from '../core/retry
 import { isUndecodable, parse, type StandardSchema } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
 import { ensureJobQueue, refuseJob } from '../gen/sdk.gen.js';
-import type { PoppedMessage } from '../gen/types.gen.js';
+import type { AckItem, PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
+import type { Lease } from './lease.js';
 import { sendOptional } from './proxy.js';
 
 /** Makes the name of the task to which the server reports the dead letters of another. */
@@ -13,6 +14,8 @@ export const HOOK_SUFFIX = '.on_failure';
 const REFUSAL_TIMEOUT_MS = 5000;
 /** The delay of a job that the worker does not understand, if the server cannot be asked. */
 const REFUSAL_RETRY_MS = 1000;
+/** The text by which the database recognizes a job that waits for its key. */
+const WITHHELD_ERROR = "the payload cannot be decrypted, because a worker's server lacks its encryption key";
 
 /** A job that has become a dead letter; see TaskOptions.onFailure. */
 export interface Failure<T> {
@@ -71,10 +74,24 @@ export async function createHookQueue(worker: WorkerBase): Promise<void> {
 
 /** Returns the milliseconds for which a job waits for a newer worker after an error, or 0 if it fails. */
 export async function refusalDelayMs(worker: WorkerBase, m: PoppedMessage, error: unknown): Promise<number> {
-  const { client, canceled, rolloutMs } = worker;
-  if (!rolloutMs || !isUndecodable(error)) return 0;
+  return worker.rolloutMs && isUndecodable(error) ? refuse(worker, m, errorText(error), worker.rolloutMs) : 0;
+}
+
+/** The workers that have logged WITHHELD_ERROR. */
+const lackKey = new WeakSet<WorkerBase>();
+
+/** Returns the acks with which a job that is still encrypted waits for a server with its key, however long that takes. */
+export async function withhold(worker: WorkerBase, lease: Lease, i: number): Promise<AckItem[]> {
+  if (!lackKey.has(worker)) worker.log('jobs are waiting', {}, WITHHELD_ERROR);
+  lackKey.add(worker);
+  const defaultRetryAfterMs = (await refuse(worker, lease.messages[i], WITHHELD_ERROR, Infinity)) || REFUSAL_RETRY_MS;
+  return lease.endAt({ ...lease.ack(i, 'retry'), unstarted: true, defaultRetryAfterMs }, i, i + 1);
+}
+
+/** Tells the server why a job does not run, and returns what refusalDelayMs does. */
+async function refuse({ client, canceled }: WorkerBase, m: PoppedMessage, error: string, rolloutMs: number): Promise<number> {
   const { partitionId, offset = 0, leaseId, consumerGroup } = m;
-  const body = { partitionId, offset, leaseId, consumerGroup, error: errorText(error), rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
+  const body = { partitionId, offset, leaseId, consumerGroup, error, rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
   try {
     const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
     const send = (signal: AbortSignal) => sendOptional(client, signal, async () => check(await refuseJob({ client, body, signal })));

@@ -22,7 +22,8 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("queues", nargs="*", metavar="queue", help="a queue to work on; by default all")
-        parser.add_argument("--concurrency", type=int, help="how many tasks of each queue run at once")
+        concurrency = "how many tasks of each queue run at once; a task with options counts as another queue"
+        parser.add_argument("--concurrency", type=int, help=concurrency)
         parser.add_argument("--grace", type=float, help="how many seconds running tasks get to finish; by default 20")
         _processes.add_arguments(parser)
 

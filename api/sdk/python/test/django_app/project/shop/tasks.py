@@ -30,6 +30,18 @@ async def note_async(text: str) -> str:
 
 
 @task
+@transaction.atomic
+async def note_under_a_plain_decorator(text: str) -> str:
+    await Note.objects.acreate(text=text)
+    return text.upper()
+
+
+@task
+def generate() -> Any:
+    yield
+
+
+@task
 def echo(*args: object, **kwargs: object) -> object:
     return args, kwargs
 

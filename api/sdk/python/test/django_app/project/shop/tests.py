@@ -269,6 +269,14 @@ class Results(TestCase):
         await result.arefresh()
         self.assertEqual(result.return_value, "A")
 
+    def test_a_task_succeeds_only_if_its_function_has_run(self) -> None:
+        result = tasks.note_under_a_plain_decorator.enqueue("a")
+        run_tasks()
+        result.refresh()
+        self.assertEqual((result.return_value, notes()), ("A", ["a"]))
+        tasks.generate.enqueue()
+        self.assertRaisesRegex(TypeError, "has not run", run_tasks)
+
     def test_only_declared_tasks_run(self) -> None:
         echo.enqueue()
         for path in ("shop.tasks.undeclared", "os.abort", "this.s"):
@@ -629,6 +637,16 @@ class Settings(SimpleTestCase):
     def test_a_retry_limit_of_none_gets_a_warning(self) -> None:
         backend = Backend("default", {"OPTIONS": {"default": {"retry_limit": None, "timeout": timedelta(hours=1)}}})
         self.assertEqual([warning.id for warning in backend.check()], ["regent.W001"])
+
+    def test_a_task_that_leaves_a_limited_queue_gets_a_warning(self) -> None:
+        def warned(limit: dict[str, Any], own: dict[str, Any]) -> list[str]:
+            parameters = {"QUEUES": ["default", "retried", "limited"], "OPTIONS": {"default": limit}}
+            backend = Backend("default", parameters | {"TASK_OPTIONS": {"shop.tasks.export": own}})
+            return [warning.id for warning in backend.check() if "'shop.tasks.export'" in warning.msg]
+
+        for limit in {"max_concurrency": 2}, {"concurrency": 2}, {"rate_limit": (2, 60)}:
+            self.assertEqual((warned(limit, {}), warned(limit, limit)), (["regent.W002"], []))
+        self.assertEqual(warned({"timeout": 5}, {}), [])
 
     def test_a_hook_that_cannot_be_imported_gets_an_error(self) -> None:
         for path, expected in (("shop.tasks.failed", []), ("shop.tasks.typo", ["regent.E003"])):

@@ -1,0 +1,118 @@
+package integration
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync/atomic"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/internal/apitest"
+)
+
+// serverScenarios show that the state of a server or a queue neither ends a job that has not run, nor keeps other jobs from running.
+var serverScenarios = []scenario{
+	{name: "a job waits for a server that has its key", run: func(f *fixture) {
+		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", RetryLimit: new(0)}}})
+		keyed := apitest.NewServerOn(f.T, f.db, apitest.WithKeys(apitest.KeyA, ""))
+		keyed.SetEncryption("q", true)
+		secret := keyed.PushOne("q", "Default", apitest.Quote(r.jobsURL+"secret")).Reference
+		r.awaitReason(secret, "could not decrypt")
+
+		f.url = keyed.Web.URL
+		r.start(r.config)
+		r.awaitCall("secret", 1)
+		r.requireCompletedAtFirstAttempt(secret)
+		r.await(1, "jobs are waiting because a server cannot decrypt them")
+	}},
+	{name: "a worker does not run a job that an older server could not decrypt", run: func(f *fixture) {
+		keyed := apitest.NewServerOn(f.T, f.db, apitest.WithKeys(apitest.KeyA, ""))
+		var hasKey atomic.Bool
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if hasKey.Load() {
+				r.server = keyed.Handler()
+			}
+			r.server.ServeHTTP(withoutRelease{w}, r.Request)
+			return true
+		})
+		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", Keyed: true, RetryLimit: new(0)}}})
+		// On a queue that was never encrypted, the current server delivers an envelope as the older ones do on any.
+		envelope := keyed.Keyring.For(apitest.QueueKey("q").Tenant).Encrypt(apitest.Quote(r.jobsURL + "secret"))
+		secret := f.query(`SELECT reference FROM queen.enqueue_many_v1('q', ARRAY[to_json($1::text), $2::json], '[{"partition": "a"}, {"partition": "a"}]')`,
+			r.jobsURL+"plain", envelope)[1]
+		r.awaitReason(secret, "could not decrypt")
+		r.await(1, "regent: jobs are waiting")
+		require.Equal(f, "plain", r.handled())
+
+		hasKey.Store(true)
+		r.awaitCall("secret", 1)
+		r.requireCompletedAtFirstAttempt(secret)
+	}},
+	{name: "the failure hook runs for a job from before the encryption", run: func(f *fixture) {
+		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": true}')::text`)
+		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", Hook: true, RetryLimit: new(0)}}})
+		r.await(1, "progress that this failure hook reports is stored as plaintext")
+		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": false}')::text`)
+
+		r.enqueue("q", "held", `{}`)
+		f.query(`SELECT queen.configure_queue_v1(name, '{"encryptionEnabled": true}')::text FROM unnest('{q,q.on_failure}'::text[]) name`)
+		r.end("held", 1, "fail")
+		f.awaitQuery(`SELECT queue FROM queen.log_timers`)
+		f.exec(`CALL queen.run_maintenance_v1()`)
+		r.end("held-hook", 1, "")
+	}},
+	{name: "the first jobs of a process are spooled during an outage", run: func(f *fixture) {
+		ts, link := apitest.NewSpoolServer(f.T, f.TempDir())
+		link.SetDown(true)
+		f.url, f.input = ts.Web.URL, strings.NewReader("urgent 1\nurgent 2\nordered 3\n")
+		f.start(workerConfig{Program: "remoteSite", Tasks: []remoteTask{{Name: "urgent", Priority: "high", RetryLimit: new(7)}, {Name: "ordered", Keyed: true}}})
+		f.requireExit(0)
+
+		link.SetDown(false)
+		ts.ReplaySpool()
+		require.ElementsMatch(f, []string{`"1"`, `"2"`}, ts.PopPayloads("urgent", ""))
+		require.Equal(f, []string{`"3"`}, ts.PopPayloads("ordered", ""))
+		for queue, want := range map[string]string{"urgent": "7 86400", "ordered": "12 86400"} {
+			options := ts.Options(queue)
+			require.Equal(f, want, fmt.Sprint(options["retryLimit"], " ", options["completedRetentionSeconds"]), queue)
+		}
+	}},
+	{name: "an uncommitted first job delays only its own task", run: func(f *fixture) {
+		tx := must(f.db.Pool.Begin(f.Context()))
+		defer func() { _ = tx.Rollback(f.Context()) }()
+		must(tx.Exec(f.Context(), `SELECT queen.ensure_job_queue_v1('new')`))
+		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "new"}, {Name: "other"}}})
+		r.enqueue("other", "other", `{}`)
+		r.awaitCall("other", 1)
+
+		must(tx.Exec(f.Context(), `SELECT queen.enqueue_v2('new', to_json($1::text))`, r.jobsURL+"new"))
+		require.NoError(f, tx.Commit(f.Context()))
+		r.awaitCall("new", 1)
+		f.awaitQuery(`SELECT name FROM queen.workers WHERE jsonb_array_length(tasks) = 2`)
+	}},
+	{name: "a worker stops while a task waits for its definition", run: func(f *fixture) {
+		f.hold(func(r *request) bool { return strings.HasSuffix(r.URL.Path, "/new/definition") })
+		f.start(workerConfig{Program: "remoteWorker", Tasks: []remoteTask{{Name: "new"}, {Name: "other"}}})
+		f.awaitLine("request", "/api/v1/pop/queue/other")
+		f.terminate()
+		f.requireExit(0)
+		require.Equal(f, []string{"other"}, f.query(`SELECT name FROM queen.queues`))
+	}},
+}
+
+func (r *remote) requireCompletedAtFirstAttempt(reference string) {
+	r.Helper()
+	r.awaitQuery(fmt.Sprintf(`SELECT state FROM queen.get_job_v2('%s') WHERE state = 'completed'`, reference))
+	require.Equal(r, []string{"1"}, r.query(`SELECT attempts::text FROM queen.get_job_v2($1)`, reference))
+}
+
+// withoutRelease makes a response look like that of release 7.
+type withoutRelease struct{ http.ResponseWriter }
+
+func (w withoutRelease) WriteHeader(status int) {
+	w.Header().Del("Regent-Release")
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w withoutRelease) Unwrap() http.ResponseWriter { return w.ResponseWriter }
