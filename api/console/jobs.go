@@ -155,7 +155,7 @@ func taskJobStates(r *request, queue string, groups ui.Node) (ui.Node, error) {
 		note = countedAt(c.CountedAt)
 	}
 	if r.jobState() == "canceled" && c.CanceledLastDay > c.Canceled {
-		note += " A job that was canceled while it was delayed is counted, but no longer stored."
+		note += " The count of the last day includes jobs that are no longer stored, such as those canceled while they were delayed."
 	}
 	return ui.Join(states, ui.Footer(strings.TrimSpace(note), groups), ui.KeepLive()), err
 }

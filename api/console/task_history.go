@@ -59,7 +59,7 @@ func loadTaskHistory(r *request) (ui.Node, error) {
 		ui.Labeled("Failed for good", problemCount(ui.Danger, total.Failed)), ui.Labeled("Canceled", ui.Count(total.Canceled)),
 		ui.Labeled("Expired", ui.Unless(total.Expired == 0, problemCount(ui.Warning, total.Expired))),
 		ui.Labeled("Deleted unfinished", ui.Unless(total.Deleted == 0, problemCount(ui.Danger, total.Deleted))),
-		ui.Labeled("Waiting time", percentiles(total.WaitSeconds)), ui.Labeled("Running time", percentiles(total.RunSeconds)),
+		ui.Labeled("Waiting time, p95", percentiles(total.WaitSeconds)), ui.Labeled("Running time, p95", percentiles(total.RunSeconds)),
 	}
 	return ui.Join(ui.Figures(figures...), ui.Charts(charts...), ui.Footer("The figures cover the last "+r.timeRange()+". A job waits from when it is due until its first attempt. "+
 		"Percentiles are estimates: p95 is the time that 95% of the jobs do not exceed.")), nil
@@ -67,7 +67,7 @@ func loadTaskHistory(r *request) (ui.Node, error) {
 
 func percentiles(p *wire.Percentiles) ui.Node {
 	return ui.Optional(p, func(p wire.Percentiles) ui.Node {
-		return ui.Text(ui.FormatSeconds(p.P95) + " p95")
+		return ui.Text(ui.FormatSeconds(p.P95))
 	})
 }
 

@@ -28,7 +28,7 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	require.Regexp(t, "emails .* Running On mailer-1 1", s.text("worker?name=mailer-1&panel=list"))
 	require.Contains(t, s.text("worker?name=mailer-2&panel=list"), "no job")
 	task := s.get("task?queue=emails")
-	require.Regexp(t, `Completed 1 Failed attempts, retried 0 Failed for good 1 Canceled 0 Waiting time \S+ p95 Running time \S+ p95`, task.text())
+	require.Regexp(t, `Completed 1 Failed attempts, retried 0 Failed for good 1 Canceled 0 Waiting time, p95 \S+s Running time, p95 \S+s`, task.text())
 
 	const internals = `(?i)group|partition|message|offset|Default|QUEUE_MODE`
 	for _, panel := range []string{"task?panel=counts", "task?panel=activity", "task?panel=workers", "task?panel=controls",

@@ -86,6 +86,48 @@ BEGIN
 END $$;
 ROLLBACK TO empty;
 
+DO $$ -- after any operations, the totals are those of the jobs' statuses
+DECLARE
+    q text;
+    v_jobs integer;
+BEGIN
+    PERFORM setseed(0.25);
+    SET CONSTRAINTS ALL IMMEDIATE; -- as if each cancellation committed
+    FOREACH q IN ARRAY ARRAY['{}', '{"ordered": true}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb);
+        v_jobs := 0;
+        FOR i IN 1 .. 100 LOOP
+            CASE floor(random() * 9)
+            WHEN 0, 1, 2 THEN
+                PERFORM pg_temp.enqueue(q, v_jobs, pg_temp.times(2, jsonb_strip_nulls(jsonb_build_object('partition', 'p' || floor(random() * 2),
+                    'expiresMs', CASE WHEN random() < 0.6 THEN 60000 END, 'delayMs', CASE WHEN random() < 0.2 THEN 60000 END))));
+                v_jobs := v_jobs + 2;
+            WHEN 3 THEN
+                PERFORM pg_temp.cancel(q, ARRAY[v_jobs - ceil(random() * 6)::integer]);
+            WHEN 4 THEN
+                UPDATE queen.log_cancellations SET canceled_at = canceled_at - interval '1 day';
+                UPDATE queen.log_outcomes SET finished_at = finished_at - interval '1 day';
+                PERFORM pg_temp.pass('1 day');
+            WHEN 5, 6 THEN
+                DELETE FROM held;
+                PERFORM pg_temp.take(q, 1);
+                IF random() < 0.3 THEN
+                    PERFORM pg_temp.postpone(q);
+                ELSE
+                    PERFORM pg_temp.end_job(q, h.n, (ARRAY['completed', 'failed', 'dlq'])[ceil(random() * 3)]) FROM held h;
+                END IF;
+            ELSE
+                PERFORM pg_temp.is(pg_temp.endings(q), concat((
+                    SELECT string_agg(s.jobs || ' ' || k, ', ' ORDER BY n)
+                    FROM unnest('{completed,failed,canceled,expired}'::text[]) WITH ORDINALITY u (k, n) JOIN (
+                        SELECT replace(w, 'dead_letter', 'failed') AS k, count(*) AS jobs FROM string_to_table(pg_temp.job_states(q), ' ') w GROUP BY 1
+                    ) s USING (k))), q || ' in step ' || i);
+            END CASE;
+        END LOOP;
+    END LOOP;
+END $$;
+ROLLBACK TO empty;
+
 DO $$ -- waiting time
 DECLARE
     q text;
