@@ -22,8 +22,8 @@ func newDLQSummaryCmd() *cobra.Command {
 		Use:   "summary [QUEUE]",
 		Short: "Count dead letters by cause",
 		Long: `Summary groups the newest 10,000 matching dead letters by signature: the failure
-reason with ids, dates and numbers replaced. Pass a signature to redrive or
-delete with --signature.`,
+reason with ids, dates and numbers replaced, except for status codes. Pass a
+signature to redrive or delete with --signature.`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.parseFilter(args, time.Now()); err != nil {

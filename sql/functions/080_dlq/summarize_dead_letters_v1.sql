@@ -64,4 +64,4 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.summarize_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text, uuid)
     IS
-'Counts matching dead letters, and groups the newest 10000 by signature: the error without ids, dates and numbers.';
+'Counts matching dead letters, and groups the newest 10000 by signature: the error without ids, dates and numbers other than status codes.';
