@@ -42,6 +42,8 @@ const (
 	limitsJobs                             // it lets fewer jobs run at once
 	feeds                                  // it starts a feed
 	holdsWork                              // it holds back jobs and feeds for an hour, or until it is undone
+	resetsOptions                          // it undoes the earlier options
+	endsWaits                              // it can turn retrying jobs into pending ones
 	dependsOnKind                          // it meets every kind of task even in CI
 )
 
@@ -64,7 +66,7 @@ var pairChanges = []pairChange{
 	{name: "no dead letters", sql: configure(`"deadLetterQueue": false, "dlqAfterMaxRetries": false`)},
 	{name: "a short retention", sql: configure(`"retentionEnabled": true, "completedRetentionSeconds": 1`), traits: early},
 	{name: "groupIdleSeconds", sql: configure(`"groupIdleSeconds": 300`), traits: early},
-	{name: "encryption", sql: configure(`"encryptionEnabled": true`) + ";" + configure(`"encryptionEnabled": false`), traits: mayBeRefused},
+	{name: "encryption", sql: configure(`"encryptionEnabled": true`), undo: configure(`"encryptionEnabled": false`), traits: mayBeRefused},
 	{name: "no deduplication", sql: configure(`"dedupWindowSeconds": 0`), traits: forgetsIDs},
 	{name: "an archive", traits: early, sql: `SELECT queen.log_sink_due_v1('default', 'server', '{q}');` +
 		configure(`"retentionSinkHold": "default", "retentionSinkHoldMaxSeconds": 86400`)},
@@ -75,7 +77,7 @@ var pairChanges = []pairChange{
 	{name: "numberedPartitions", sql: configure(`"numberedPartitions": 2`), traits: mayBeRefused | movesKeyless},
 	{name: "compaction", traits: mayBeRefused | movesKeyless, // no job has a message key
 		sql: configure(`"cleanupPolicy": "compact,delete", "minCompactionLagSeconds": 1, "deleteRetentionSeconds": 1`)},
-	{name: "a manifest", sql: `SELECT queen.configure_queue_v1('q', '{"dedupWindowSeconds": 7776000}', 'replace')`, traits: mayBeRefused},
+	{name: "a manifest", sql: `SELECT queen.configure_queue_v1('q', '{"dedupWindowSeconds": 7776000}', 'replace')`, traits: mayBeRefused | resetsOptions},
 
 	{name: "a deployment that adds order", traits: mayBeRefused | addsOrder, sql: `SELECT queen.define_job_queue_v1('q', $definition::jsonb || '{"ordered": true}')`},
 	{name: "a rollback", traits: mayBeRefused,
@@ -93,7 +95,7 @@ var pairChanges = []pairChange{
 		undo: `SELECT queen.delete_stream_query_v1('s')`},
 	{name: "deleting an archive", traits: mayBeRefused, sql: `SELECT queen.log_sink_due_v1('old', 'server', '{q}'); SELECT queen.delete_sink_v1('old', 'q')`},
 	{name: "repairs", sql: `SELECT queen.repair_clock_v1(), queen.repair_sequences_v1()`},
-	{name: "retrying at once",
+	{name: "retrying at once", traits: endsWaits,
 		sql: `SELECT queen.retry_job_v1(reference) FROM jobs WHERE name = 'retrying'; SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`},
 	{name: "changing a schedule", sql: `SELECT queen.pause_schedule_v1('q', 'user-1'); SELECT queen.pause_schedule_v1('q', 'user-1', false);
 		SELECT queen.set_schedule_v1('q', 'unused', '@yearly', '0'); SELECT queen.delete_schedule_v1('q', 'unused')`},

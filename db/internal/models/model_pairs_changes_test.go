@@ -255,9 +255,16 @@ func (s *scene) apply(task *sceneTask, c pairChange) {
 	sql := strings.NewReplacer("$group", "'"+s.group()+"'", "$middle", "'"+s.middle.Format(time.RFC3339)+"'", "$definition", "'"+s.definition()+"'").Replace(c.sql)
 	_, err := s.conn.Exec(s.ctx, sql)
 	s.note("%s: %v", c.name, err)
-	if state := enginetest.SQLState(err); c.traits&mayBeRefused == 0 || state != "QN400" && state != "QN409" {
-		require.NoError(s.t, err)
-		task.applied = append(task.applied, c)
+	state := enginetest.SQLState(err)
+	if c.traits&mayBeRefused != 0 && (state == "QN400" || state == "QN409") || task.has(holdsWork) && state == "QN503" {
+		return
+	}
+	require.NoError(s.t, err)
+	task.applied = append(task.applied, c)
+	for _, j := range task.jobs {
+		if c.traits&endsWaits != 0 && j.state == "retrying" && jobStatuses(s.t, s.conn, []string{j.reference}, "")[0].State == "pending" {
+			j.state = "pending"
+		}
 	}
 }
 
@@ -313,8 +320,10 @@ func (s *scene) excuseWaiting(task *sceneTask, j *sceneJob) {
 // checkJobs compares the runs since the workers have returned with the requests.
 func (s *scene) checkJobs(task *sceneTask) {
 	var last pairChange
-	if i := slices.IndexFunc(task.applied, func(c pairChange) bool { return c.ends != nil || c.repeats != nil }); i >= 0 {
-		last = task.applied[i]
+	for _, c := range task.applied {
+		if c.ends != nil || c.repeats != nil || c.traits&resetsOptions != 0 {
+			last = c
+		}
 	}
 	for _, j := range task.jobs {
 		isEnded, isRepeated := last.ends != nil && last.ends(j), last.repeats != nil && last.repeats(j)
@@ -362,7 +371,7 @@ func (s *scene) checkIDs(task *sceneTask) {
 
 // checkFeed checks that a feed, which first ran after three weeks, has copied the jobs that nobody has ended.
 func (s *scene) checkFeed(task *sceneTask) {
-	if !task.has(feeds) || slices.ContainsFunc(task.applied, func(c pairChange) bool { return c.ends != nil || c.name == "a manifest" }) {
+	if !task.has(feeds) || task.has(resetsOptions) || slices.ContainsFunc(task.applied, func(c pairChange) bool { return c.ends != nil }) {
 		return
 	}
 	copies := enginetest.Column[string](s.t, s.db.Database, `SELECT payload #>> '{}' FROM queen.read_v2('copies', 'Default-0', 0, 100)`)
