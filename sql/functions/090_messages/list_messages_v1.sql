@@ -29,6 +29,7 @@ DECLARE
     -- Round up, so that a range given in minutes includes all of its last minute.
     v_to timestamptz := date_trunc('minute', coalesce(p_to, clock_timestamp())) + interval '1 minute';
     v_rows integer := least(p_limit, 1000);
+    v_wanted bigint := v_rows::bigint + p_offset;
 BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     IF p_status NOT IN ('pending', 'processing', 'completed', 'dead_letter') THEN
@@ -37,21 +38,33 @@ BEGIN
         PERFORM queen._raise('QN400', 'state must be pending, processing, completed, canceled or dead_letter', 'state');
     END IF;
     RETURN QUERY
+    WITH partitions AS MATERIALIZED (
+        SELECT h.queue_id, h.id, h.name, h.head_stamp, row_number() OVER (ORDER BY h.head_stamp DESC, h.id) AS place
+        FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) p
+        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = p.id OFFSET 0) h
+        ORDER BY place
+    ),
+    -- With more partitions than rows, one match from each of the newest ones shows how far back the page can reach.
+    probed AS MATERIALIZED (
+        SELECT l.id, l.place, o.created_at
+        FROM partitions l CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, p_group, p_state, v_from, v_to, 1) o
+        WHERE (SELECT count(*) FROM partitions) > v_wanted
+        LIMIT v_wanted
+    ),
+    reach AS MATERIALIZED (
+        SELECT b.created_at, b.id, (SELECT max(y.place) FROM probed y) AS probed_to
+        FROM probed b ORDER BY b.created_at DESC, b.id OFFSET greatest(v_wanted - 1, 0)
+    )
     SELECT m.*
     FROM (
         SELECT l.queue_id, l.id, l.name, o.at, o.created_at
         FROM (
-            -- Count the partitions that certainly contribute a newer message than any in this one.
-            SELECT h.queue_id, h.id, h.name,
-                count(*) FILTER (WHERE num_nonnulls(p_status, p_state, p_group) = 0 AND h.head_stamp < v_to
-                        AND h.head_offset >= h.log_start AND h.removed_frames = 0)
-                    OVER (ORDER BY h.head_stamp DESC, h.id ROWS BETWEEN UNBOUNDED PRECEDING AND 1 PRECEDING) AS newer
-            FROM queen._matching_partitions(v_tenant, p_queue, p_partition, p_namespace, p_task, v_from) p
-            CROSS JOIN LATERAL (SELECT * FROM queen.partition_head y WHERE y.id = p.id OFFSET 0) h
+            SELECT p.* FROM partitions p LEFT JOIN reach r ON true
+            WHERE (SELECT count(*) FROM partitions) <= v_wanted OR p.id IN (SELECT b.id FROM probed b)
+               OR p.place > r.probed_to AND (p.head_stamp, r.id) >= (r.created_at, p.id)
+            OFFSET 0
         ) l
-        CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, p_group, p_state, v_from, v_to,
-            v_rows::bigint + p_offset) o
-        WHERE l.newer < v_rows::bigint + p_offset
+        CROSS JOIN LATERAL queen._matching_offsets(l.id, p_status, p_group, p_state, v_from, v_to, v_wanted) o
         ORDER BY o.created_at DESC, l.id, o.at DESC
         LIMIT v_rows
         OFFSET p_offset

@@ -165,4 +165,22 @@ BEGIN
     PERFORM queen.record_trace_v1(v_partition_id, repeat('long', 10000), '1');
     ASSERT json_array_length(queen.list_traces_v1(v_partition_id, repeat('long', 10000)) -> 'traces') = 1, 'a long id';
 END $$;
+
+DO $$ -- a short page over many partitions is a slice of the whole list, whether their newest messages match or not
+DECLARE
+    v_state text;
+    v_all text[];
+BEGIN
+    PERFORM setseed(0.3), queen.push_many_v2('wide', array_agg(to_json(i)), array_agg('k' || i)) FROM generate_series(1, 30) i;
+    PERFORM queen.push_v1('wide', to_json(i), 'k' || floor(random() * 30)) FROM generate_series(1, 60) i;
+    PERFORM queen.pop_v1('wide', 1, p_auto_ack => true) FROM generate_series(1, 20);
+    FOREACH v_state IN ARRAY ARRAY[NULL, 'pending', 'completed'] LOOP
+        v_all := ARRAY(SELECT m.transaction_id FROM queen.list_messages_v1('wide', p_state => v_state) m);
+        ASSERT cardinality(v_all) >= 20, v_state;
+        FOR v_offset IN 0..27 BY 9 LOOP
+            ASSERT ARRAY(SELECT m.transaction_id FROM queen.list_messages_v1('wide', p_state => v_state, p_limit => 3, p_offset => v_offset) m)
+                = v_all[v_offset + 1:v_offset + 3], format('%s from %s', v_state, v_offset);
+        END LOOP;
+    END LOOP;
+END $$;
 ROLLBACK;
