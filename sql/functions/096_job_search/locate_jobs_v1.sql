@@ -14,6 +14,7 @@ DECLARE
     c_max_jobs CONSTANT integer := 20;
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_time timestamptz := queen._id_time(p_transaction_id);
+    v_hash bigint := hashtextextended(p_transaction_id COLLATE "C", 0);
     v_stop_at timestamptz := clock_timestamp() + interval '5 seconds';
     v_is_partial boolean := false;
     v_found text[];
@@ -26,12 +27,26 @@ BEGIN
     END IF;
     v_found := ARRAY(
         SELECT queen._listed_timer(t) ->> 'reference'
-        FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(p_transaction_id COLLATE "C", 0) OFFSET 0) u (t)
+        FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = v_hash OFFSET 0) u (t)
         WHERE (t).tenant_id = v_tenant AND (t).transaction_id = p_transaction_id AND (p_queue IS NULL OR (t).queue = p_queue) LIMIT c_max_jobs);
     <<ways>>
     FOR v_way IN 1..3 LOOP
+        CONTINUE WHEN v_way = 2 AND v_time IS NULL;
         FOR r IN
-            SELECT q.name AS queue, p.part, p.n
+            -- Most partitions of a queue with keys are small, and ruling them out here costs far less than a call.
+            SELECT q.name AS queue, p.part, p.n, CASE
+                WHEN v_way = 1 AND (
+                    (SELECT true FROM queen.log_dlq d
+                     WHERE d.partition_id = (p.part).id AND hashtextextended(d.transaction_id, 0) = v_hash LIMIT 1)
+                    OR (SELECT true FROM queen.log_redrives d WHERE d.origin_partition_id = (p.part).id AND d.origin_hash = v_hash LIMIT 1))
+                THEN true
+                WHEN v_way = 1 AND (p.part).settled AND (p.part).txns_start > (p.part).last_offset
+                    OR v_way > 1 AND (p.part).txns_start <= (p.part).log_start THEN false
+                ELSE NOT (p.part).settled OR (p.part).last_offset - (p.part).log_start >= 100 OR (
+                    SELECT true FROM queen.log_segments s
+                    CROSS JOIN LATERAL queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets, p_transaction_id)
+                    WHERE s.partition_id = (p.part).id AND s.base_offset >= (p.part).log_start LIMIT 1)
+                END AS may_have_it
             FROM (
                 SELECT x.id, x.name FROM queen.queues x WHERE x.tenant_id = v_tenant AND x.deleted_at IS NULL AND (p_queue IS NULL OR x.name = p_queue)
                 ORDER BY x.records_completions DESC, x.name OFFSET 0) q
@@ -48,11 +63,11 @@ BEGIN
                 EXIT ways;
             END IF;
             v_is_partial := v_is_partial OR r.n = c_partitions;
-            CONTINUE WHEN (r.part).id = ANY (v_done) OR v_way > 1 AND (r.part).txns_start <= (r.part).log_start;
+            CONTINUE WHEN r.may_have_it IS NOT TRUE OR (r.part).id = ANY (v_done);
             v_at := CASE
                 WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, NULL, '(,)'))
                 WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, NULL, '(,)', (r.part).txns_start, 5000)
-                WHEN v_time IS NOT NULL THEN queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
+                ELSE queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
             CONTINUE WHEN v_at IS NULL;
             v_done := v_done || (r.part).id;
             v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), NULL);
