@@ -53,7 +53,9 @@ BEGIN
         SELECT * FROM (
             -- The partitions of each second must be sorted, so the cursors are read afterwards.
             SELECT p.id, p.last_write_at, (
-                       SELECT CASE WHEN s.blocked_until > v_now OR s.head_offset <= s.committed AND s.next_due > v_now
+                       -- A second lookup, so that the limits of finished partitions are not evaluated.
+                       SELECT CASE WHEN s.head_offset <= s.committed AND s.next_due > v_now
+                           OR (SELECT b.blocked_until FROM queen._partition_states(p_group) b WHERE b.id = p.id) > v_now
                            THEN 20000 ELSE 1000 END
                        FROM queen._partition_states(p_group) s
                        WHERE s.id = p.id AND queen._is_pending(s.id, p_group, s.log_start, s.head_offset, s.committed, s.next_due)

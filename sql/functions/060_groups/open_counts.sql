@@ -1,6 +1,8 @@
 -- The functions in this file tell the counts about a cursor's open messages. Most take the cursor's next_due and are
 -- STRICT, so that they are not even called for the cursors of an ordered queue. They read by an index whatever the
--- statistics say, because the table can grow from nothing to millions of rows between two analyses.
+-- statistics say, because the table can grow from nothing to millions of rows between two analyses. A cursor keeps
+-- its next_due when its last open message is finished, so with a partition for each key most calls find nothing, and the
+-- counts check for that first.
 
 /*
  * Counts a cursor's open messages at time p_at. A caller that needs several fields must keep the call from being
@@ -13,8 +15,14 @@ RETURNS queen._open_counts
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     r queen._open_counts;
-    v_log_start bigint := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
+    v_log_start bigint;
 BEGIN
+    PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id AND x.consumer_group = p_group
+    ORDER BY x."offset" LIMIT 1;
+    IF NOT FOUND THEN
+        RETURN ROW(0, 0, 0, 0, NULL, NULL, NULL, NULL)::queen._open_counts;
+    END IF;
+    v_log_start := (SELECT p.log_start FROM queen.log_partitions p WHERE p.id = p_partition_id);
     SELECT count(*),
         count(*) FILTER (WHERE m.stored),
         count(*) FILTER (WHERE m.leased AND m.stored),
@@ -49,6 +57,12 @@ DECLARE
     r queen._open_counts;
     r_counted record;
 BEGIN
+    PERFORM FROM queen.log_open_messages x WHERE x.partition_id = p_partition_id ORDER BY x.consumer_group, x."offset" LIMIT 1;
+    IF NOT FOUND THEN
+        r.pending := 0;
+        r.processing := 0;
+        RETURN r;
+    END IF;
     SELECT min(p.log_start) AS log_start, min(g.committed) AS committed, array_agg(g.consumer_group) AS groups
     INTO r_counted
     FROM queen.log_partitions p

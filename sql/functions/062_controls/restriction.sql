@@ -3,12 +3,15 @@
  * while it is reached, and for a minute after, so a limited group whose consumers have stopped still shows as lagging.
  * Pops take the lowest free slot, and therefore use the highest one only when all others are taken. Limits in each
  * partition count unless another partition has been waiting for that minute; a sample of the pending ones decides.
+ *
+ * Bounds:    with limits in each partition, the partitions above the group's watermark and the pending ones below it.
  */
 CREATE OR REPLACE FUNCTION queen._restriction(p_queue_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_controls queen.group_controls := (SELECT c FROM queen._controls(p_queue_id, p_group) c);
     v_since timestamptz := statement_timestamp() - interval '1 minute';
+    r_watermark queen.consumer_watermarks;
 BEGIN
     IF r_controls.paused_at IS NOT NULL THEN
         RETURN 'paused';
@@ -24,15 +27,24 @@ BEGIN
     ) THEN
         RETURN 'limited';
     ELSIF EXISTS (SELECT FROM queen.partition_controls l WHERE l.queue_id = p_queue_id AND l.consumer_group = p_group) THEN
+        SELECT * INTO r_watermark FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
         RETURN (
             SELECT CASE WHEN bool_or(s.limited) AND bool_and(s.limited OR s.served) THEN 'limited' END
             FROM (
                 SELECT (queen._limited_until(p_queue_id, o.id, p_group, c.rate_tokens, c.rate_counted_at,
                            c.counted_leases) > v_since) IS TRUE AS limited,
-                       greatest(o.blocked_until, coalesce(o.claimed_at, o.last_stamp)) > v_since AS served
-                FROM queen._partition_states(p_group) o
-                LEFT JOIN queen.log_consumers c ON c.partition_id = o.id AND c.consumer_group = p_group
-                WHERE o.queue_id = p_queue_id AND o.head_offset > coalesce(o.committed, o.log_start - 1)
+                       greatest(CASE WHEN c.worker_id IS NULL THEN c.retry_at ELSE c.lease_expires_at END,
+                           coalesce(o.claimed_at, o.last_stamp)) > v_since AS served
+                FROM (
+                    SELECT p.id FROM queen.log_partitions p
+                    WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(r_watermark.last_empty_scan_at)
+                    UNION ALL
+                    SELECT unnest(r_watermark.held)
+                ) u
+                CROSS JOIN LATERAL (SELECT * FROM queen._partition_states(p_group) x WHERE x.id = u.id OFFSET 0) o
+                LEFT JOIN LATERAL (
+                    SELECT * FROM queen.log_consumers x WHERE x.partition_id = o.id AND x.consumer_group = p_group OFFSET 0) c ON true
+                WHERE o.head_offset > coalesce(o.committed, o.log_start - 1)
                   AND (o.committed IS NOT NULL
                       OR NOT queen._is_dormant(o.last_write_at, (SELECT queen._passed_before(p_queue_id, p_group))))
                 LIMIT queen._sample_size()

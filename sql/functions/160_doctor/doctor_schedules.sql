@@ -7,7 +7,7 @@ CREATE OR REPLACE FUNCTION queen._doctor_schedules(p_tenant_id uuid, p_late inte
 LANGUAGE sql VOLATILE AS $$
     WITH active AS (
         SELECT s.tenant_id, s.queue, s.name, s.next_at, s.last_error, s.encrypted OR s.definition IS NOT NULL AS needs_no_key,
-               concat('queue ', s.queue, ' of tenant ' || nullif(s.tenant_id, queen._current_tenant())::text) AS object
+               concat('queue ', s.queue, ' of tenant ' || nullif(s.tenant_id, (SELECT queen._current_tenant()))::text) AS object
         FROM queen.schedules s
         WHERE s.fire_at IS NOT NULL AND s.tenant_id = coalesce(p_tenant_id, s.tenant_id)
     )
@@ -28,10 +28,10 @@ LANGUAGE sql VOLATILE AS $$
     SELECT
         'schedules', 'warning', a.object,
         format('%s set before the queue was encrypted, such as %s: the messages %s until you set each schedule again over HTTP',
-            queen._pluralize(count(*), 'schedule'), to_json(min(a.name)),
+            queen._pluralize(a.schedules, 'schedule'), to_json(a.name),
             CASE WHEN queen._records_completions(q.id) THEN 'are stored as plaintext' ELSE 'become dead letters' END),
         NULL
-    FROM active a, queen._named_queue(a.tenant_id, a.queue) q
-    WHERE NOT a.needs_no_key AND q.encryption_enabled
-    GROUP BY a.object, q.id
+    FROM (SELECT x.object, x.tenant_id, x.queue, count(*) AS schedules, min(x.name) AS name FROM active x WHERE NOT x.needs_no_key GROUP BY 1, 2, 3) a
+    CROSS JOIN LATERAL queen._named_queue(a.tenant_id, a.queue) q
+    WHERE q.encryption_enabled
 $$;

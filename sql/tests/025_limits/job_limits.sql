@@ -29,6 +29,11 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.wait(q), 'leased', q);
     ASSERT (SELECT j.limited AND j.state = 'pending' FROM queen.get_job_v1(pg_temp.ref(q, 3)) j);
     PERFORM pg_temp.is(queen._restriction((SELECT id FROM queen.queues WHERE name = q), 'g'), 'limited', q);
+    DELETE FROM queen.consumer_watermarks w USING queen.queues x WHERE x.name = q AND w.queue_id = x.id;
+    INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, last_empty_scan_at, held)
+    SELECT p.queue_id, 'g', 'infinity', ARRAY[p.id] FROM queen.log_partitions p JOIN queen.queues x ON x.id = p.queue_id WHERE x.name = q;
+    PERFORM pg_temp.is(queen._restriction((SELECT id FROM queen.queues WHERE name = q), 'g'), 'limited', 'below the watermark');
+    DELETE FROM queen.consumer_watermarks w WHERE w.last_empty_scan_at = 'infinity';
     PERFORM pg_temp.is(pg_temp.listed(q), 'p partitionConcurrency 17', q);
     PERFORM queen.push_v1(q, '1', 'another');
     PERFORM pg_temp.is(m.partition, 'another', 'another customer') FROM queen.pop_v1(q, 10, 'g', p_auto_ack => true) m;
