@@ -55,6 +55,21 @@ func TestARequestThatNamesTooMuchChangesNothing(t *testing.T) {
 	require.Zero(t, b.QueryInt(`SELECT sum(log_start)::integer FROM queen.log_partitions`))
 }
 
+func TestDeleteRecordsAnswersForNoPartitionAndForOneTwice(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.createTopic("t", 1)
+	s := b.dial()
+	s.mustProduce("t", "0")
+	require.Empty(t, ask[*kmsg.DeleteRecordsResponse](s, &kmsg.DeleteRecordsRequest{Version: 2}).Topics)
+	twice := ask[*kmsg.DeleteRecordsResponse](s, deleteAllRecords(0, 0)).Topics[0].Partitions
+	require.Len(t, twice, 2)
+	for _, answer := range twice {
+		require.Zero(t, answer.ErrorCode)
+		require.EqualValues(t, 1, answer.LowWatermark)
+	}
+}
+
 func TestARequestStopsAfterItsClientHasLeft(t *testing.T) {
 	t.Parallel()
 	var log apitest.LogBuffer
