@@ -76,7 +76,9 @@ func TestSearchAmongManyKeysIsLinear(t *testing.T) {
 		require.NoError(t, err, statement)
 	}
 	for filter, matches := range map[string]int{`"match": {"key": 77}`: rounds, `"error": "x"`: 0, `"from": "2200-01-01T00:00:00Z"`: 0} {
-		search := func(newest bool) string { return fmt.Sprintf(`SELECT pg_temp.search('{"task": "t", %s}', %t)`, filter, newest) }
+		search := func(newest bool) string {
+			return fmt.Sprintf(`SELECT pg_temp.search('{"task": "t", %s}', %t)`, filter, newest)
+		}
 		found, err := conn.Exec(t.Context(), search(true))
 		require.NoError(t, err)
 		require.EqualValues(t, matches, found.RowsAffected(), filter)
