@@ -1770,6 +1770,14 @@ components:
       type:
         - object
         - "null"
+    DiskStatus:
+      properties:
+        full:
+          description: The database's disk has no free space, so writes fail unless a table has space to reuse.
+          type: boolean
+      required:
+        - full
+      type: object
     DoctorFinding:
       properties:
         check:
@@ -2656,6 +2664,9 @@ components:
           examples:
             - connected
           type: string
+        diskFull:
+          description: A write of this server has failed because the database's disk is full, and it still is.
+          type: boolean
         engine:
           examples:
             - segments-rust
@@ -27400,6 +27411,89 @@ paths:
       tags:
         - numbers
       x-access-level: read-only
+  /api/v1/status/disk:
+    get:
+      description: Lets the database write a small temporary file, at most every ten seconds.
+      operationId: get-disk-status
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                full: false
+              schema:
+                $ref: "#/components/schemas/DiskStatus"
+          description: The state of the disk.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Check whether the database's disk is full
+      tags:
+        - numbers
+      x-access-level: read-only
   /api/v1/status/queues:
     get:
       description: All numbers from the last refresh (STATS_INTERVAL_MS).
@@ -30242,7 +30336,7 @@ paths:
       x-access-level: public
   /health:
     get:
-      description: Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+      description: Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If its disk is full, the status is unhealthy, but the response is still 200.
       operationId: get-health
       responses:
         "200":

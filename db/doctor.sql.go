@@ -224,6 +224,16 @@ func (q *Queries) ListVerifyRanges(ctx context.Context, after *uuid.UUID, maxRow
 	return items, nil
 }
 
+const probeDisk = `-- name: ProbeDisk :exec
+SELECT queen.log_probe_disk_v1()
+`
+
+// ProbeDisk writes a small temporary file, and so fails if the disk of Regent's tables is full.
+func (q *Queries) ProbeDisk(ctx context.Context) error {
+	_, err := q.db.Exec(ctx, probeDisk)
+	return err
+}
+
 const verifyOrphans = `-- name: VerifyOrphans :many
 SELECT check_name, queue, partition, partition_id, "offset", finding FROM queen.verify_orphans_v1()
 `

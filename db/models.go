@@ -1122,13 +1122,14 @@ type SubscriptionRow struct {
 	HasControls    bool
 }
 
-// What a step has removed from a partition: segments and messages (frames), or in phase 2 index rows and ids. state is done; more; caught_up if only hidden rows or new messages are left; or, if another transaction has locked the partition, busy or held. A busy one has had a push in the last minute. The row may gain columns.
+// What a step has removed from a partition: segments and messages (frames), or in phase 2 index rows and ids. state is done; more; caught_up if only hidden rows or new messages are left; or, if another transaction has locked the partition, busy or held. A busy one has had a push in the last minute. unrecorded means that the disk had no room for the history. The row may gain columns.
 type SweepRow struct {
 	Phase       int32
 	PartitionID uuid.UUID
 	Segments    int32
 	Frames      int64
 	State       string
+	Unrecorded  bool
 }
 
 // A successful task claim: the fencing token needed to renew and release it, and the lease duration in milliseconds.

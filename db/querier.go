@@ -498,6 +498,8 @@ type Querier interface {
 	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
 	// PopV2 is Pop with the headers of each message. It returns at least one row.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
+	// ProbeDisk writes a small temporary file, and so fails if the disk of Regent's tables is full.
+	ProbeDisk(ctx context.Context) error
 	// Produce stores record batches, and returns the result of each in order. A MaxTransactionBytes of 0 means 64 MiB.
 	Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.

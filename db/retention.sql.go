@@ -382,7 +382,7 @@ func (q *Queries) RetentionStep(ctx context.Context, arg RetentionStepParams) (R
 }
 
 const sweepManyStep = `-- name: SweepManyStep :many
-SELECT phase, partition_id, segments, frames, state FROM queen.log_sweep_many_step_v1(
+SELECT phase, partition_id, segments, frames, state, unrecorded FROM queen.log_sweep_many_step_v1(
     p_phase => $1::integer,
     p_queue_id => $2::uuid,
     p_partition_ids => $3::uuid[],
@@ -421,6 +421,7 @@ func (q *Queries) SweepManyStep(ctx context.Context, arg SweepManyStepParams) ([
 			&i.Segments,
 			&i.Frames,
 			&i.State,
+			&i.Unrecorded,
 		); err != nil {
 			return nil, err
 		}
@@ -433,7 +434,7 @@ func (q *Queries) SweepManyStep(ctx context.Context, arg SweepManyStepParams) ([
 }
 
 const sweepStep = `-- name: SweepStep :one
-SELECT phase, partition_id, segments, frames, state FROM queen.log_sweep_step_v1(
+SELECT phase, partition_id, segments, frames, state, unrecorded FROM queen.log_sweep_step_v1(
     p_phase => $1::integer,
     p_partition_id => $2::uuid,
     p_wait => $3::boolean,
@@ -465,6 +466,7 @@ func (q *Queries) SweepStep(ctx context.Context, arg SweepStepParams) (SweepRow,
 		&i.Segments,
 		&i.Frames,
 		&i.State,
+		&i.Unrecorded,
 	)
 	return i, err
 }

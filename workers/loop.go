@@ -52,6 +52,8 @@ type Loop struct {
 	// Unchanged, if set, lets the loops of this package rest between runs while nothing changes. It returns a channel
 	// that is closed at the next change to messages, queues, timers or schedules, or nil if changes are not announced.
 	Unchanged func() <-chan struct{}
+	// Failed, if set, receives the error of each run that fails.
+	Failed func(error)
 
 	// restUntil returns until when the loop need not run if nothing changes. A loop without it never rests.
 	restUntil func(ctx context.Context, last run) time.Time
@@ -102,6 +104,9 @@ func (l *Loop) runUntilSuccess(ctx context.Context) (last run) {
 		err := l.runIfDue(ctx, &last)
 		if err == nil || ctx.Err() != nil {
 			break
+		}
+		if l.Failed != nil {
+			l.Failed(err)
 		}
 		pause, disconnected := reconnectPause, dberr.Disconnected(err)
 		if !disconnected {

@@ -72,7 +72,8 @@ type sweep struct {
 	evicted    int64
 	partitions int64
 	metrics    int64
-	locked     int // partitions that are left because of a lock
+	unrecorded map[string]int64 // messages by queue, for whose history the disk had no room
+	locked     int              // partitions that are left because of a lock
 	failed     int
 	firstErr   error
 }
@@ -86,7 +87,7 @@ func (s *sweeper) step(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, fmt.Errorf("list due partitions: %w", err)
 	}
-	w := &sweep{sweeper: s, queues: map[uuid.UUID]bool{}, due: len(due)}
+	w := &sweep{sweeper: s, queues: map[uuid.UUID]bool{}, unrecorded: map[string]int64{}, due: len(due)}
 	for _, phase := range []int32{phaseRetention, phasePurgeHashes, phaseEvictMaxWait} {
 		w.large = nil
 		inParallel(ctx, w, w.batches(due, phase), w.sweepTogether)
@@ -245,6 +246,9 @@ func (w *sweep) stepAlone(ctx context.Context, row db.RetentionDueRow) (string, 
 // holds mu.
 func (w *sweep) count(row db.RetentionDueRow, step db.SweepRow) {
 	w.queues[row.QueueID] = true
+	if step.Unrecorded && step.Frames > 0 && row.Phase != phasePurgeHashes {
+		w.unrecorded[row.Queue] += step.Frames
+	}
 	switch row.Phase {
 	case phaseRetention:
 		w.segments += int64(step.Segments)
@@ -264,6 +268,9 @@ func (w *sweep) logSummary(took time.Duration) {
 	w.log.Log(context.Background(), level, "retention swept", "queues", len(w.queues), "segments_deleted", w.segments,
 		"txns_purged", w.txns, "max_wait_evicted", w.evicted, "partitions_deleted", w.partitions, "metrics_purge", w.metrics,
 		"due", w.due, "locked", w.locked, "failed", w.failed, "elapsed_ms", took.Milliseconds())
+	for queue, messages := range w.unrecorded {
+		w.log.Warn("the database's disk is full, so retention has deleted messages without recording them", "queue", queue, "messages", messages)
+	}
 	if w.failed > 0 {
 		w.log.Warn("retention failed on some partitions; the next sweep retries them", "failed", w.failed, "error", w.firstErr)
 	}

@@ -24,7 +24,11 @@ func loadProblems(r *request) (ui.Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	problems := statisticsProblems(queues.Queues)
+	problems, err := diskProblems(r)
+	if err != nil {
+		return nil, err
+	}
+	problems = append(problems, statisticsProblems(queues.Queues)...)
 	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, consumerProblems, sinkProblems} {
 		found, err := check(r)
 		if err != nil {
@@ -58,6 +62,18 @@ func statisticsProblems(queues []wire.QueueStats) []ui.Problem {
 		}
 	}
 	return nil
+}
+
+func diskProblems(r *request) (problems []ui.Problem, err error) {
+	if r.lacks(serverReader) != "" {
+		return nil, nil
+	}
+	disk, err := get[wire.DiskStatus](r, "status/disk", nil)
+	if disk.Full {
+		problems = append(problems, ui.Problem{Tone: ui.Danger, Kind: "Disk", Title: "The database's disk is full", URL: "queues?sort=size",
+			Detail: "Add space, or delete messages. See docs/operate/troubleshooting.md#the-disk-is-full."})
+	}
+	return problems, err
 }
 
 func pauseProblems(r *request) (problems []ui.Problem, err error) {

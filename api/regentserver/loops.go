@@ -42,6 +42,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 	}
 	for _, loop := range loops {
 		loop.Unchanged = components.Of(server).Notifier.Unchanged
+		loop.Failed = components.Of(server).Pool.NoteFailure
 	}
 	stopAll := workers.Start(ctx, loops...)
 	if cfg.Uncounted {

@@ -121,6 +121,8 @@ func fromPg(pg *pgconn.PgError, cause error) *Error {
 	switch {
 	case duplicate, describesInput(pg.Code):
 		e.Message, e.Detail, e.Hint, e.Field = pg.Message, pg.Detail, pg.Hint, pg.ColumnName
+	case isDiskFull(pg):
+		e.Message = "the database's disk is full"
 	case pg.Code == "57014":
 		e.Message = "the database is not available, or the call exceeded its statement timeout"
 	case e.kind == ErrUnavailable:
@@ -131,6 +133,18 @@ func fromPg(pg *pgconn.PgError, cause error) *Error {
 		e.Message = "internal error"
 	}
 	return e
+}
+
+// DiskFull reports whether a call failed because the database's disk is full.
+func DiskFull(err error) bool {
+	var pg *pgconn.PgError
+	return errors.As(err, &pg) && isDiskFull(pg)
+}
+
+// isDiskFull also recognizes a login that fails because PostgreSQL cannot write its cache of the catalog, for which
+// older versions have no SQLSTATE.
+func isDiskFull(pg *pgconn.PgError) bool {
+	return pg.Code == "53100" || pg.File == "relcache.c" && (pg.Routine == "write_item" || pg.Routine == "write_relcache_init_file")
 }
 
 // describesInput reports whether PostgreSQL's message describes the caller's input.

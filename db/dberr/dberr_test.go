@@ -177,3 +177,13 @@ func TestUnknownOutcome(t *testing.T) {
 		require.Equal(t, c.open, dberr.Unknown(c.err), name)
 	}
 }
+
+func TestFullDiskIsNamed(t *testing.T) {
+	t.Parallel()
+	refusedLogin := &pgconn.PgError{Severity: "FATAL", Code: "XX000", File: "relcache.c", Routine: "write_item"}
+	for _, err := range []error{&pgconn.PgError{Code: "53100", Message: "could not extend file"}, refusedLogin} {
+		require.True(t, dberr.DiskFull(err))
+		require.Equal(t, "the database's disk is full", dberr.From(err).Message)
+	}
+	require.False(t, dberr.DiskFull(&pgconn.PgError{Code: "53200"}), "out of memory")
+}

@@ -38,3 +38,7 @@ SELECT * FROM queen.list_maintenance_status_v1();
 SELECT * FROM queen.list_retention_status_v1(
     p_queue => @queue::text,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: ProbeDisk :exec
+-- ProbeDisk writes a small temporary file, and so fails if the disk of Regent's tables is full.
+SELECT queen.log_probe_disk_v1();

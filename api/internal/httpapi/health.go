@@ -13,6 +13,7 @@ import (
 	"regent.local/regent/api/internal/produce"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/session"
 )
 
@@ -41,10 +42,11 @@ type probeReply struct {
 func (h *healthHandler) register(api *router) {
 	route(api, auth.Public, huma.Operation{
 		OperationID: "get-health", Method: http.MethodGet, Path: "/health", Tags: []string{"operations"},
-		Summary:     "Check the server and its database",
-		Description: "Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.",
-		Errors:      []int{http.StatusInternalServerError},
-		Responses:   map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
+		Summary: "Check the server and its database",
+		Description: "Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. " +
+			"If its disk is full, the status is unhealthy, but the response is still 200.",
+		Errors:    []int{http.StatusInternalServerError},
+		Responses: map[string]*huma.Response{"503": jsonReply[wire.Health](api, "The database is away or takes no writes.", nil)},
 	}, h.getHealth)
 	route(api, auth.Public, huma.Operation{
 		OperationID: "get-livez", Method: http.MethodGet, Path: "/livez", Tags: []string{"operations"},
@@ -83,6 +85,10 @@ func (h *healthHandler) getHealth(ctx context.Context, _ *struct{}) (*healthRepl
 		h.log.WarnContext(ctx, "database unhealthy", "error", wire.Clip(err.Error(), 300))
 		reply.Status, reply.Body.Status, reply.Body.Database = http.StatusServiceUnavailable, "unhealthy", "disconnected"
 	}
+	// The response stays 200, because consumers and retention may still free space.
+	if !h.cfg.ReadOnly && h.pool.DiskIsFull(ctx) {
+		reply.Body.Status, reply.Body.DiskFull = "unhealthy", true
+	}
 	return reply, nil
 }
 
@@ -98,7 +104,7 @@ func (h *healthHandler) getPushReady(ctx context.Context, _ *struct{}) (*probeRe
 	canSpool := h.producer.CanSpool()
 	reply, err := h.ready(ctx, canSpool)
 	// /readyz stays ready, because consumers and retention may still free space.
-	if reply.Status == http.StatusOK && !canSpool && h.pool.DiskIsFull() {
+	if reply.Status == http.StatusOK && !canSpool && h.pool.PushesLackSpace() {
 		return &probeReply{Status: http.StatusServiceUnavailable, Body: wire.Probe{Status: "unavailable", Reason: "the database's disk is full"}}, nil
 	}
 	return reply, err
@@ -130,6 +136,8 @@ func (h *healthHandler) whyNotReady(ctx context.Context) string {
 	switch limit := h.cfg.MaxReplicaLag; {
 	case errors.Is(err, session.ErrReadOnly):
 		return "the database is read-only"
+	case dberr.DiskFull(err):
+		return dberr.From(err).Message
 	case err != nil:
 		return "the database is unavailable"
 	case status.CommitsBlocked && !h.cfg.ReadOnly:

@@ -51,6 +51,8 @@ type serverStatusReply struct{ Body wire.ServerStatus }
 
 type buffersReply struct{ Body wire.Buffers }
 
+type diskStatusReply struct{ Body wire.DiskStatus }
+
 func (h *statusHandler) register(api *router) {
 	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
 		OperationID: "get-server-status", Method: http.MethodGet, Path: "/status", Tags: []string{"numbers"},
@@ -88,6 +90,12 @@ func (h *statusHandler) register(api *router) {
 		Summary:     "Get the status of this server's spool",
 		Description: "Counts spooled messages and those that could not be stored. All counts are 0 without FILE_BUFFER_DIR.",
 	}, h.getBuffers)
+	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
+		OperationID: "get-disk-status", Method: http.MethodGet, Path: "/api/v1/status/disk", Tags: []string{"numbers"},
+		Summary:     "Check whether the database's disk is full",
+		Description: "Lets the database write a small temporary file, at most every ten seconds.",
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.DiskStatus](api, "The state of the disk.", wire.DiskStatus{})},
+	}, h.getDiskStatus)
 }
 
 func (h *statusHandler) getServerStatus(context.Context, *struct{}) (*serverStatusReply, error) {
@@ -146,4 +154,10 @@ func (h *statusHandler) getMessageSeries(ctx context.Context, in *seriesInput) (
 func (h *statusHandler) getBuffers(context.Context, *struct{}) (*buffersReply, error) {
 	stats, _ := h.spool.Stats()
 	return &buffersReply{Body: wire.Buffers{Pending: stats.PendingCount, Failed: stats.FailedCount, DBHealthy: !h.producer.DatabaseUnavailable()}}, nil
+}
+
+func (h *statusHandler) getDiskStatus(ctx context.Context, _ *struct{}) (*diskStatusReply, error) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	return &diskStatusReply{Body: wire.DiskStatus{Full: h.pool.ProbeDisk(ctx)}}, nil
 }

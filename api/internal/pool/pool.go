@@ -31,7 +31,7 @@ type Pool struct {
 	waitSlots   *semaphore.Weighted       // see CallLocking
 	contendedAt atomic.Pointer[time.Time] // when a Contended call last got a slot
 	lastReset   atomic.Int64              // Unix nanoseconds
-	diskFull    atomic.Pointer[time.Time] // when a call last failed for that reason
+	disk        diskState
 }
 
 // New wraps an open pool. observe receives the final result of every Call, CallConn and Read.
@@ -192,27 +192,9 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	}
 	if dberr.ReadOnly(err) && !p.cfg.ReadOnly {
 		p.dropReadOnly(running, conn)
-	} else if dberr.From(err).Code == "53100" { // disk_full
-		p.diskFull.Store(new(time.Now()))
 	}
+	p.NoteFailure(err)
 	return err
-}
-
-// diskFullFor is how long a full disk is assumed to stay full. Only a write can tell, and a server that says that it is
-// not ready may get none.
-const diskFullFor = 30 * time.Second
-
-// DiskIsFull reports whether a call has recently failed for lack of space, with no call of NoteStored since.
-func (p *Pool) DiskIsFull() bool {
-	at := p.diskFull.Load()
-	return at != nil && time.Since(*at) < diskFullFor
-}
-
-// NoteStored records that the database had room for a message.
-func (p *Pool) NoteStored() {
-	if p.diskFull.Load() != nil {
-		p.diskFull.Store(nil)
-	}
 }
 
 // detached returns a context that ignores the client's cancellation and expires shortly after factor times the
@@ -238,6 +220,7 @@ func (p *Pool) acquire(ctx context.Context) (*pgxpool.Conn, error) {
 		}
 		return nil, ErrNoConnection
 	}
+	p.NoteFailure(err)
 	return conn, err
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // reclaimFunctions are the functions of a reclaim step that write or lock.
-var reclaimFunctions = []string{"log_reclaim_step_v1", "_reclaim_queue", "_reclaim_partitions", "_reclaim_segments", "_reclaim_txns", "_apply_cuts", "_move_log_starts"}
+var reclaimFunctions = []string{"log_reclaim_step_v1", "_reclaim_queue", "_reclaim_partitions", "_reclaim_segments", "_reclaim_txns", "_move_log_starts"}
 
 // stateOfReclaim returns every row of every data table as one string.
 const stateOfReclaim = `

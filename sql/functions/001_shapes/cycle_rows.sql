@@ -33,12 +33,13 @@ SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
     0::integer AS segments,
     0::bigint AS frames,
-    ''::text AS state
+    ''::text AS state,
+    false AS unrecorded
 WHERE false;
 COMMENT ON VIEW queen.sweep_row IS
 'What a step has removed from a partition: segments and messages (frames), or in phase 2 index rows and ids. state is done; '
 'more; caught_up if only hidden rows or new messages are left; or, if another transaction has locked the partition, busy or held. '
-'A busy one has had a push in the last minute. The row may gain columns.';
+'A busy one has had a push in the last minute. unrecorded means that the disk had no room for the history. The row may gain columns.';
 
 CREATE OR REPLACE VIEW queen.walk_row AS
 SELECT

@@ -35,6 +35,8 @@ LANGUAGE sql VOLATILE AS $$
     UNION ALL
     SELECT 'queen.reserved_ids_from', NULL, NULL, NULL -- matters only to requests that were repeated across an upgrade
     UNION ALL
+    SELECT 'queen.unrecorded_deletion_at', NULL, NULL, NULL -- matters only until the next statistics refresh
+    UNION ALL
     SELECT 'queen.cancellation_count', NULL, NULL, NULL -- only its changes matter
     UNION ALL
     -- Concurrent marks can leave the floor slightly behind; see _raise_clock_floor.

@@ -16,7 +16,6 @@ BEGIN
     SELECT array_agg(g.id), array_agg(g.first_offset), array_agg(g.boundary) INTO v_ids, v_firsts, v_boundaries
     FROM (SELECT u.id, min(u.first_offset) AS first_offset, max(u.boundary) AS boundary FROM unnest(p_partition_ids, r_cuts) u (id) GROUP BY u.id) g;
     PERFORM queen._record_cuts(p_queue_id, p_partition_ids, r_cuts);
-    PERFORM queen._record_deleted_jobs(p_queue_id, p_partition_ids, r_cuts) WHERE 0 < ANY (SELECT u.unread FROM unnest(r_cuts) u);
     PERFORM queen._record_sink_losses(u.id, u.boundary) FROM unnest(v_ids, v_boundaries) u (id, boundary)
     WHERE EXISTS (SELECT FROM queen.sink_queues a WHERE a.queue = (SELECT q.name FROM queen.queues q WHERE q.id = p_queue_id));
     PERFORM queen._move_log_starts(v_ids, v_boundaries, p_delete);
@@ -39,8 +38,8 @@ BEGIN
 END $$;
 
 /*
- * Writes cuts of one queue to retention_history. Those that only delete completed messages share one row, because with a
- * key for each job their history would otherwise be larger than the jobs.
+ * Writes cuts of one queue to retention_history, before they are applied. Those that only delete completed messages share
+ * one row, because with a key for each job their history would otherwise be larger than the jobs.
  */
 CREATE OR REPLACE FUNCTION queen._record_cuts(p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -55,4 +54,7 @@ BEGIN
         CASE WHEN count(*) = 1 THEN min(u.boundary) - 1 END
     FROM unnest(p_partition_ids, r_cuts) u (id)
     GROUP BY u.rule, CASE WHEN u.rule <> 'completed_retention' OR u.unread > 0 THEN u.id END;
+    PERFORM queen._record_deleted_jobs(p_queue_id, p_partition_ids, r_cuts) WHERE 0 < ANY (SELECT u.unread FROM unnest(r_cuts) u);
+EXCEPTION WHEN disk_full THEN
+    PERFORM queen._note_unrecorded(p_queue_id, r_cuts);
 END $$;

@@ -138,6 +138,12 @@ BEGIN
     IF v_resume AND v_listed >= v_max THEN
         PERFORM queen._store_task_position('retention', NULL, '', '-infinity');
     END IF;
+EXCEPTION WHEN disk_full THEN
+    IF NOT v_resume THEN
+        RAISE;
+    END IF;
+    -- Without room for the positions, the search starts from the beginning. Rows that were already returned do no harm.
+    RETURN QUERY SELECT * FROM queen.log_retention_due_v1(p_max_rows, p_now => p_now);
 END $$;
 COMMENT ON FUNCTION queen.log_retention_due_v1(integer, uuid[], timestamptz, timestamptz, boolean) IS
 'Returns the partitions that are due for retention, oldest first, with the rules of their queues. With p_resume, it '

@@ -36,17 +36,17 @@ BEGIN
         v_held := queen._try_lock_partitions(v_ids);
         IF p_phase = 2 THEN
             RETURN QUERY
-            SELECT p_phase, u.id, coalesce(h.hash_rows, 0), coalesce(h.frames, 0), CASE WHEN h.partition_id IS NULL THEN 'more' ELSE 'done' END
+            SELECT p_phase, u.id, coalesce(h.hash_rows, 0), coalesce(h.frames, 0), CASE WHEN h.partition_id IS NULL THEN 'more' ELSE 'done' END, false
             FROM unnest(v_held) u (id)
             LEFT JOIN queen._purge_few_hashes(v_held, array_fill(r_rules.hashes_before, ARRAY[cardinality(v_held)])) h ON h.partition_id = u.id;
         ELSE
             RETURN QUERY
-            SELECT p_phase, c.*
+            SELECT p_phase, c.*, (SELECT queen._has_unrecorded_deletion(statement_timestamp()))
             FROM queen._cut_few_segments(v_held, r_rules, CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END,
                 greatest(coalesce(p_max_rows, 1000), 1)) c;
         END IF;
         RETURN QUERY
-        SELECT p_phase, u.id, 0, 0::bigint, queen._locked_state(u.id) FROM unnest(v_ids) u (id) WHERE u.id <> ALL (v_held);
+        SELECT p_phase, u.id, 0, 0::bigint, queen._locked_state(u.id), false FROM unnest(v_ids) u (id) WHERE u.id <> ALL (v_held);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

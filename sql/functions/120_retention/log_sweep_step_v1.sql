@@ -43,7 +43,8 @@ BEGIN
     EXCEPTION WHEN lock_not_available THEN
         v_state := queen._locked_state(p_partition_id);
     END;
-    RETURN NEXT ROW(p_phase, p_partition_id, r_step.segments, r_step.frames, v_state)::queen.sweep_row;
+    RETURN NEXT ROW(p_phase, p_partition_id, r_step.segments, r_step.frames, v_state,
+        queen._has_unrecorded_deletion(statement_timestamp()))::queen.sweep_row;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.log_sweep_step_v1(integer, uuid, boolean, integer, timestamptz) IS

@@ -1,7 +1,7 @@
 /*
  * Checks oldest_live_at and oldest_txn_at against the stored rows, in partition id order. Retention finds due
  * partitions by these columns, so a wrong value would otherwise go unnoticed. Writes only rows that still differ
- * under the lock.
+ * under the lock. The first step of this daily check also calls _reserve_pages.
  *
  * Locks:     the differing partition rows in id order, FOR NO KEY UPDATE SKIP LOCKED.
  * Isolation: READ COMMITTED only.
@@ -25,6 +25,7 @@ BEGIN
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
+    PERFORM queen._reserve_pages() WHERE p_after IS NULL OR p_after = '00000000-0000-0000-0000-000000000000';
     r_out.worked := 0;
     r_out.mended := 0;
     FOR r IN

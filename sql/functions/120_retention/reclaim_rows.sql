@@ -29,7 +29,16 @@ BEGIN
             false)::queen.retention_cut_row AS cut
         FROM taken t WHERE t.base_offset >= t.log_start GROUP BY t.id
     ) v;
-    PERFORM queen._apply_cuts(p_queue_id, v_ids, r_cuts, p_delete => false) WHERE v_ids IS NOT NULL;
+    IF v_ids IS NOT NULL THEN
+        PERFORM queen._record_cuts(p_queue_id, v_ids, r_cuts);
+        PERFORM queen._record_sink_losses(u.id, u.boundary) FROM unnest(v_ids, r_cuts) u (id)
+        WHERE EXISTS (SELECT FROM queen.sink_queues a WHERE a.queue = (SELECT q.name FROM queen.queues q WHERE q.id = p_queue_id));
+        BEGIN
+            PERFORM queen._move_log_starts(v_ids, ARRAY(SELECT c.boundary FROM unnest(r_cuts) c), p_reclaimed => false);
+        EXCEPTION WHEN disk_full THEN
+            NULL; -- nobody reads the partitions any more, and they are about to go
+        END;
+    END IF;
     DELETE FROM queen.log_segments s WHERE s.ctid = ANY (v_rows);
     RETURN cardinality(v_rows);
 END $$;
@@ -65,10 +74,14 @@ BEGIN
         DELETE FROM queen.log_txns x WHERE x.ctid = ANY (ARRAY(SELECT k.row FROM taken k))
     )
     SELECT least(coalesce(sum(k.units), 0), p_max), array_agg(DISTINCT k.partition_id) INTO v_units, v_ids FROM taken k;
-    UPDATE queen.log_partitions p SET (txns_start, oldest_txn_at) = (
-        SELECT coalesce(min(f.base_offset), greatest(p.txns_start, p.log_start)), min(f.created_at)
-        FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id
-            ORDER BY t.base_offset LIMIT 1) f)
-    WHERE p.id = ANY (v_ids);
+    BEGIN
+        UPDATE queen.log_partitions p SET (txns_start, oldest_txn_at) = (
+            SELECT coalesce(min(f.base_offset), greatest(p.txns_start, p.log_start)), min(f.created_at)
+            FROM (SELECT t.base_offset, t.created_at FROM queen.log_txns t WHERE t.partition_id = p.id
+                ORDER BY t.base_offset LIMIT 1) f)
+        WHERE p.id = ANY (v_ids);
+    EXCEPTION WHEN disk_full THEN
+        NULL; -- as in _reclaim_segments
+    END;
     RETURN v_units;
 END $$;

@@ -54,7 +54,7 @@ END $$;
 
 /*
  * Returns the time from which a task must look for changes, and stores the time for its next call. Returns -infinity
- * on the first call, and if the clock has stepped back.
+ * on the first call, if the clock has stepped back, and after a deletion without history.
  *
  * Locks:     the position's row.
  * Isolation: READ COMMITTED: read the changes in a later statement of the same transaction.
@@ -67,7 +67,8 @@ DECLARE
 BEGIN
     SELECT * INTO r_previous FROM queen._task_position(p_task, NULL);
     PERFORM queen._store_task_position(p_task, NULL, '', v_horizon, p_started_at => clock_timestamp());
-    RETURN CASE WHEN r_previous.started_at <= clock_timestamp() THEN r_previous.scanned_to ELSE '-infinity' END;
+    RETURN CASE WHEN r_previous.started_at <= clock_timestamp() AND NOT queen._has_unrecorded_deletion(r_previous.scanned_to)
+        THEN r_previous.scanned_to ELSE '-infinity' END;
 END $$;
 
 -- Returns true if a partition of the queue was written at or after p_since, and otherwise no row. The order makes the

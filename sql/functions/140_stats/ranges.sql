@@ -49,7 +49,7 @@ DECLARE
         WHERE m.queue_id = p_queue_id AND m.partition_name = '' AND m.namespace = '' AND m.task = '');
 BEGIN
     IF p_since < clock_timestamp() - interval '1 hour' -- queue_changes does not reach that far back
-        OR array_position(v_sought, NULL) IS NOT NULL THEN
+        OR array_position(v_sought, NULL) IS NOT NULL OR queen._has_unrecorded_deletion(p_since) THEN
         RETURN v_first_ids;
     END IF;
     -- The orders make the planner use the indexes of the times.

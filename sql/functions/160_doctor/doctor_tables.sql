@@ -63,7 +63,7 @@ LANGUAGE sql STABLE AS $$
             coalesce(queen._utc(h.last_autovacuum), 'never')),
         format('VACUUM %s;', h.oid::regclass)
     FROM heap h
-    WHERE h.dead > p_dead_rows + h.live / 2
+    WHERE h.dead - h.live / 2 > p_dead_rows
     UNION ALL
     SELECT
         'bloat', 'warning', h.oid::regclass::text,
@@ -71,5 +71,5 @@ LANGUAGE sql STABLE AS $$
             queen._format_bytes(h.bytes), queen._format_bytes(h.needed)),
         format('VACUUM FULL %s;', h.oid::regclass)
     FROM heap h
-    WHERE h.bytes > p_bloat_bytes AND h.bytes > 4 * h.needed AND h.dead <= p_dead_rows + h.live / 2
+    WHERE h.bytes > p_bloat_bytes AND h.bytes > 4 * h.needed AND h.dead - h.live / 2 <= p_dead_rows
 $$;

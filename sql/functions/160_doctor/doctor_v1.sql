@@ -35,6 +35,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_citus()
         UNION ALL SELECT * FROM queen._doctor_tenants() WHERE v_tenant IS NULL
         UNION ALL SELECT * FROM queen._doctor_streams(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_disk()
         UNION ALL SELECT * FROM queen._doctor_autovacuum()
         UNION ALL SELECT * FROM queen._doctor_bloat(p_dead_rows, p_bloat_bytes)
         UNION ALL SELECT * FROM queen._doctor_invalid_indexes()

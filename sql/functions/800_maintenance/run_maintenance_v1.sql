@@ -33,12 +33,22 @@ DECLARE
     v_holder text := pg_catalog.concat('run_maintenance_v1/', pg_catalog.pg_backend_pid());
 BEGIN
     FOR v_step IN 1 .. greatest(p_max_steps, 1) LOOP
-        SELECT s.done INTO v_done FROM queen.log_mark_clock_v1() s;
+        BEGIN
+            SELECT s.done INTO v_done FROM queen.log_mark_clock_v1() s;
+        EXCEPTION WHEN disk_full THEN
+            RAISE WARNING 'the disk is full: %', sqlerrm; -- continue, because retention may make room
+            v_done := true;
+        END;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
     FOR v_step IN 1 .. p_max_steps LOOP
-        SELECT pg_catalog.bool_or(s.more) IS NOT TRUE INTO v_done FROM queen.log_fire_timers_step_v1() s;
+        BEGIN
+            SELECT pg_catalog.bool_or(s.more) IS NOT TRUE INTO v_done FROM queen.log_fire_timers_step_v1() s;
+        EXCEPTION WHEN disk_full THEN
+            RAISE WARNING 'the disk is full: %', sqlerrm; -- continue, because retention may make room
+            v_done := true;
+        END;
         COMMIT;
         EXIT WHEN v_done;
     END LOOP;
@@ -65,8 +75,8 @@ BEGIN
             BEGIN
                 -- Dynamic SQL, because these steps differ only in their names.
                 EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
-            EXCEPTION WHEN SQLSTATE 'QN503' THEN
-                RAISE WARNING '%', sqlerrm; -- a reset has failed; continue with the other tasks
+            EXCEPTION WHEN SQLSTATE 'QN503' OR disk_full THEN
+                RAISE WARNING '%', sqlerrm; -- a reset has failed or the disk is full; continue with the other tasks
                 v_done := true;
             END;
             COMMIT;
@@ -168,7 +178,7 @@ BEGIN
                     WHERE s.state <> 'done');
             EXCEPTION WHEN OTHERS THEN
                 -- One by one, a partition that fails does not affect the others.
-                r_rest := ARRAY(SELECT ROW(v_phase, i, 0, 0, 'more')::queen.sweep_row FROM pg_catalog.unnest(r_batch.ids) i);
+                r_rest := ARRAY(SELECT ROW(v_phase, i, 0, 0, 'more', false)::queen.sweep_row FROM pg_catalog.unnest(r_batch.ids) i);
             END;
             r_left := pg_catalog.array_cat(r_left, r_rest);
             EXIT sweep WHEN NOT queen.log_renew_task_v1('retention', v_fence);
@@ -202,7 +212,12 @@ BEGIN
     FOREACH v_function IN ARRAY ARRAY['log_cleanup_partitions_step_v1(p_resume => true)', 'log_forget_groups_step_v1()',
         'log_purge_metrics_step_v1()', 'log_purge_traces_step_v1($1)'] LOOP
         FOR v_step IN 1 .. p_max_steps LOOP
-            EXECUTE pg_catalog.format('SELECT s.done FROM queen.%s s', v_function) INTO v_done USING p_trace_days;
+            BEGIN
+                EXECUTE pg_catalog.format('SELECT s.done FROM queen.%s s', v_function) INTO v_done USING p_trace_days;
+            EXCEPTION WHEN disk_full THEN
+                RAISE WARNING 'the disk is full: %', sqlerrm;
+                v_done := true;
+            END;
             COMMIT;
             EXIT WHEN v_done;
         END LOOP;

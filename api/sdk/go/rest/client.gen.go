@@ -1921,6 +1921,12 @@ type DeliveryError struct {
 	Offset int64 `json:"offset"`
 }
 
+// DiskStatus defines model for DiskStatus.
+type DiskStatus struct {
+	// Full The database's disk has no free space, so writes fail unless a table has space to reuse.
+	Full bool `json:"full"`
+}
+
 // DoctorFinding defines model for DoctorFinding.
 type DoctorFinding struct {
 	// Check Example: maintenance
@@ -2468,6 +2474,9 @@ type Health struct {
 	//
 	// Example: connected
 	Database HealthDatabase `json:"database"`
+
+	// DiskFull A write of this server has failed because the database's disk is full, and it still is.
+	DiskFull *bool `json:"diskFull,omitempty"`
 
 	// Engine Example: segments-rust
 	Engine string `json:"engine"`
@@ -10816,6 +10825,13 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/status/buffers (the `GetBuffers` operationId).
 	GetBuffers(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// GetDiskStatus Check whether the database's disk is full
+	//
+	// Lets the database write a small temporary file, at most every ten seconds.
+	//
+	// Corresponds with GET /api/v1/status/disk (the `GetDiskStatus` operationId).
+	GetDiskStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListQueueStatus List queues with their cached counts, newest first
 	//
 	// All numbers from the last refresh (STATS_INTERVAL_MS).
@@ -11095,7 +11111,7 @@ type ClientInterface interface {
 
 	// GetHealth Check the server and its database
 	//
-	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If its disk is full, the status is unhealthy, but the response is still 200.
 	//
 	// Corresponds with GET /health (the `GetHealth` operationId).
 	GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -13898,6 +13914,23 @@ func (c *Client) GetBuffers(ctx context.Context, reqEditors ...RequestEditorFn) 
 	return c.Client.Do(req)
 }
 
+// GetDiskStatus Check whether the database's disk is full
+//
+// Lets the database write a small temporary file, at most every ten seconds.
+//
+// Corresponds with GET /api/v1/status/disk (the `GetDiskStatus` operationId).
+func (c *Client) GetDiskStatus(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetDiskStatusRequest(c.Server)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListQueueStatus List queues with their cached counts, newest first
 //
 // All numbers from the last refresh (STATS_INTERVAL_MS).
@@ -14527,7 +14560,7 @@ func (c *Client) GetMe(ctx context.Context, reqEditors ...RequestEditorFn) (*htt
 
 // GetHealth Check the server and its database
 //
-// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If its disk is full, the status is unhealthy, but the response is still 200.
 //
 // Corresponds with GET /health (the `GetHealth` operationId).
 func (c *Client) GetHealth(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -22310,6 +22343,33 @@ func NewGetBuffersRequest(server string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewGetDiskStatusRequest constructs an http.Request for the GetDiskStatus method
+func NewGetDiskStatusRequest(server string) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/status/disk")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListQueueStatusRequest constructs an http.Request for the ListQueueStatus method
 func NewListQueueStatusRequest(server string, params *ListQueueStatusParams) (*http.Request, error) {
 	var err error
@@ -25434,6 +25494,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/status/buffers (the `GetBuffers` operationId).
 	GetBuffersWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetBuffersReply, error)
 
+	// GetDiskStatusWithResponse Check whether the database's disk is full
+	//
+	// Lets the database write a small temporary file, at most every ten seconds.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/status/disk (the `GetDiskStatus` operationId).
+	GetDiskStatusWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetDiskStatusReply, error)
+
 	// ListQueueStatusWithResponse List queues with their cached counts, newest first
 	//
 	// All numbers from the last refresh (STATS_INTERVAL_MS).
@@ -25751,7 +25820,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetHealthWithResponse Check the server and its database
 	//
-	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+	// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If its disk is full, the status is unhealthy, but the response is still 200.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -37955,6 +38024,103 @@ func (r GetBuffersReply) ContentType() string {
 	return ""
 }
 
+// GetDiskStatusReply429Headers the declared response headers of an HTTP 429 response for GetDiskStatus
+type GetDiskStatusReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetDiskStatusReply503Headers the declared response headers of an HTTP 503 response for GetDiskStatus
+type GetDiskStatusReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetDiskStatusReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *DiskStatus
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetDiskStatusReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetDiskStatusReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetDiskStatusReply) GetJSON200() *DiskStatus {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetDiskStatusReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetDiskStatusReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetDiskStatusReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetDiskStatusReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetDiskStatusReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetDiskStatusReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetDiskStatusReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetDiskStatusReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetDiskStatusReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetDiskStatusReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListQueueStatusReply429Headers the declared response headers of an HTTP 429 response for ListQueueStatus
 type ListQueueStatusReply429Headers struct {
 	RetryAfter *int
@@ -43929,6 +44095,21 @@ func (c *ClientWithResponses) GetBuffersWithResponse(ctx context.Context, reqEdi
 	return ParseGetBuffersReply(rsp)
 }
 
+// GetDiskStatusWithResponse Check whether the database's disk is full
+//
+// Lets the database write a small temporary file, at most every ten seconds.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/status/disk (the `GetDiskStatus` operationId).
+func (c *ClientWithResponses) GetDiskStatusWithResponse(ctx context.Context, reqEditors ...RequestEditorFn) (*GetDiskStatusReply, error) {
+	rsp, err := c.GetDiskStatus(ctx, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetDiskStatusReply(rsp)
+}
+
 // ListQueueStatusWithResponse List queues with their cached counts, newest first
 //
 // All numbers from the last refresh (STATS_INTERVAL_MS).
@@ -44456,7 +44637,7 @@ func (c *ClientWithResponses) GetMeWithResponse(ctx context.Context, reqEditors 
 
 // GetHealthWithResponse Check the server and its database
 //
-// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+// Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If its disk is full, the status is unhealthy, but the response is still 200.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -56085,6 +56266,97 @@ func ParseGetBuffersReply(rsp *http.Response) (*GetBuffersReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetBuffersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetDiskStatusReply parses an HTTP response from a GetDiskStatusWithResponse call
+func ParseGetDiskStatusReply(rsp *http.Response) (*GetDiskStatusReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetDiskStatusReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest DiskStatus
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetDiskStatusReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetDiskStatusReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -1036,6 +1036,13 @@ export type DeliveryError = {
     offset: number;
 } | null;
 
+export type DiskStatus = {
+    /**
+     * The database's disk has no free space, so writes fail unless a table has space to reuse.
+     */
+    full: boolean;
+};
+
 export type DoctorFinding = {
     check: string;
     finding: string;
@@ -1611,6 +1618,10 @@ export type Health = {
      * connected means that the database responds and, unless readOnly is set, accepts writes.
      */
     database: 'connected' | 'disconnected';
+    /**
+     * A write of this server has failed because the database's disk is full, and it still is.
+     */
+    diskFull?: boolean;
     engine: string;
     /**
      * The server was started with --read-only and rejects writes.
@@ -14245,6 +14256,51 @@ export type GetBuffersResponses = {
 };
 
 export type GetBuffersResponse = GetBuffersResponses[keyof GetBuffersResponses];
+
+export type GetDiskStatusData = {
+    body?: never;
+    path?: never;
+    query?: never;
+    url: '/api/v1/status/disk';
+};
+
+export type GetDiskStatusErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetDiskStatusError = GetDiskStatusErrors[keyof GetDiskStatusErrors];
+
+export type GetDiskStatusResponses = {
+    /**
+     * The state of the disk.
+     */
+    200: DiskStatus;
+};
+
+export type GetDiskStatusResponse = GetDiskStatusResponses[keyof GetDiskStatusResponses];
 
 export type ListQueueStatusData = {
     body?: never;

@@ -82,6 +82,7 @@ _MODULES = {
     "DeleteQueueResponse": "delete_queue_response",
     "DeliveredLag": "delivered_lag",
     "DeliveryErrorType0": "delivery_error_type_0",
+    "DiskStatus": "disk_status",
     "DoctorFinding": "doctor_finding",
     "DoctorFindingSeverity": "doctor_finding_severity",
     "DoctorReport": "doctor_report",
@@ -479,6 +480,7 @@ __all__ = (
     "DeleteQueueResponse",
     "DeliveredLag",
     "DeliveryErrorType0",
+    "DiskStatus",
     "DoctorFinding",
     "DoctorFindingSeverity",
     "DoctorReport",
@@ -876,6 +878,7 @@ if TYPE_CHECKING:
     from .delete_queue_response import DeleteQueueResponse
     from .delivered_lag import DeliveredLag
     from .delivery_error_type_0 import DeliveryErrorType0
+    from .disk_status import DiskStatus
     from .doctor_finding import DoctorFinding
     from .doctor_finding_severity import DoctorFindingSeverity
     from .doctor_report import DoctorReport

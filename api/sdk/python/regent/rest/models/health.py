@@ -27,6 +27,8 @@ class Health:
         version (str):
         read_only (bool | Unset): The server was started with --read-only and rejects writes.
         commit (str | Unset): The commit from which the server was built, if that is known.
+        disk_full (bool | Unset): A write of this server has failed because the database's disk is full, and it still
+            is.
     """
 
     database: HealthDatabase
@@ -35,6 +37,7 @@ class Health:
     version: str
     read_only: bool | Unset = UNSET
     commit: str | Unset = UNSET
+    disk_full: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -50,6 +53,8 @@ class Health:
 
         commit = self.commit
 
+        disk_full = self.disk_full
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -64,6 +69,8 @@ class Health:
             field_dict["readOnly"] = read_only
         if commit is not UNSET:
             field_dict["commit"] = commit
+        if disk_full is not UNSET:
+            field_dict["diskFull"] = disk_full
 
         return field_dict
 
@@ -82,6 +89,8 @@ class Health:
 
         commit = d.pop("commit", UNSET)
 
+        disk_full = d.pop("diskFull", UNSET)
+
         health = cls(
             database=database,
             engine=engine,
@@ -89,6 +98,7 @@ class Health:
             version=version,
             read_only=read_only,
             commit=commit,
+            disk_full=disk_full,
         )
 
         health.additional_properties = d

@@ -60,7 +60,8 @@ def sync_detailed(
 ) -> Response[Error | Health]:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If
+    its disk is full, the status is unhealthy, but the response is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -85,7 +86,8 @@ def sync(
 ) -> Error | Health | None:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If
+    its disk is full, the status is unhealthy, but the response is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -106,7 +108,8 @@ async def asyncio_detailed(
 ) -> Response[Error | Health]:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If
+    its disk is full, the status is unhealthy, but the response is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -129,7 +132,8 @@ async def asyncio(
 ) -> Error | Health | None:
     """Check the server and its database
 
-     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not.
+     Queries the database. Returns 503 if it is unavailable, or read-only although this server is not. If
+    its disk is full, the status is unhealthy, but the response is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
