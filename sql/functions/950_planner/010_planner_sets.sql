@@ -46,10 +46,10 @@ LANGUAGE sql IMMUTABLE AS $$
             'count_jobs_v1', 'enqueue_v2', 'get_retention_preview_v1', 'get_stream_state_v1', 'list_limited_partitions_v1',
             'list_stream_partitions_v1', 'log_advance_compaction_step_v1', 'log_cleanup_partitions_step_v1',
             'log_fetch_v1', 'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1', 'log_list_canceled_v1', 'log_push_v1', 'log_reclaim_step_v1',
-            'log_replay_spool_v1', 'log_restore_v1', 'log_sink_read_v1', 'log_touch_groups_v1',
+            'log_replay_spool_v1', 'log_restore_v1', 'log_search_messages_v1', 'log_sink_read_v1', 'log_touch_groups_v1',
             'log_transaction_v2', 'pop_discovery_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
             'put_stream_state_v1', 'read_v1', 'replay_dead_letter_v1', 'retry_message_v1', 'schedule_v1',
-            'log_search_messages_v1', 'verify_partitions_v1']),
+            'verify_partitions_v1']),
 
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
@@ -83,9 +83,9 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_purge_dead_letters_step_v1', 'log_purge_metrics_step_v1', 'log_purge_traces_step_v1',
             'log_push_v1', 'log_reclaim_step_v1', 'log_refresh_kv_usage_step_v1', 'log_replay_spool_v1',
             'log_report_worker_v1', 'log_request_announcements_v1', 'log_restore_v1', 'log_retention_due_v1',
-            'log_seconds_until_timer_v1', 'log_touch_groups_v1', 'log_walk_watermarks_step_v1', 'push_many_v1',
+            'log_search_messages_v1', 'log_seconds_until_timer_v1', 'log_touch_groups_v1', 'log_walk_watermarks_step_v1', 'push_many_v1',
             'push_many_v2', 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v2', 'replay_dead_letter_v1',
-            'retry_message_v1', 'log_search_messages_v1', 'verify_partitions_v1']),
+            'retry_message_v1', 'verify_partitions_v1']),
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
@@ -110,10 +110,10 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_fire_timers_step_v1', 'log_list_changes_v1', 'log_list_pending_v1', 'log_list_pending_v2',
             'log_list_topic_offsets_v1', 'log_pending_v1', 'log_pop_discovery_v1', 'log_pop_discovery_v2',
             'log_pop_lanes_v1', 'log_pop_v1', 'log_pop_v2', 'log_purge_dead_letters_step_v1', 'log_push_v1',
-            'log_repair_searches_step_v1', 'log_restore_v1', 'log_seconds_until_ready_v1',
+            'log_repair_searches_step_v1', 'log_restore_v1', 'log_search_messages_v1', 'log_seconds_until_ready_v1',
             'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_sink_read_v2', 'log_subscribe_v1',
             'pop_discovery_v2', 'pop_v1', 'pop_v2', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
-            'log_search_messages_v1', 'verify_partitions_v1']),
+            'verify_partitions_v1']),
 
         -- With missing or stale statistics, a nested loop join would be quadratic in the number of queues. For
         -- example, statistics from a time with one queue would make the planner scan all partitions for each queue.
@@ -170,10 +170,10 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_queue_stats_all_v1', 'log_reclaim_step_v1', 'log_refresh_all_stats_v1',
             'log_refresh_kv_usage_step_v1', 'log_refresh_retained_bytes_v1', 'log_replay_spool_v1',
             'log_report_worker_v1', 'log_request_announcements_v1', 'log_restore_v1', 'log_retention_cutoffs_v1',
-            'log_retention_due_v1', 'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_touch_groups_v1',
+            'log_retention_due_v1', 'log_search_messages_v1', 'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_touch_groups_v1',
             'log_walk_watermarks_step_v1', 'message_mode_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
             'put_stream_state_v1', 'read_v2', 'repair_clock_v1', 'repair_sequences_v1', 'replay_dead_letter_v1',
-            'retry_message_v1', 'search_dead_letters_v1', 'log_search_messages_v1', 'set_group_controls_v1',
+            'retry_message_v1', 'search_dead_letters_v1', 'set_group_controls_v1',
             'summarize_dead_letters_v1', 'verify_orphans_v1', 'verify_partitions_v1', 'verify_v1'])
     ) s (name, settings, functions)
 $$;
