@@ -36,9 +36,8 @@ BEGIN
             ORDER BY least(p.oldest_live_at, p.oldest_txn_at), p.id
             LIMIT v_parts + 1
         ),
-        cut AS MATERIALIZED (
-            SELECT l.id, l.name, c.* FROM (SELECT * FROM due LIMIT v_parts) l
-            CROSS JOIN LATERAL queen._preview_cuts(l.id, r_rules, v_rows) c
+        examined AS MATERIALIZED (
+            SELECT l.id, l.name, row_number() OVER () AS place FROM (SELECT * FROM due LIMIT v_parts) l
             -- Behind a lagging group, many partitions are due although their first segment cannot be deleted.
             WHERE l.oldest_live_at < greatest(r_rules.age_before, r_rules.evict_before)
                OR r_rules.max_bytes > 0 OR r_rules.max_messages > 0 OR cardinality(r_rules.idle_groups) > 0
@@ -46,6 +45,26 @@ BEGIN
                    SELECT s.end_offset FROM queen.log_segments s
                    WHERE s.partition_id = l.id AND s.base_offset >= l.log_start
                    ORDER BY s.base_offset LIMIT 1)
+        ),
+        -- One call for all partitions, because starting its statement costs several times as much as a small partition.
+        cut AS MATERIALIZED (
+            SELECT l.id, l.name, c.*
+            FROM (
+                SELECT x.id, min(x.name) AS name, array_agg(x.cut ORDER BY (x.cut).first_offset) FILTER (WHERE x.kind = 'rules') AS cuts,
+                    (array_agg(x.cut) FILTER (WHERE x.kind = 'eviction'))[1] AS evicted
+                FROM (
+                    SELECT e.id, e.name, e.place, NULL AS kind, NULL::queen.retention_cut_row AS cut FROM examined e
+                    UNION ALL
+                    SELECT y.partition_id, NULL, NULL, 'rules', y.cut
+                    FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e), r_rules, 'retention', v_rows, NULL, true) y
+                    UNION ALL
+                    SELECT y.partition_id, NULL, NULL, 'eviction', y.cut
+                    FROM queen._retention_cuts(ARRAY(SELECT e.id FROM examined e WHERE r_rules.evict_before IS NOT NULL),
+                        queen._eviction_rules(r_rules), 'max_wait_time_eviction', v_rows, NULL, true) y
+                ) x
+                GROUP BY x.id ORDER BY min(x.place)
+            ) l
+            CROSS JOIN LATERAL queen._preview_cuts(l.id, r_rules, v_rows, l.cuts, l.evicted) c
         ),
         hash AS (
             SELECT count(*) FILTER (WHERE h.hash_rows > 0) AS partitions, coalesce(sum(h.hash_rows), 0)::bigint AS rows,
@@ -130,14 +149,17 @@ END $$;
 
 /*
  * Returns the ranges that retention would delete from one partition: first by the retention rules, then by
- * maxWaitTimeSeconds from where those stop, and then the finished segments behind a job that stays.
+ * maxWaitTimeSeconds from where those stop, and then the finished segments behind a job that stays. p_cuts and r_evicted
+ * are the results of _retention_cuts for the first two.
  *
  * Bounds:    p_max_rows segments.
  */
 CREATE OR REPLACE FUNCTION queen._preview_cuts(
     p_partition_id uuid,
     r_rules queen.retention_cutoff_row,
-    p_max_rows integer
+    p_max_rows integer,
+    p_cuts queen.retention_cut_row[],
+    r_evicted queen.retention_cut_row
 ) RETURNS SETOF queen.retention_cut_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -147,15 +169,12 @@ DECLARE
     r_part queen.log_partitions;
     v_upto bigint;
 BEGIN
-    FOR r_cut IN
-        SELECT (c.cut).* FROM queen._retention_cuts(ARRAY[p_partition_id], r_rules, 'retention', p_max_rows, NULL, true) c
-    LOOP
+    FOREACH r_cut IN ARRAY coalesce(p_cuts, '{}') LOOP
         RETURN NEXT r_cut;
         v_from := r_cut.boundary;
     END LOOP;
     IF r_rules.evict_before IS NOT NULL THEN
-        SELECT (c.cut).* INTO r_cut
-        FROM queen._retention_cuts(ARRAY[p_partition_id], queen._eviction_rules(r_rules), 'max_wait_time_eviction', p_max_rows, NULL, true) c;
+        r_cut := r_evicted;
         IF r_cut.boundary > coalesce(v_from, -1) THEN
             v_clipped := r_cut.clipped;
             SELECT * INTO r_cut
@@ -172,6 +191,9 @@ BEGIN
     r_part.log_start := coalesce(v_from, r_part.log_start);
     r_part.oldest_live_at := (SELECT s.created_at FROM queen._segment_at(p_partition_id, r_part.log_start) s);
     v_upto := queen._may_empty_to(r_part, r_rules.completed_before);
+    IF v_upto IS NULL THEN
+        RETURN;
+    END IF;
     RETURN QUERY
     SELECT 'completed_retention', min(s.base_offset), max(s.end_offset) + 1, count(*)::integer, sum(s.frames), sum(s.bytes)::bigint,
         0::bigint, max(s.examined) >= p_max_rows
