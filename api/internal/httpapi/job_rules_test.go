@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
@@ -48,4 +50,24 @@ func TestEnqueueWithAPriorityWhileADeploymentAddsOrder(t *testing.T) {
 	define(t, ts, `{"ordered":true,"jobs":{"needsPartition":true}}`)
 	pushed := ts.Push(apitest.Items(`{"queue":"q","payload":1,"headers":{"regent-priority":"high"}}`))
 	require.Equal(t, "pending", jobOf(ts, pushed[0].Reference).State)
+}
+
+func TestEnqueueWarnsOfAKeyThatNamesASpreadPartition(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	define(t, ts, `{"partitionConcurrency":1,"jobs":{"needsPartition":true}}`)
+	config := ts.DB.Pool.Config().ConnConfig
+	var raised string
+	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { raised = n.Message }
+	conn, err := pgx.ConnectConfig(t.Context(), config)
+	require.NoError(t, err)
+	defer conn.Close(t.Context())
+	for key, warns := range map[string]bool{"Default": true, "Default-low-2": true, "Defaulted": false} {
+		warning := ts.Post("/api/v1/enqueue", `{"queue":"q","jobs":[{"payload":1,"partition":"`+key+`"}]}`).Header.Get("Regent-Warning")
+		require.Equal(t, warns, strings.HasPrefix(warning, `the key "`+key+`" names a partition`), warning)
+		raised = ""
+		_, err := conn.Exec(t.Context(), `SELECT queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text))`, key)
+		require.NoError(t, err)
+		require.Equal(t, warning, raised, "the warning in SQL")
+	}
 }

@@ -3,7 +3,10 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
+	"regexp"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -44,6 +47,9 @@ func (h *enqueueHandler) register(api *router) {
 		"For callers that have the task's code, and send all of its options; others use /api/v1/enqueue."), h.asGiven)
 }
 
+// chosenPartition matches the names of the partitions for jobs without a key.
+var chosenPartition = regexp.MustCompile(`^Default((-high|-low)?-[0-9]{1,4})?$`)
+
 func (h *enqueueHandler) withRules(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
 	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
 		return nil, invalid
@@ -56,6 +62,10 @@ func (h *enqueueHandler) withRules(ctx context.Context, in *enqueueInput) (*type
 		switch rule.Rule {
 		case "unknown":
 			in.response.AppendHeader(warningHeader, rule.Warning)
+		case "needsPartition":
+			if i := slices.IndexFunc(in.Body.Jobs, func(j wire.NewJob) bool { return chosenPartition.MatchString(codec.Deref(j.Partition)) }); i >= 0 {
+				in.response.AppendHeader(warningHeader, fmt.Sprintf("the key %q names a partition that Regent itself chooses, so the limits and order of a key may not hold for it; give all keys a prefix", *in.Body.Jobs[i].Partition))
+			}
 		case "unique": // the database applies this too, but cannot derive a key from a payload that the server has encrypted
 			for i := range in.Body.Jobs {
 				in.Body.Jobs[i].Unique = true

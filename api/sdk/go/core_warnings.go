@@ -3,6 +3,7 @@ package regent
 import (
 	"log/slog"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -43,5 +44,15 @@ func warnOfSkippedRules(r *http.Response) {
 func warnOfMissingUnit(task, option string, d time.Duration) {
 	if d > 0 && d < time.Millisecond {
 		warnOnce(option + ` of task "` + task + `" is less than a millisecond; a time.Duration counts nanoseconds, so give it a unit, as in 300 * time.Second`)
+	}
+}
+
+// chosenPartition matches the names of the partitions for jobs without a key.
+var chosenPartition = regexp.MustCompile(`^Default((-high|-low)?-[0-9]{1,4})?$`)
+
+// warnOfChosenPartition logs a key whose jobs would be spread over several partitions, or share one with other jobs.
+func warnOfChosenPartition(option, key string) {
+	if chosenPartition.MatchString(key) {
+		warnOnce(`the key "` + key + `" from ` + option + ` names a partition that Regent itself chooses, so the limits and order of a key may not hold for it; give all keys a prefix`)
 	}
 }

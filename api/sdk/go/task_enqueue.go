@@ -140,6 +140,7 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions, handled bool) (j n
 	} else if j.partition = s.key(payload); j.partition == "" {
 		return j, fmt.Errorf("the key from %s must not be empty", s.keyOption)
 	}
+	warnOfChosenPartition(s.keyOption, j.partition)
 	if o.UniqueKey != "" {
 		err = checkKey("UniqueKey", o.UniqueKey, maxUniqueKeyBytes)
 	} else if s.options.UniqueBy != nil {

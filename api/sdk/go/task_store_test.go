@@ -139,6 +139,13 @@ func TestProducersAreWarned(t *testing.T) {
 	require.Equal(t, 1, strings.Count(logged.String(), "whose jobs are unique"))
 	refused := must(c.EnqueueTaskJobsWithResponse(ctx, rest.EnqueueRequest{Queue: name, Jobs: []rest.NewJob{{Payload: []byte("1")}}}))
 	require.Contains(t, string(refused.Body), "jobs[0].uniqueKey is required")
+
+	keyed := regent.NewTask(name+" keyed", orderOptions{PartitionBy: city, PartitionConcurrency: 1}, nil)
+	must(keyed.Enqueue(ctx, c, order{1, "Defaulted"}))
+	require.NotContains(t, logged.String(), "give all keys a prefix")
+	key := "Default-" + name[len(name)-4:]
+	must(keyed.Enqueue(ctx, c, order{1, key}))
+	require.Contains(t, logged.String(), `the key "`+key+`" from PartitionBy names a partition that Regent itself chooses`)
 }
 
 func TestEnqueueWithTheSchemaBeforeJobRules(t *testing.T) {

@@ -1,6 +1,6 @@
 /*
  * Returns the options of a job together with those that it lacks of its task's rules; see 020_push/job_rules.sql. Invalid
- * options are left to _parse_job.
+ * options are left to _parse_job. Warns of a key that would share a partition with other jobs, or be spread over several.
  *
  * Raises:    QN400 if the job lacks a key that the task's code computes.
  */
@@ -13,6 +13,10 @@ BEGIN
         PERFORM queen._raise('QN400', 'partition is required: give the key that the task''s code computes for this job', 'partition');
     ELSIF p_rules ? 'needsUniqueKey' AND nullif(p_options -> 'uniqueKey', 'null') IS NULL THEN
         PERFORM queen._raise('QN400', 'uniqueKey is required: give the unique key that the task''s code computes for this job', 'uniqueKey');
+    END IF;
+    IF p_rules ? 'needsPartition' AND queen._is_default_or_spread(p_options ->> 'partition') THEN
+        PERFORM queen._warn_once(format('the key %s names a partition that Regent itself chooses, so the limits and order of a key may not '
+            'hold for it; give all keys a prefix', p_options -> 'partition'));
     END IF;
     RETURN coalesce(nullif(p_options, 'null'), '{}') || jsonb_strip_nulls(jsonb_build_object(
         'unique', CASE WHEN coalesce(p_options -> 'unique', 'null') IN ('null', 'false') THEN p_rules -> 'unique' END,

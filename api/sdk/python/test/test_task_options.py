@@ -230,6 +230,13 @@ class Jobs(Case):
             eventually(lambda: (self.regent.timers(self.name).schedule("k", 1, delay=3600), logs.output)[1])
         self.assertIn("belongs to a task", logs.output[0])
 
+    def test_a_key_that_names_a_partition_of_regent_gets_a_warning(self) -> None:
+        task = self.regent.task(self.name, partition_by=str, partition_concurrency=1)(ignore)
+        with self.assertLogs("regent") as logs, self.database.transaction():
+            for key in "Defaulted", "Default", "Default-high-3":
+                task.using(within=self.database).enqueue(key)
+        self.assertEqual([text.split('"')[1] for text in logs.output], ["Default", "Default-high-3"])
+
     def test_expiry(self) -> None:
         task = self.regent.task(self.name, expires=0.001)(lambda n: n)
         late, past = task.enqueue(1), task.using(expires=3600).enqueue(2, expires_at=datetime(2020, 1, 1, tzinfo=UTC))

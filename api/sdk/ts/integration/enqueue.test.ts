@@ -89,6 +89,13 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.match(warnings.join('\n'), /partition is NaN.*id is a number of 2\^53/s);
   });
 
+  void test('a key that names a partition of Regent gets a warning', async () => {
+    const task = client().task(randomUUID(), { partitionBy: (key) => key, partitionConcurrency: 1 }, (key: string) => key);
+    for (const key of ['Defaulted', 'Default', 'Default-high-3']) await task.enqueue(key);
+    const keys = warnings.flatMap((text) => /^the key "(.*)" from partitionBy names/.exec(text)?.[1] ?? []);
+    assert.deepEqual(keys, ['Default', 'Default-high-3']);
+  });
+
   void test('debounce runs the last job of each key, with the key of oneRunPer', async (t) => {
     const [regent, library] = [client(), nodePostgres()];
     t.after(library.close);

@@ -3,6 +3,7 @@ import { toText } from '../core/encoding.js';
 import { fromText, toNumber } from '../core/numbers.js';
 import type { StandardSchema } from '../core/schema.js';
 import type { Priority } from '../core/types.js';
+import { warnOnce } from '../core/warnings.js';
 import type { QueueDefinition, RateLimit, TaskSchedule } from '../gen/types.gen.js';
 import { toSettings, type WorkerOptions } from '../worker/consumer.js';
 import type { Failure, RetryOn } from '../worker/task-failure.js';
@@ -68,6 +69,8 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   onFailure?: (failure: Failure<T>) => unknown;
 }
 
+/** Matches the names of the partitions for jobs without a key. */
+const CHOSEN_PARTITION = /^Default((-high|-low)?-[0-9]{1,4})?$/;
 const KEY_OPTIONS = ['orderBy', 'oneRunPer', 'partitionBy'] as const;
 const OTHER_OPTIONS = [
   'schema', 'retryLimit', 'backoffMs', 'concurrency', 'maxConcurrency', 'rateLimit', 'priority', 'partitionConcurrency', 'partitionRate',
@@ -138,6 +141,10 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
 /** Returns the members of a job that depend on its payload. */
 export function jobKeys<T>({ key, unique }: TaskSettings<T>, payload: T, given?: string): { partition?: string; unique?: true; uniqueKey?: string } {
   const partition = key && callKey(key.option, key.of, payload);
+  if (key && partition && CHOSEN_PARTITION.test(partition)) {
+    warnOnce(`the key "${partition}" from ${key.option} names a partition that Regent itself chooses, `
+      + 'so the limits and order of a key may not hold for it; give all keys a prefix');
+  }
   const uniqueKey = toText('uniqueKey', given) ?? (typeof unique === 'function' ? callKey('unique', unique, payload) : undefined);
   return uniqueKey === undefined ? { partition, unique: unique === true || undefined } : { partition, uniqueKey: checkKey('uniqueKey', uniqueKey, 1024) };
 }
