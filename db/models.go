@@ -721,21 +721,22 @@ type PurgeRow struct {
 	AfterID       *uuid.UUID
 }
 
-// A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k.
+// A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k. A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition.
 type PushRow struct {
-	Grp         int32
-	Status      string
-	PartitionID *uuid.UUID
-	BaseOffset  int64
-	IDBase      *uuid.UUID
-	CreatedAt   *time.Time
-	Frames      int32
-	FirstItem   int32
-	Items       []int32
-	ItemIds     []uuid.UUID
-	ItemOffsets []int64
-	Code        *string
-	Error       *string
+	Grp                 int32
+	Status              string
+	PartitionID         *uuid.UUID
+	BaseOffset          int64
+	IDBase              *uuid.UUID
+	CreatedAt           *time.Time
+	Frames              int32
+	FirstItem           int32
+	Items               []int32
+	ItemIds             []uuid.UUID
+	ItemOffsets         []int64
+	Code                *string
+	Error               *string
+	ReferencedPartition *string
 }
 
 // The result of pushing one message: queued, or duplicate with the id and offset of the original. The id is the nil UUID if the original has been deleted.
@@ -1226,34 +1227,36 @@ type TopicSizeRow struct {
 
 // A transaction_row, or the result of one timer operation (kind timer), or of all key-value operations (kind kv).
 type TransactionResultRow struct {
-	Kind          string
-	Item          int32
-	Success       bool
-	MessageID     *uuid.UUID
-	Duplicate     bool
-	PartitionID   *uuid.UUID
-	Offset        *int64
-	LeaseReleased bool
-	Dlq           bool
-	Noop          bool
-	TimerStatus   *string
-	TransactionID *string
-	DeliverAt     *time.Time
-	KvResults     json.RawMessage
+	Kind                string
+	Item                int32
+	Success             bool
+	MessageID           *uuid.UUID
+	Duplicate           bool
+	PartitionID         *uuid.UUID
+	Offset              *int64
+	LeaseReleased       bool
+	Dlq                 bool
+	Noop                bool
+	TimerStatus         *string
+	TransactionID       *string
+	DeliverAt           *time.Time
+	KvResults           json.RawMessage
+	ReferencedPartition *string
 }
 
 // The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.
 type TransactionRow struct {
-	Kind          string
-	Item          int32
-	Success       bool
-	MessageID     *uuid.UUID
-	Duplicate     bool
-	PartitionID   *uuid.UUID
-	Offset        *int64
-	LeaseReleased bool
-	Dlq           bool
-	Noop          bool
+	Kind                string
+	Item                int32
+	Success             bool
+	MessageID           *uuid.UUID
+	Duplicate           bool
+	PartitionID         *uuid.UUID
+	Offset              *int64
+	LeaseReleased       bool
+	Dlq                 bool
+	Noop                bool
+	ReferencedPartition *string
 }
 
 // A partition to verify and its range of offsets.

@@ -53,7 +53,7 @@ func (q *Queries) CountPushed(ctx context.Context, arg CountPushedParams) (int64
 }
 
 const findPush = `-- name: FindPush :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_find_push_v1(
+SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error, referenced_partition FROM queen.log_find_push_v1(
     p_partition_id => $1::uuid,
     p_nonce => $2::bigint,
     p_started_at => $3::timestamptz)
@@ -89,6 +89,7 @@ func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, 
 			&i.ItemOffsets,
 			&i.Code,
 			&i.Error,
+			&i.ReferencedPartition,
 		); err != nil {
 			return nil, err
 		}
@@ -101,7 +102,7 @@ func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, 
 }
 
 const push = `-- name: Push :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error FROM queen.log_push_v1(
+SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error, referenced_partition FROM queen.log_push_v1(
     p_queues => $1::text[],
     p_partitions => $2::text[],
     p_counts => $3::integer[],
@@ -174,6 +175,7 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 			&i.ItemOffsets,
 			&i.Code,
 			&i.Error,
+			&i.ReferencedPartition,
 		); err != nil {
 			return nil, err
 		}

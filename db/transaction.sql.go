@@ -13,7 +13,7 @@ import (
 )
 
 const transaction = `-- name: Transaction :many
-SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop FROM queen.log_transaction_v1(
+SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop, referenced_partition FROM queen.log_transaction_v1(
     p_queues => $1::text[],
     p_partitions => $2::text[],
     p_counts => $3::integer[],
@@ -105,6 +105,7 @@ func (q *Queries) Transaction(ctx context.Context, arg TransactionParams) ([]Tra
 			&i.LeaseReleased,
 			&i.Dlq,
 			&i.Noop,
+			&i.ReferencedPartition,
 		); err != nil {
 			return nil, err
 		}
@@ -117,7 +118,7 @@ func (q *Queries) Transaction(ctx context.Context, arg TransactionParams) ([]Tra
 }
 
 const transactionV2 = `-- name: TransactionV2 :many
-SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop, timer_status, transaction_id, deliver_at, kv_results FROM queen.log_transaction_v2(
+SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop, timer_status, transaction_id, deliver_at, kv_results, referenced_partition FROM queen.log_transaction_v2(
     p_queues => $1::text[],
     p_partitions => $2::text[],
     p_counts => $3::integer[],
@@ -224,6 +225,7 @@ func (q *Queries) TransactionV2(ctx context.Context, arg TransactionV2Params) ([
 			&i.TransactionID,
 			&i.DeliverAt,
 			&i.KvResults,
+			&i.ReferencedPartition,
 		); err != nil {
 			return nil, err
 		}

@@ -86,6 +86,14 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 		}); err != nil {
 			return err
 		}
+		if err := count("task: job with an id in a transaction", func() error {
+			return enqueueInTransaction(ctx, conn, task, regent.EnqueueOptions{ID: "order-" + uuid.Must(uuid.NewV7()).String()})
+		}); err != nil {
+			return err
+		}
+		if err := queues[0].consume(ctx); err != nil {
+			return err
+		}
 		for _, q := range queues {
 			for _, step := range []func(context.Context) error{q.pushAsServer, q.consume, q.pushInTransaction, q.consume} {
 				if err := step(ctx); err != nil {
@@ -98,10 +106,14 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 }
 
 func (q guardedQueue) pushAsServer(ctx context.Context) error {
+	id := uuid.Must(uuid.NewV7()).String()
+	if q.name == "task" {
+		id = generatedID(q.name)
+	}
 	return q.count(q.name+": push over HTTP", func() error {
 		_, err := db.New(q.conn).Push(ctx, db.PushParams{
 			Queues: []string{q.name}, Partitions: []string{q.partition}, Counts: []int32{1}, Payloads: []string{q.payload},
-			TransactionIds: []*string{new(uuid.Must(uuid.NewV7()).String())}, Nonces: []int64{1}, Sealed: []bool{false},
+			TransactionIds: []*string{&id}, Nonces: []int64{1}, Sealed: []bool{false},
 			SkipLocked: true, TenantID: uuid.MustParse(defaultTenant), CallID: new(int64(1)),
 		})
 		return err

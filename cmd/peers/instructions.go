@@ -57,6 +57,7 @@ type instructionRun struct {
 	tree, profiles    string
 	batch, partitions int
 	unordered, task   bool
+	enqueue           bool
 }
 
 func newInstructionsCmd() *cobra.Command {
@@ -69,7 +70,7 @@ func newInstructionsCmd() *cobra.Command {
 			} else if r.partitions < 1 {
 				return errors.New("--partitions must be at least 1")
 			}
-			if r.unordered {
+			if r.unordered || r.enqueue {
 				r.partitions = 0
 			}
 			counts, err := r.run(cmd.Context())
@@ -87,7 +88,8 @@ func newInstructionsCmd() *cobra.Command {
 	f.IntVar(&r.partitions, "partitions", 16, "partitions of the queue")
 	f.BoolVar(&r.unordered, "unordered", false, "use an unordered queue, and name no partitions")
 	f.BoolVar(&r.task, "task", false, "let a task define the queue, so that it records completions")
-	cmd.MarkFlagsMutuallyExclusive("partitions", "unordered")
+	f.BoolVar(&r.enqueue, "enqueue", false, "count the enqueues of a new task instead: plain, with an id, with a key and delayed")
+	cmd.MarkFlagsMutuallyExclusive("partitions", "unordered", "enqueue")
 	f.StringVar(&r.profiles, "profiles", "", "write a file for callgrind_annotate for each function to this folder")
 	// The suite passes these to every command.
 	f.String("dsn", "", "")
@@ -100,7 +102,7 @@ func newInstructionsCmd() *cobra.Command {
 // calls returns how often each function is called before and during the count. PostgreSQL plans a prepared statement
 // anew for its first five calls, and each of 16 partitions needs two pushes to become busy.
 func (r *instructionRun) calls() (warmUp, counted int) {
-	if r.batch > 1 && r.partitions > r.batch {
+	if r.batch > 1 && (r.partitions > r.batch || r.enqueue) {
 		return 7, 4
 	}
 	return 32, 32
@@ -124,7 +126,9 @@ func (r *instructionRun) run(ctx context.Context) (counts map[string]float64, er
 		return nil, err
 	}
 	steps := calls.steps()
-	if r.unordered {
+	if r.enqueue {
+		steps = calls.enqueueSteps()
+	} else if r.unordered {
 		// A further connection looks up the leases, so that this is not counted.
 		third, err := pgx.Connect(ctx, server.DSN())
 		if err != nil {
@@ -152,6 +156,10 @@ func (r *instructionRun) fill(ctx context.Context, dsn string) error {
 	}
 	defer conn.Close(ctx)
 	if _, err := conn.Exec(ctx, steadyClock); err != nil {
+		return err
+	}
+	if r.enqueue {
+		_, err := conn.Exec(ctx, `SELECT queen.define_job_queue_v1($1, '{}')`, queue)
 		return err
 	}
 	contents := queueContents{partitions: r.partitions, unordered: r.unordered, randomIDs: true}

@@ -289,16 +289,30 @@ func (c *Batcher[W]) fill(q *keyQueue[W], items, bytes int, first bool) *Batch[W
 
 // Finish completes the entries of a batch and allows the next call for its key.
 func (c *Batcher[W]) Finish(b *Batch[W]) {
+	c.release(b)
+	for _, entry := range b.Entries {
+		entry.Completion.FinishOne()
+	}
+}
+
+// detach allows the next call for the key of a batch, and returns a batch for each of its entries. The caller must Finish
+// those instead.
+func (c *Batcher[W]) detach(b *Batch[W]) []*Batch[W] {
+	c.release(b)
+	return b.split()
+}
+
+func (c *Batcher[W]) release(b *Batch[W]) {
+	if b.queue == nil {
+		return
+	}
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	b.queue.busy = false
 	if len(b.queue.waiting) > 0 {
 		c.ready.PushBack(b.queue)
 		c.launch()
 	} else {
 		delete(c.queues, b.Key)
-	}
-	c.mu.Unlock()
-	for _, entry := range b.Entries {
-		entry.Completion.FinishOne()
 	}
 }

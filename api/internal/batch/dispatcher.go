@@ -25,6 +25,7 @@ type Retry int
 const (
 	RetryWaiting    Retry = iota + 1 // alone in a wait slot, or with others without waiting for locks
 	RetrySeparately                  // one call per entry
+	RetryDetached                    // each entry like RetryWaiting, while the later entries of its key go ahead
 )
 
 // Handler connects a Dispatcher to the database. Send and CanJoin are required.
@@ -127,12 +128,14 @@ func (d *Dispatcher[W]) Flush(batches []*Batch[W]) {
 	}
 }
 
-// settle finishes the batches of a call or starts their retry, except for those with RetryWaiting, which it returns.
+// settle finishes the batches of a call or starts their retry, except for those that must wait for a lock, which it returns.
 func (d *Dispatcher[W]) settle(deadline time.Time, batches []*Batch[W], retry map[*Batch[W]]Retry) (locked []*Batch[W]) {
 	for _, b := range batches {
 		switch retry[b] {
 		case RetryWaiting:
 			locked = append(locked, b)
+		case RetryDetached:
+			locked = append(locked, d.detach(b)...)
 		case RetrySeparately:
 			d.retryLater(deadline, RetrySeparately, b)
 		default:
@@ -239,8 +242,7 @@ func (d *Dispatcher[W]) sendWaiting(b *Batch[W]) bool {
 }
 
 func (d *Dispatcher[W]) sendSeparately(b *Batch[W]) {
-	for i, entry := range b.Entries {
-		one := &Batch[W]{Key: b.Key, Entries: b.Entries[i : i+1], Items: entry.Items, Bytes: entry.Bytes}
+	for _, one := range b.split() {
 		retry, err := d.handler.Send([]*Batch[W]{one}, true)
 		if err == nil && retry[one] != 0 { // Send may have corrected an assumption
 			retry, err = d.handler.Send([]*Batch[W]{one}, true)

@@ -61,7 +61,16 @@ type Batch[W any] struct {
 	Items   int
 	Bytes   int
 
-	queue *keyQueue[W]
+	queue *keyQueue[W] // nil if the batch does not hold back the later entries of its key
+}
+
+// split returns a batch for each entry.
+func (b *Batch[W]) split() []*Batch[W] {
+	batches := make([]*Batch[W], len(b.Entries))
+	for i, entry := range b.Entries {
+		batches[i] = &Batch[W]{Key: b.Key, Entries: b.Entries[i : i+1], Items: entry.Items, Bytes: entry.Bytes}
+	}
+	return batches
 }
 
 // Fail sets the error of every entry.

@@ -141,8 +141,12 @@ func AppendHeaders[T ~string | ~[]byte](out []byte, text T) []byte {
 }
 
 // ReferencedPartition returns the partition that the reference of a pushed message names. Each priority has its own
-// partitions, which can have the same id at the same offset, so Default alone would not tell them apart.
-func ReferencedPartition(partition, priority string, at wire.JobPosition) string {
+// partitions, which can have the same id at the same offset, so Default alone would not tell them apart. So can the
+// partitions for jobs with an id of their own, for which the database has reported the name to use.
+func ReferencedPartition(partition, priority string, at wire.JobPosition, reported *string) string {
+	if reported != nil {
+		return *reported
+	}
 	if at <= 0 || priority != "high" && priority != "low" {
 		return partition
 	}

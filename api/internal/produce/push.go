@@ -71,3 +71,9 @@ func recordFailures(entries []*pushEntry, describe func(error) *wire.Error) erro
 	}
 	return first
 }
+
+// SuspendPushes starts no shared call until resume is called, and queued counts the requests' groups that wait for one. They
+// let tests build a batch.
+func (p *Producer) SuspendPushes() (queued func() int, resume func()) {
+	return func() int { return len(p.pushes.Waiting()) }, p.pushes.Suspend()
+}

@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"regent.local/regent/api/internal/batch"
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
@@ -184,6 +186,8 @@ func (p *Producer) applyRows(batches []*pushBatch, slots [][]*result, encrypted 
 		}
 		b := batches[row.Grp]
 		switch {
+		case row.Status == "busy" && waitsForID(row, b):
+			retry[b] = batch.RetryDetached
 		case row.Status == "busy":
 			retry[b] = batch.RetryWaiting
 		case row.Status == "failed" && row.Code != nil && *row.Code == "QN409":
@@ -203,6 +207,13 @@ func (p *Producer) applyRows(batches []*pushBatch, slots [][]*result, encrypted 
 		}
 	}
 	return retry, nil
+}
+
+// waitsForID reports whether a batch is busy because an open transaction has a job's id, and has no order to keep. Its
+// other requests, and the later ones, then need not wait.
+func waitsForID(row *db.PushRow, b *pushBatch) bool {
+	isSpread := row.Items != nil
+	return isSpread && codec.Deref(row.Code) == "55P03" && !slices.ContainsFunc(pendingItems(b), (*pushItem).hasKey)
 }
 
 // rowError returns the error of a rejected group as if the database had raised it.
@@ -235,9 +246,9 @@ func applyRow(row *db.PushRow, into []*result) bool {
 			return false
 		}
 		if duplicate {
-			*into[at] = result{row.ItemIds[k], pushDuplicate, wire.AtOffset(row.ItemOffsets[k])}
+			*into[at] = result{row.ItemIds[k], pushDuplicate, wire.AtOffset(row.ItemOffsets[k]), row.ReferencedPartition}
 		} else {
-			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued, wire.AtOffset(row.BaseOffset + int64(k))}
+			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued, wire.AtOffset(row.BaseOffset + int64(k)), row.ReferencedPartition}
 		}
 	}
 	return true

@@ -15,6 +15,7 @@ type result struct {
 	id     uuid.UUID
 	status pushStatus
 	at     wire.JobPosition
+	in     *string // the partition, if the reference must name it
 }
 
 type pushStatus uint8
@@ -112,7 +113,7 @@ func (item *pushItem) render(out []byte, index int) []byte {
 	out = append(out, v.status.String()...)
 	out = append(out, '"')
 	g := item.group
-	partition := codec.ReferencedPartition(g.partition, priorities[item.rank], v.at)
+	partition := codec.ReferencedPartition(g.partition, priorities[item.rank], v.at, v.in)
 	switch {
 	case v.status == pushFailed:
 		out = append(out, `,"error":`...)

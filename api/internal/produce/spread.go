@@ -19,7 +19,8 @@ const maxSpreadQueues = 100_000
 //
 // A batch that waits for a locked partition holds back all later entries with its key in the batcher, so entries that go
 // to other spread partitions get other keys. If the queue is no longer spread, concurrent requests may be stored in
-// another order than they arrived in, until the next result says so.
+// another order than they arrived in, until the next result says so. The ids of a task's jobs usually select no partition, so
+// a batch that waits for one of them is detached instead; see waitsForID.
 type spreadQueues struct {
 	mu      sync.Mutex
 	queues  map[ident.QueueKey]struct{}
@@ -75,6 +76,11 @@ func (s *spreadQueues) separate(entries []*pushEntry) {
 	}
 }
 
+// hasKey reports whether a message key may select the partition of an item, whose order then matters.
+func (item *pushItem) hasKey() bool {
+	return item.key != nil || strings.Contains(codec.Deref(item.headers), "regent-kafka-key")
+}
+
 // targetsOf returns the partitions that distinguish an entry's key, or none for the common key of its queue.
 func (s *spreadQueues) targetsOf(entry *pushEntry) targets {
 	s.mu.Lock()
@@ -84,7 +90,7 @@ func (s *spreadQueues) targetsOf(entry *pushEntry) targets {
 	var all targets
 	for _, at := range entry.Work.items {
 		switch item := &entry.Work.request.items[at]; {
-		case item.key != nil || strings.Contains(codec.Deref(item.headers), "regent-kafka-key"):
+		case item.hasKey():
 			return 0
 		case item.id != nil && isGeneratedFor(entry.Key.Queue, *item.id):
 			all |= reservedTargets

@@ -110,6 +110,6 @@ func (r *operation) render(out []byte, index int) []byte {
 	if r.row.Duplicate {
 		out = append(out, `,"duplicate":true`...)
 	}
-	partition := codec.ReferencedPartition(r.push.partition, r.priority, at)
+	partition := codec.ReferencedPartition(r.push.partition, r.priority, at, r.row.ReferencedPartition)
 	return append(wire.AppendReference(append(out, `,"reference":"`...), r.push.queue, partition, id, at), `"}`...)
 }

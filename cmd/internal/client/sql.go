@@ -182,7 +182,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 	for i, r := range rows {
 		results[i] = PushResult{Status: r.Status, TransactionID: r.TransactionID}
 		if r.Offset != nil {
-			results[i].Reference = wire.Reference(arg.Queue, items[i].Partition, r.TransactionID, wire.AtOffset(*r.Offset))
+			results[i].Reference = wire.Reference(arg.Queue, r.Partition, r.TransactionID, wire.AtOffset(*r.Offset))
 		}
 	}
 	return results, CheckResultCount(len(items), len(results))

@@ -14,11 +14,13 @@ SELECT
     NULL::uuid[] AS item_ids,
     NULL::bigint[] AS item_offsets,
     NULL::text AS code,
-    NULL::text AS error
+    NULL::text AS error,
+    NULL::text AS referenced_partition
 WHERE false;
 COMMENT ON VIEW queen.push_row IS
 'A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions '
-'in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k.';
+'in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k. '
+'A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition.';
 
 CREATE OR REPLACE VIEW queen.pushed_message AS
 SELECT
@@ -102,7 +104,8 @@ SELECT
     NULL::bigint AS "offset",
     false AS lease_released,
     false AS dlq,
-    false AS noop
+    false AS noop,
+    NULL::text AS referenced_partition
 WHERE false;
 COMMENT ON VIEW queen.transaction_row IS
 'The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats '

@@ -9,7 +9,23 @@ SELECT
     NULL::integer AS last_item,
     NULL::integer AS dedup_window_seconds,
     NULL::boolean AS encrypted,
-    NULL::bigint AS nonce
+    NULL::bigint AS nonce,
+    NULL::uuid AS task_id        -- the id of its queue, if that has or awaits a task
+WHERE false;
+
+-- An item of a push whose id has a row in job_ids.
+CREATE OR REPLACE VIEW queen._own_id AS
+SELECT
+    NULL::integer AS grp,
+    NULL::integer AS position,   -- in the group, from 0
+    NULL::uuid AS queue_id,
+    NULL::uuid AS hash,
+    NULL::bigint AS scope,
+    NULL::timestamptz AS since,  -- as _window_start
+    -- Where the job is about to be stored, if that is known.
+    NULL::timestamptz AS stored_at,
+    NULL::uuid AS partition_id,
+    NULL::bigint AS at
 WHERE false;
 
 -- A group with the end of its partition, as read under the lock.
@@ -105,5 +121,6 @@ SELECT
     NULL::uuid AS message_id,
     NULL::text AS transaction_id,
     NULL::timestamptz AS created_at,
-    NULL::boolean AS is_task
+    NULL::boolean AS is_task,
+    NULL::text AS referenced_partition -- as in push_row
 WHERE false;

@@ -9,6 +9,7 @@
  *                            any other, ordered  with neither             being unlocked       spread_locks.sql
  *   reserved   1996 to 1999  unordered           with a generated id      a digit of the id    reserved_partitions.sql
  *   pooled     2000 to 2255  unordered           without a key or an id   being unlocked       pooled_partitions.sql
+ *   id pool    2400 to 2655  unordered, a task   with any other id        being unlocked       id_pool.sql
  *
  * An unordered queue has each kind once more for each of the other priorities, as Default-high-N and Default-low-N. Inside
  * a push, the number of such a partition is N plus the *base* of its priority, 3000 or 6000. Stored data depends on these
@@ -52,6 +53,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 1996
 $$;
 
+-- Reports whether a partition's number is that of a hashed or numbered one. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_hashed(p_number integer) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_number % 3000 < queen._first_reserved()
+$$;
+
 CREATE OR REPLACE FUNCTION queen._is_reserved(p_partition text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_partition COLLATE "C" ~ '^Default(-high|-low)?-199[6-9]$'
@@ -67,15 +74,27 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 2255
 $$;
 
--- Reports whether a name is that of a pooled partition of the priority with this base. The function is inlined, and its
--- range can bound an index scan. A push tests each partition that it passes over, which a regular expression would make
--- several times as expensive.
+-- The functions for pools take a base, which is that of a priority for its first pool, and this much more for its id pool.
+CREATE OR REPLACE FUNCTION queen._id_pool_shift() RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 400
+$$;
+
+-- Reports whether a name is that of a partition in the pool with this base. The function is inlined, and its range can bound
+-- an index scan. A push tests each partition that it passes over, which a regular expression would make several times as
+-- expensive.
 CREATE OR REPLACE FUNCTION queen._is_pooled(p_partition text, p_base integer) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT p_partition COLLATE "C" >= queen._spread_name(p_base + queen._first_pooled())
         AND p_partition COLLATE "C" <= queen._spread_name(p_base + queen._last_pooled())
         AND p_partition COLLATE "C" LIKE '%-____'
         AND rtrim(p_partition COLLATE "C", '0123456789') = ANY ('{Default-,Default-high-,Default-low-}')
+$$;
+
+-- Reports whether a name is that of a partition in the id pool of any priority. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_in_id_pool(p_partition text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_partition COLLATE "C" ~ '^Default(-high|-low)?-2([45][0-9]{2}|6[0-4][0-9]|65[0-5])$'
 $$;
 
 -- Returns the partitions of a queue that have a name of _spread_name. The function is inlined.

@@ -10,11 +10,18 @@ CREATE OR REPLACE FUNCTION queen._one_number(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_number integer := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered,
-        CASE WHEN NOT r_queue.ordered THEN r_queue.name END);
+    v_number integer;
     v_base integer;
     v_setting text;
 BEGIN
+    -- Most jobs have a generated id, and this part of _message_number is much cheaper to set up than all of it.
+    IF NOT r_queue.ordered AND p_key IS NULL AND queen._looks_generated(p_id) THEN
+        v_number := queen._reserved_number(r_queue.name, p_id);
+    END IF;
+    IF v_number IS NULL THEN
+        v_number := queen._message_number(p_id, p_key, p_headers, r_queue.spread, r_queue.numbered,
+            CASE WHEN NOT r_queue.ordered THEN r_queue.name END);
+    END IF;
     IF r_queue.ordered THEN
         IF v_number IS NULL THEN
             v_number := (queen._free_numbers(r_queue, p_nonce, 1, true))[1];

@@ -87,9 +87,12 @@ DECLARE
 BEGIN
     RETURN ARRAY(
         SELECT ROW(g.i - 1, p.id, v_ends[g.i] - p_counts[g.i] + 1, v_ends[g.i], q.dedup_window_seconds,
-            q.encryption_enabled, p_nonces[g.i])::queen._push_group
+            q.encryption_enabled, p_nonces[g.i], q.task_id)::queen._push_group
         FROM (SELECT generate_series(1, cardinality(p_queues)) AS i) g
-        LEFT JOIN LATERAL queen._named_queue(p_tenant_id, p_queues[g.i]) q ON true
+        LEFT JOIN LATERAL (
+            SELECT x.id, x.dedup_window_seconds, x.encryption_enabled, CASE WHEN x.records_completions OR x.awaits_task THEN x.id END AS task_id
+            FROM queen.queues x WHERE x.tenant_id = p_tenant_id AND x.name = p_queues[g.i] AND x.deleted_at IS NULL
+            OFFSET 0) q ON true
         LEFT JOIN LATERAL queen._named_partition(q.id, p_partitions[g.i]) p ON true
         ORDER BY p.id, g.i);
 END $$;

@@ -4,7 +4,7 @@
 -- transactions that are open at the same time.
 
 /*
- * Returns the number of the pooled partition that this transaction holds in a queue for the priority with p_base, after
+ * Returns the number of the pooled partition that this transaction holds in the pool of a queue with p_base, after
  * taking one if necessary. A setting of the transaction remembers it; a rollback to a savepoint undoes the setting
  * together with the lock. If no partition can be taken, the nonce chooses one for the caller to wait for.
  *
@@ -22,7 +22,7 @@ BEGIN
     IF v_number IS NOT NULL THEN
         RETURN v_number;
     ELSIF current_setting('transaction_isolation') = 'read committed' THEN
-        SELECT p_base + right(p.name, 4)::integer INTO v_number FROM queen.log_partitions p
+        SELECT queen._base_of(p_base) + right(p.name, 4)::integer INTO v_number FROM queen.log_partitions p
         WHERE p.queue_id = r_queue.id AND queen._is_pooled(p.name, p_base)
         ORDER BY p.name LIMIT 1 FOR NO KEY UPDATE SKIP LOCKED;
     END IF;
@@ -92,7 +92,7 @@ DECLARE
     r_queue queen._spread_queue;
     v_name text := queen._partition_name(p_partition_id);
     v_base integer := CASE WHEN queen._is_default_or_spread(v_name) AND v_name <> 'Default'
-        THEN queen._base_of(queen._number_of(v_name)) END;
+        THEN queen._base_of(queen._number_of(v_name)) + CASE WHEN queen._is_in_id_pool(v_name) THEN queen._id_pool_shift() ELSE 0 END END;
 BEGIN
     SELECT q.id, q.tenant_id, q.name, queen._spread_width(q.spread_partitions, q.ordered), 0, q.ordered INTO r_queue
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id

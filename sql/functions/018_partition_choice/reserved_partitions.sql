@@ -1,6 +1,6 @@
 /*
  * A job that has no id still needs one over HTTP and as a timer, so that a repeated request stores it once. That id must
- * always select the same partition, but not one that an application's transaction holds because of an id of its own.
+ * always select the same partition, but not one that an application's transaction holds.
  * An unordered queue therefore reserves Default-1996 to Default-1999 for generated ids.
  *
  * Such an id is recognized by its text, so it takes the same way through the servers and spools of every release. It is a
@@ -12,6 +12,12 @@
 CREATE OR REPLACE FUNCTION queen._queue_digits(p_queue text) RETURNS text
 LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT left(encode(sha256(convert_to(p_queue, 'UTF8')), 'hex'), 3)
+$$;
+
+-- Reports whether an id has the form of a generated one, for whichever queue. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._looks_generated(p_id text) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT p_id COLLATE "C" LIKE '0_______-____-8___-____-____________'
 $$;
 
 -- Returns a generated id for a job of a queue.
@@ -32,28 +38,4 @@ BEGIN
     RETURN CASE WHEN p_id COLLATE "C" LIKE '0_______-____-8___-____-_________' || queen._queue_digits(p_queue)
         AND (replace(p_id COLLATE "C", '-', '') < lpad(to_hex(pg_sequence_last_value('queen.reserved_ids_from')), 12, '0')) IS NOT TRUE
         THEN queen._first_reserved() - 1 + nullif(strpos('89ab', substr(p_id COLLATE "C", 20, 1)), 0) END;
-END $$;
-
-/*
- * If a push has both reserved partitions and others, creates and locks the others. It may have to wait for them, and must
- * not hold a reserved one meanwhile.
- *
- * Locks:     as _provision and _lock_partitions.
- */
-CREATE OR REPLACE FUNCTION queen._lock_unreserved_first(p_queues text[], p_partitions text[], p_tenant_id uuid) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_queues text[];
-    v_partitions text[];
-BEGIN
-    FOR i IN 1..cardinality(p_partitions) LOOP
-        CONTINUE WHEN queen._is_reserved(p_partitions[i]);
-        v_queues := array_append(v_queues, p_queues[i]);
-        v_partitions := array_append(v_partitions, p_partitions[i]);
-    END LOOP;
-    IF cardinality(v_partitions) < cardinality(p_partitions) THEN
-        PERFORM queen._provision(v_queues, v_partitions, p_tenant_id)
-        WHERE array_position(queen._partition_ids(v_queues, v_partitions, p_tenant_id), NULL) IS NOT NULL;
-        PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), false);
-    END IF;
 END $$;

@@ -122,7 +122,7 @@ END $$;
 
 /*
  * Returns the partition numbers of the p_count items that follow the first p_skip. A message goes by its key, or else
- * by its transaction id. The others are dealt evenly among _free_numbers, and in ascending order of partitions, so that
+ * by its transaction id or to the id pool. The others are dealt evenly among _free_numbers, and in ascending order of partitions, so that
  * a server can match them to the rows of log_find_pushes_v2.
  *
  * Locks:     as _free_numbers.
@@ -152,6 +152,9 @@ BEGIN
         CONTINUE WHEN v_base = 0;
         v_numbers[i] := coalesce(v_numbers[i] + v_base, queen._lock_pooled(r_queue, p_nonce, v_base));
     END LOOP;
+    IF p_ids IS NOT NULL AND NOT r_queue.ordered THEN
+        v_numbers := queen._pool_own_ids(r_queue, v_numbers, p_skip, p_ids, p_keys, p_nonce);
+    END IF;
     v_unplaced := array_positions(v_numbers, NULL);
     IF v_unplaced = '{}' THEN
         RETURN v_numbers;

@@ -2,13 +2,14 @@
  * Stores groups of messages without their duplicates. Returns a row for each segment, and one for the duplicates of
  * each group. p_partition_tids has the locked row of each group's partition, or NULL to leave the group out. No
  * partition may occur twice. For p_message_ids, see _push_groups. p_max_times has, for each item, the max_time of
- * a segment that begins with it.
+ * a segment that begins with it. p_own is the result of _own_ids. With p_skip_locked, the result is NULL and nothing is
+ * stored if another transaction has one of those ids.
  *
  * A timestamp is never below the transaction's start, the previous segment, the newest clock mark or _clock_floor, so
  * a clock that steps back cannot undercut a safe time or a scan watermark. The groups are a microsecond apart, because
  * a search can resume only between partitions with different timestamps.
  *
- * Locks:     the caller must have locked the partition rows in an earlier statement.
+ * Locks:     the caller must have locked the partition rows in an earlier statement. Then as _claim_ids.
  * Bounds:    one or two index lookups per group, and as _find_stored and _write_segments.
  * Raises:    23505 above READ COMMITTED if another transaction took the offsets.
  */
@@ -22,7 +23,9 @@ CREATE OR REPLACE FUNCTION queen._append(
     p_producer_subs text[],
     p_message_ids uuid[] DEFAULT NULL,
     p_headers text[] DEFAULT NULL,
-    p_max_times bigint[] DEFAULT NULL
+    p_max_times bigint[] DEFAULT NULL,
+    p_own queen._own_id[] DEFAULT NULL,
+    p_skip_locked boolean DEFAULT false
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -65,6 +68,11 @@ BEGIN
             v_stored := queen._find_stored(v_groups, p_ids);
             EXIT;
         END LOOP;
+    END IF;
+    IF p_own IS NOT NULL THEN
+        RETURN queen._write_with_ids(v_groups, p_own, p_skip_locked, v_stored, p_payloads, p_ids, p_keys, p_trace_ids,
+            p_producer_subs, p_message_ids, p_headers);
+    ELSIF p_ids IS NOT NULL AND p_message_ids IS NULL THEN
         IF v_stored IS NOT NULL OR cardinality(p_ids) > cardinality(v_groups) AND queen._has_repeats(p_ids) THEN
             RETURN queen._write_without_duplicates(v_groups, v_stored, p_payloads, p_ids, p_keys, p_trace_ids,
                 p_producer_subs, p_headers);

@@ -1,12 +1,12 @@
 /*
  * The short path of _push_partition for one unencrypted message. The comments of _lock_pooled, _append and
  * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
- * message may be a duplicate, and above READ COMMITTED.
+ * message may be a duplicate, if the clock has stepped back, and above READ COMMITTED.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
  * therefore nested, so that a push reaches few operators.
  *
- * Locks:     one partition, as log_push_v1.
+ * Locks:     one partition and one id, as log_push_v1.
  */
 CREATE OR REPLACE FUNCTION queen._append_one(
     p_tenant_id uuid, p_queue text, p_partition text, p_payload text, p_id text, p_key text, p_headers text,
@@ -22,13 +22,17 @@ DECLARE
     v_ordered boolean;
     v_number integer; -- of a spread partition
     v_is_task boolean;
+    v_awaits_task boolean;
+    v_recorded_from timestamptz;
+    v_is_own boolean; -- the id needs a row in job_ids
+    v_id_hash uuid;
+    v_referenced text;
     r_pooled queen._appended;
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
     v_offset bigint;
     v_stamp timestamptz;
-    v_mark timestamptz;
     v_cum bigint;
     v_high text COLLATE "C";
     v_id_base uuid;
@@ -38,26 +42,46 @@ DECLARE
     v_out_of_order boolean;
     v_bytes bigint;
 BEGIN
-    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions
-    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task FROM queen.queues q
+    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions,
+        q.awaits_task, q.ids_recorded_from
+    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_awaits_task, v_recorded_from
+    FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN NULL;
-    ELSIF v_ever_spread THEN
-        IF NOT v_ordered AND coalesce(p_id, p_key, p_producer_sub) IS NULL AND p_trace_id IS NULL THEN
-            IF p_partition = 'Default' AND (strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
-                r_pooled := queen._append_pooled(v_queue_id, p_payload, p_headers, coalesce(p_nonce, queen._draw_nonce()));
-                IF r_pooled.at IS NOT NULL THEN
-                    r_pooled.is_task := v_is_task;
-                    RETURN r_pooled;
+    ELSIF p_nonce IS NULL THEN
+        p_nonce := queen._draw_nonce();
+    END IF;
+    IF v_ever_spread THEN
+        IF p_partition = 'Default' THEN
+            IF NOT v_ordered AND coalesce(p_id, p_key, p_producer_sub) IS NULL AND p_trace_id IS NULL THEN
+                IF (strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
+                    r_pooled := queen._append_pooled(v_queue_id, p_payload, p_headers, p_nonce);
+                    IF r_pooled.at IS NOT NULL THEN
+                        r_pooled.is_task := v_is_task;
+                        RETURN r_pooled;
+                    END IF;
                 END IF;
             END IF;
+            IF NOT v_ordered OR v_spread + v_numbered > 0 THEN
+                p_nonce := p_nonce & queen._max_nonce();
+                v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
+                    v_numbered, v_ordered), p_id, p_key, p_headers, p_nonce);
+                p_partition := queen._spread_name(v_number);
+            END IF;
         END IF;
-        IF p_partition = 'Default' AND (NOT v_ordered OR v_spread + v_numbered > 0) THEN
-            p_nonce := coalesce(p_nonce, queen._draw_nonce()) & queen._max_nonce();
-            v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),
-                v_numbered, v_ordered), p_id, p_key, p_headers, p_nonce);
-            p_partition := queen._spread_name(v_number);
+    END IF;
+    IF (v_is_task OR v_awaits_task) AND p_id IS NOT NULL THEN -- as _own_ids and _pool_own_ids
+        IF v_number IS NULL THEN
+            v_is_own := NOT queen._looks_generated(p_id);
+        ELSIF queen._is_hashed(v_number) THEN
+            v_is_own := true;
+            IF v_is_task AND NOT v_ordered AND p_key IS NULL AND queen._pools_ids(v_recorded_from, v_window) THEN
+                v_number := queen._lock_pooled(ROW(v_queue_id, p_tenant_id, p_queue, NULL, 0, false), p_nonce,
+                    queen._base_of(v_number) + queen._id_pool_shift());
+                p_partition := queen._spread_name(v_number);
+                v_referenced := p_partition;
+            END IF;
         END IF;
     END IF;
     -- The lookup is that of _named_partition.
@@ -82,10 +106,15 @@ BEGIN
     SELECT t.high INTO v_high FROM queen.log_txns t
     WHERE t.partition_id = r_partition.id AND t.base_offset >= greatest(r_partition.txns_start, v_tail)
     ORDER BY t.base_offset DESC LIMIT 1;
-    SELECT m.marked_at INTO v_mark FROM queen.clock_marks m WHERE m.marked_at > now() ORDER BY 1 DESC LIMIT 1;
-    v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(), v_mark,
-        greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
-    v_id_base := queen._id_base(v_stamp, coalesce(p_nonce, queen._draw_nonce()) + coalesce(v_number, 0));
+    v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(), greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
+    PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
+    IF FOUND THEN
+        RETURN NULL;
+    END IF;
+    IF v_number IS NOT NULL THEN
+        p_nonce := p_nonce + v_number;
+    END IF;
+    v_id_base := queen._id_base(v_stamp, p_nonce);
     IF p_id IS NULL THEN
         v_id := v_id_base;
         v_prefix := v_id;
@@ -95,10 +124,18 @@ BEGIN
     END IF;
     v_hash := hashtextextended(v_id, queen._id_seed(r_partition.id));
     v_offset := greatest(r_partition.last_offset, v_offset) + 1;
+    IF v_is_own THEN
+        v_id_hash := queen._id_hash(v_queue_id, p_id);
+        IF NOT queen._insert_one_id(v_id_hash, queen._id_scope(r_partition.id, CASE WHEN p_partition = 'Default' THEN 0 ELSE queen._base_of(v_number) END,
+            p_key), v_queue_id, r_partition.id, v_offset, v_stamp, p_skip_locked) THEN
+            RETURN NULL;
+        END IF;
+    END IF;
     IF v_prefix <= coalesce(v_high, '') THEN
         v_out_of_order := queen._write_one_hash(r_partition.id, r_partition.txns_start, v_prefix, v_hash, v_id_base,
             v_offset, v_window > 0 AND p_id IS NOT NULL);
         IF v_out_of_order IS NULL THEN
+            DELETE FROM queen.job_ids k WHERE v_is_own AND k.hash = v_id_hash AND k.partition_id = r_partition.id AND k."offset" = v_offset;
             RETURN NULL;
         END IF;
     END IF;
@@ -122,5 +159,5 @@ BEGIN
        OR v_stamp > r_partition.last_write_at + interval '1 second' THEN
         PERFORM queen._record_head(r_partition.id, v_offset, v_stamp, v_cum);
     END IF;
-    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_stamp, v_is_task)::queen._appended;
+    RETURN ROW(r_partition.id, r_partition.name, v_offset, v_id_base, v_id, v_stamp, v_is_task, v_referenced)::queen._appended;
 END $$;

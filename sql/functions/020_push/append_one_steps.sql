@@ -36,6 +36,34 @@ BEGIN
     RETURN v_out_of_order;
 END $$;
 
+/*
+ * Does what _claim_ids does for one new id. Returns false, having changed nothing, if the id has a row or is busy.
+ *
+ * Locks:     the new row.
+ */
+CREATE OR REPLACE FUNCTION queen._insert_one_id(
+    p_hash uuid, p_scope bigint, p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_skip_locked boolean
+) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+    v_inserted boolean;
+BEGIN
+    IF p_skip_locked THEN
+        BEGIN
+            v_timeout := queen._limit_lock_wait('1ms');
+            v_inserted := queen._insert_one_id(p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp, false);
+            v_timeout := set_config('lock_timeout', v_timeout, true);
+            RETURN v_inserted;
+        EXCEPTION WHEN lock_not_available THEN
+            RETURN false;
+        END;
+    END IF;
+    INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, stored_at, partition_id, "offset")
+    VALUES (p_hash, p_scope, p_queue_id, p_stamp, p_stamp, p_partition_id, p_offset) ON CONFLICT DO NOTHING;
+    RETURN FOUND;
+END $$;
+
 -- Updates the row of a partition after a push of one message, as _write_segments does. The caller holds the row.
 CREATE OR REPLACE FUNCTION queen._record_head(p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_cum bigint)
 RETURNS void

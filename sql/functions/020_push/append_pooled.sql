@@ -75,5 +75,5 @@ BEGIN
     IF v_written_at IS NULL OR v_stamp - v_written_at > interval '1 second' THEN
         PERFORM queen._record_head(v_partition_id, v_offset, v_stamp, v_cum);
     END IF;
-    RETURN ROW(v_partition_id, v_name, v_offset, v_id_base, v_id, v_stamp, NULL)::queen._appended;
+    RETURN ROW(v_partition_id, v_name, v_offset, v_id_base, v_id, v_stamp, NULL, NULL)::queen._appended;
 END $$;

@@ -11,7 +11,7 @@
  * p_sealed, any payload shaped like an envelope counts as one.
  *
  * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE. Before
- *            them, without waiting, those of _free_numbers.
+ *            them, without waiting, those of _free_numbers and _pool_own_ids. After them, as _claim_ids.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
  * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, and as
  *            _check_priorities; 40001 if a partition is deleted concurrently; QN503 if the call has been abandoned.
@@ -59,7 +59,7 @@ BEGIN
         ELSE
             RETURN NEXT ROW(0, 'queued', r_appended.partition_id, r_appended.at, r_appended.message_id, r_appended.created_at,
                 1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
-                NULL)::queen.push_row;
+                NULL, r_appended.referenced_partition)::queen.push_row;
         END IF;
     ELSE
         v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,

@@ -2,7 +2,8 @@
 -- and errors are those of log_push_v1. Timers pass p_message_ids and a transaction id for every message: the messages
 -- are then stored under those ids, which must end in 20 zero bits, and are not deduplicated.
 -- A restore passes an empty array, which only disables deduplication. p_is_spread marks the parts of spread groups. A
--- group is stored entirely or not at all, so with p_skip_locked one unavailable part makes the whole call busy.
+-- group is stored entirely or not at all, so with p_skip_locked one unavailable part makes the whole call busy, and so
+-- does a locked id. p_is_chosen is for _own_ids, if it differs from p_is_spread.
 CREATE OR REPLACE FUNCTION queen._push_groups(
     p_queues text[],
     p_partitions text[],
@@ -19,7 +20,8 @@ CREATE OR REPLACE FUNCTION queen._push_groups(
     p_message_ids uuid[] DEFAULT NULL,
     p_headers text[] DEFAULT NULL,
     p_is_spread boolean[] DEFAULT NULL,
-    p_of_timers boolean DEFAULT false
+    p_of_timers boolean DEFAULT false,
+    p_is_chosen boolean[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -31,6 +33,9 @@ DECLARE
     v_tids tid[];
     v_busy uuid[];
     v_previous uuid;
+    v_task_id uuid; -- of any group
+    v_own queen._own_id[];
+    v_appended queen.push_row[];
     v_i integer;
 BEGIN
     IF v_resolved[cardinality(v_resolved)].partition_id IS NULL THEN
@@ -55,6 +60,7 @@ BEGIN
                 CONTINUE;
             END IF;
         END IF;
+        v_task_id := coalesce(v_task_id, r_group.task_id);
         IF r_group.partition_id = v_previous THEN
             v_later := array_append(v_later, r_group);
         ELSE
@@ -69,15 +75,28 @@ BEGIN
     IF p_is_spread IS NOT NULL THEN
         v_tids := queen._all_parts_or_none(v_groups, v_later, v_tids, p_is_spread);
     END IF;
-    v_rows := v_rows || queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
-        p_message_ids, p_headers);
+    IF v_task_id IS NOT NULL AND p_ids IS NOT NULL THEN
+        v_own := queen._own_ids(v_groups || v_later, p_partitions, coalesce(p_is_chosen, p_is_spread), p_ids, p_keys, p_message_ids IS NULL);
+    END IF;
+    -- The ids of several passes are claimed together, so that they are locked in order, and no later pass has to wait.
+    IF v_own IS NOT NULL AND v_later IS NOT NULL THEN
+        IF queen._claim_ids(v_own, p_skip_locked) = 'busy' THEN
+            RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
+        END IF;
+    END IF;
+    v_appended := queen._append(v_groups, v_tids, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
+        p_message_ids, p_headers, NULL, v_own, p_skip_locked);
+    IF v_appended IS NULL THEN
+        RETURN v_rows || queen._busy_id_rows(v_groups || v_later, v_own);
+    END IF;
+    v_rows := v_rows || v_appended;
     FOREACH v_i IN ARRAY array_positions(v_tids, NULL) LOOP
         v_rows := array_append(v_rows, queen._unstored_row(v_groups[v_i].grp, 'busy'));
         v_busy := array_append(v_busy, v_groups[v_i].partition_id);
     END LOOP;
     IF v_later IS NOT NULL THEN
         RETURN v_rows || queen._push_later_groups(v_later, v_busy, p_payloads, p_ids, p_keys, p_trace_ids,
-            p_producer_subs, p_message_ids, p_headers);
+            p_producer_subs, p_message_ids, p_headers, v_own);
     END IF;
     RETURN v_rows;
 END $$;
@@ -104,5 +123,21 @@ LANGUAGE sql IMMUTABLE AS $$
         CASE p_encrypted
             WHEN true THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
             WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
-        END)::queen.push_row
+        END, NULL)::queen.push_row
 $$;
+
+-- Returns the result for the groups of a call that has met a locked id. Those that may have it come first, and have a code.
+CREATE OR REPLACE FUNCTION queen._busy_id_rows(p_groups queen._push_group[], p_own queen._own_id[]) RETURNS queen.push_row[]
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    r_row queen.push_row := queen._unstored_row(NULL, 'busy');
+    v_rows queen.push_row[];
+BEGIN
+    FOR r_row.grp, r_row.code IN
+        SELECT u.grp, max(u.code) FROM (SELECT g.grp, NULL FROM unnest(p_groups) g UNION ALL SELECT o.grp, '55P03' FROM unnest(p_own) o) u (grp, code)
+        GROUP BY 1 ORDER BY 2, 1
+    LOOP
+        v_rows := array_append(v_rows, r_row);
+    END LOOP;
+    RETURN v_rows;
+END $$;

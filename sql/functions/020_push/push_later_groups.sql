@@ -4,7 +4,7 @@
  * some work for every element of its arrays. Groups of the partitions in p_busy are busy too: trying the lock again
  * could let them overtake an earlier group.
  *
- * Locks:     the caller holds the other partitions.
+ * Locks:     the caller holds the other partitions, and has claimed the ids in p_own.
  */
 CREATE OR REPLACE FUNCTION queen._push_later_groups(
     p_groups queen._push_group[],
@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen._push_later_groups(
     p_trace_ids text[],
     p_producer_subs text[],
     p_message_ids uuid[],
-    p_headers text[]
+    p_headers text[],
+    p_own queen._own_id[]
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -57,7 +58,7 @@ BEGIN
             queen._pick(p_trace_ids, v_items), queen._pick(p_producer_subs, v_items),
             CASE WHEN p_message_ids <> '{}' THEN ARRAY(SELECT p_message_ids[i + 1] FROM unnest(v_items) i)
                 ELSE p_message_ids END,
-            queen._pick(p_headers, v_items))
+            queen._pick(p_headers, v_items), NULL, p_own)
         LOOP
             v_rows := array_append(v_rows, r_row);
         END LOOP;

@@ -22,12 +22,13 @@ DECLARE
     v_sealed boolean[];
     v_part integer;
     v_first integer;
+    v_name text;
     v_unstored integer[] := '{}';
 BEGIN
     IF v_items IS NULL THEN
         RETURN '{}';
     ELSIF p_skip_locked IS NOT TRUE AND cardinality(r_spread.partitions) > 1 THEN
-        PERFORM queen._lock_unreserved_first(r_spread.queues, r_spread.partitions, p_tenant_id);
+        PERFORM queen._lock_before_reserved(r_spread, p_ids, p_keys, p_tenant_id);
     END IF;
     FOREACH v_part IN ARRAY r_spread.origins LOOP
         v_sealed := array_append(v_sealed, p_sealed[v_part + 1]);
@@ -49,9 +50,42 @@ BEGIN
         ELSIF r_spread.is_spread[v_part] THEN
             r_row.items := ARRAY(SELECT v_positions[v_starts[v_part] + k + 1] FROM unnest(r_row.items) k);
         END IF;
+        IF r_spread.is_spread[v_part] AND r_row.partition_id IS NOT NULL THEN
+            v_name := CASE WHEN r_row.status = 'queued' THEN r_spread.partitions[v_part] ELSE queen._partition_name(r_row.partition_id) END;
+            r_row.referenced_partition := CASE WHEN queen._is_in_id_pool(v_name) THEN v_name END;
+        END IF;
         v_rows := array_append(v_rows, r_row);
     END LOOP;
     RETURN v_rows;
+END $$;
+
+/*
+ * If a push has both reserved partitions and others, creates and locks the others, and claims their ids. It may have to wait
+ * for these, and must not hold a reserved partition meanwhile.
+ *
+ * Locks:     as _provision, _lock_partitions and _claim_ids.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_before_reserved(r_spread queen._spread_groups, p_ids text[], p_keys text[], p_tenant_id uuid)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_queues text[];
+    v_partitions text[];
+    v_own queen._own_id[];
+BEGIN
+    FOR i IN 1..cardinality(r_spread.partitions) LOOP
+        CONTINUE WHEN queen._is_reserved(r_spread.partitions[i]);
+        v_queues := array_append(v_queues, r_spread.queues[i]);
+        v_partitions := array_append(v_partitions, r_spread.partitions[i]);
+    END LOOP;
+    IF cardinality(v_partitions) < cardinality(r_spread.partitions) THEN
+        PERFORM queen._provision(v_queues, v_partitions, p_tenant_id)
+        WHERE array_position(queen._partition_ids(v_queues, v_partitions, p_tenant_id), NULL) IS NOT NULL;
+        PERFORM queen._lock_partitions(queen._resolve_groups(v_queues, v_partitions, p_tenant_id), false);
+        v_own := queen._own_ids(queen._resolve_groups(r_spread.queues, r_spread.partitions, p_tenant_id, r_spread.counts),
+            r_spread.partitions, r_spread.is_spread, queen._pick(p_ids, r_spread.items), queen._pick(p_keys, r_spread.items), true);
+        PERFORM queen._claim_ids(v_own, false) WHERE v_own IS NOT NULL;
+    END IF;
 END $$;
 
 -- Returns p_tids, which are the result of _lock_partitions for p_groups, or only NULLs if a part of a spread group has

@@ -1,6 +1,7 @@
 /*
  * Calls _write_segments for the items that are not duplicates, and adds a row for the duplicates of each group.
- * p_stored has the offset of each item that was stored earlier. An item that repeats one of its own group gets the
+ * p_stored has the offset of each item that was stored earlier, and p_stored_in its partition, which by default is that of
+ * its group. The duplicates of a group have a row for each partition. An item that repeats one of its own group gets the
  * offset of the first.
  *
  * Locks:     the caller holds the partition rows.
@@ -13,7 +14,8 @@ CREATE OR REPLACE FUNCTION queen._write_without_duplicates(
     p_keys text[],
     p_trace_ids text[],
     p_producer_subs text[],
-    p_headers text[]
+    p_headers text[],
+    p_stored_in uuid[] DEFAULT NULL
 ) RETURNS queen.push_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -34,7 +36,7 @@ BEGIN
         IF r.duplicates IS NOT NULL THEN
             v_starts[r_group.grp] := r_group.first_item - 1;
             v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
-                NULL, 0, 0, r.duplicates, NULL, r.originals, NULL, NULL)::queen.push_row);
+                NULL, 0, 0, r.duplicates, NULL, r.originals, NULL, NULL, NULL)::queen.push_row);
         END IF;
         CONTINUE WHEN r.kept IS NULL;
         r_group.first_item := cardinality(v_kept) + 1;
@@ -57,8 +59,13 @@ BEGIN
         v_rows := array_append(v_rows, r_row);
     END LOOP;
     FOREACH r_row IN ARRAY v_duplicates LOOP
-        r_row.item_ids := ARRAY(SELECT queen._message_id_at(r_row.partition_id, o) FROM unnest(r_row.item_offsets) o);
-        v_rows := array_append(v_rows, r_row);
+        v_rows := v_rows || ARRAY(
+            SELECT ROW(r_row.grp, 'duplicate', d.partition_id, -1, NULL, NULL, 0, 0, array_agg(d.item),
+                array_agg(queen._message_id_at(d.partition_id, d.at)), array_agg(d.at), NULL, NULL, NULL)::queen.push_row
+            FROM (
+                SELECT u.item, u.at, coalesce(p_stored_in[v_starts[r_row.grp] + u.item + 1], r_row.partition_id) AS partition_id
+                FROM unnest(r_row.items, r_row.item_offsets) u (item, at) ORDER BY 3, 1) d
+            GROUP BY d.partition_id);
     END LOOP;
     RETURN v_rows;
 END $$;

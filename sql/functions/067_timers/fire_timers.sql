@@ -1,9 +1,9 @@
 /*
- * Fires the oldest due timers of a tenant. Timers of a locked partition stay due, which keeps their order. If they are
+ * Fires due timers of a tenant. Timers of a locked partition stay due, which keeps their order. If they are
  * part of a full batch, they could keep all others waiting, and are postponed by a second.
  *
- * Locks:     timer rows FOR UPDATE SKIP LOCKED, then as _push_timers.
- * Bounds:    p_limit timers and 8 MiB of payloads, or one larger payload.
+ * Locks:     as _lock_due_timers, then as _push_timers.
+ * Bounds:    as _lock_due_timers.
  */
 CREATE OR REPLACE FUNCTION queen._fire_timers(
     p_tenant_id uuid,
@@ -20,18 +20,7 @@ DECLARE
     r_group record;
     r_out queen.timer_fire_row;
 BEGIN
-    SELECT array_agg(s.id) FILTER (WHERE s.fits), count(*) = p_limit OR NOT bool_and(s.fits) INTO v_timers, r_out.more
-    FROM (
-        SELECT d.id, sum(d.bytes) OVER (ROWS UNBOUNDED PRECEDING) <= greatest(d.bytes, 8388608) AS fits
-        FROM (
-            SELECT t.ctid AS id, octet_length(t.payload) + coalesce(octet_length(t.headers), 0) AS bytes
-            FROM queen.log_timers t
-            WHERE t.tenant_id = p_tenant_id AND t.fire_at <= p_now
-            ORDER BY t.fire_at, t.message_id
-            LIMIT p_limit
-            FOR UPDATE SKIP LOCKED
-        ) d
-    ) s;
+    SELECT d.timers, d.more INTO v_timers, r_out.more FROM queen._lock_due_timers(p_tenant_id, p_limit, p_now) d;
     v_timers := queen._settle_debounced(p_tenant_id, v_timers, p_now);
     IF v_timers IS NULL THEN
         RETURN;
@@ -42,8 +31,8 @@ BEGIN
         FROM queen._push_timers_in_turns(p_tenant_id, v_timers) g
         CROSS JOIN LATERAL (SELECT * FROM queen.log_timers x WHERE x.ctid = g.timers[1] OFFSET 0) t
     LOOP
-        r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, r_group.status, cardinality(r_group.timers), 0,
-            greatest(date_part('epoch', clock_timestamp() - r_group.due_since), 0), r_group.error,
+        r_out := ROW(p_tenant_id, r_group.queue, r_group.partition, replace(r_group.status, 'id_locked', 'busy'),
+            cardinality(r_group.timers), 0, greatest(date_part('epoch', clock_timestamp() - r_group.due_since), 0), r_group.error,
             r_out.more)::queen.timer_fire_row;
         IF r_group.status = 'queued' THEN
             r_out.result := 'fired';

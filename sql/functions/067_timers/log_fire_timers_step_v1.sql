@@ -1,7 +1,7 @@
 /*
  * Pushes the messages of due timers and deletes the timers in the same transaction, unless firing is switched off.
- * Due schedules first become timers. Tenants get equal shares. One session at a time fires for a tenant, which keeps
- * its timers in order.
+ * Due schedules first become timers. Tenants get equal shares, and so do the queues of each. One session at a time
+ * fires for a tenant, which keeps its timers in order.
  *
  * Locks:     tries an advisory lock per tenant, then as _advance_schedules and _fire_timers. Each wait is limited to
  *            50 ms, less than deadlock_timeout, so a transaction that pushes and then changes a timer is not aborted
@@ -24,7 +24,7 @@ DECLARE
     v_timeout text;
     v_now timestamptz := clock_timestamp();
     v_tenants uuid[] := queen._due_tenants(v_now);
-    v_schedule_tenants uuid[] := queen._due_schedule_tenants(v_now);
+    v_schedule_tenants uuid[] := (SELECT array_agg(DISTINCT d.tenant_id) FROM queen._due_schedule_queues(NULL, v_now) d);
     v_tenant uuid;
     v_shares integer;
     v_more_schedules boolean;

@@ -31,7 +31,7 @@ $$;
 /*
  * Pushes the messages of timers in due order. Returns the timers of each partition with the status of their push.
  * Envelopes and plaintext form separate groups, so that an encrypted queue rejects only the plaintext. The timers must
- * agree on _deduplicates.
+ * agree on _deduplicates. With p_skip_locked, one locked id gives all of them the status id_locked.
  *
  * Locks:     the caller holds the timer rows, which keeps their tuple ids valid. Then as log_push_v1.
  * Raises:    as log_push_v1.
@@ -47,7 +47,7 @@ BEGIN
     WITH due AS (
         SELECT t.ctid AS id, t.queue, t.message_id, t.transaction_id, t.payload, t.producer_sub, t.expires_at,
                queen._message_key(t.headers) AS key, queen._fired_headers(t.headers) AS headers,
-               queen._deduplicates(t.headers) AS deduplicates,
+               queen._deduplicates(t.headers) AS deduplicates, t.partition = 'Default' AS is_chosen,
                (SELECT p.name FROM queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id,
                    t.headers, t.message_id, t.updated_at) p) AS partition,
                CASE WHEN t.encrypted THEN queen._are_envelopes(ARRAY[t.payload]) ELSE t.from_definition IS TRUE END AS sealed
@@ -69,15 +69,16 @@ BEGIN
         SELECT array_agg(g.queue) AS queues, array_agg(g.partition) AS partitions, array_agg(g.size) AS counts,
                array_agg(nullif(g.sealed OR EXISTS (
                    SELECT FROM queen._named_queue(p_tenant_id, g.queue) q
-                   WHERE CASE WHEN q.encryption_enabled THEN queen._records_completions(q.id) END), true)) AS sealed
+                   WHERE CASE WHEN q.encryption_enabled THEN queen._records_completions(q.id) END), true)) AS sealed,
+               array_agg(g.is_chosen) AS is_chosen
         FROM (
-            SELECT d.queue, d.partition, d.sealed, count(*)::integer AS size FROM due d
+            SELECT d.queue, d.partition, d.sealed, count(*)::integer AS size, bool_or(d.is_chosen) AS is_chosen FROM due d
             GROUP BY 1, 2, 3 ORDER BY 1, 2, 3
         ) g
     ) groups;
     v_rows := queen._push_groups(r.queues, r.partitions, r.counts, r.payloads, r.ids, queen._unless_all_null(r.keys),
         NULL, p_skip_locked, p_tenant_id, NULL, queen._unless_all_null(r.subs), r.sealed, r.message_ids,
-        queen._unless_all_null(r.headers), p_of_timers => true);
+        queen._unless_all_null(r.headers), p_of_timers => true, p_is_chosen => r.is_chosen);
     IF array_remove(r.expiries, NULL) <> '{}' THEN
         PERFORM queen._record_expiries(v_rows, r.counts, r.expiries);
     END IF;
@@ -96,51 +97,8 @@ BEGIN
     RETURN QUERY
     SELECT r.timers[coalesce(v_ends[u.grp], 0) + 1 : v_ends[u.grp + 1]], u.status,
            CASE WHEN u.status = 'failed' THEN 'the queue became encrypted after the timer was scheduled' END
-    FROM (SELECT DISTINCT x.grp, replace(x.status, 'duplicate', 'queued') AS status FROM unnest(v_rows) x) u;
-END $$;
-
-/*
- * Calls _push_timers for all timers together. If that fails, it pushes to each partition separately, so that a locked
- * or damaged partition delays only its own timers. The first attempt waits for locks, because a partition with steady
- * pushes is rarely unlocked.
- *
- * Bounds:    partitions not reached within a second are reported as busy; the order is random, so each gets its turn.
- * Raises:    errors of the database server, such as a full disk, which must not count against a timer.
- */
-CREATE OR REPLACE FUNCTION queen._try_push_timers(p_tenant_id uuid, p_timers tid[])
-RETURNS TABLE (timers tid[], status text, error text)
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_deadline timestamptz;
-    v_timers tid[];
-BEGIN
-    BEGIN
-        RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, p_timers, false);
-        RETURN;
-    EXCEPTION WHEN OTHERS THEN
-        v_deadline := clock_timestamp() + interval '1 second';
-    END;
-    FOR v_timers IN
-        SELECT array_agg(t.ctid) FROM queen.log_timers t
-        CROSS JOIN LATERAL queen._fired_partition(p_tenant_id, t.queue, t.partition, t.transaction_id, t.headers, t.message_id,
-            t.updated_at) p
-        WHERE t.ctid = ANY (p_timers)
-        -- A call creates all of its missing partitions or none, and an open transaction may be creating one.
-        GROUP BY t.queue, t.partition, queen._is_reserved(p.name)
-        ORDER BY random()
-    LOOP
-        BEGIN
-            IF clock_timestamp() < v_deadline THEN
-                RETURN QUERY SELECT * FROM queen._push_timers(p_tenant_id, v_timers, true);
-            ELSE
-                RETURN QUERY SELECT v_timers, 'busy', NULL;
-            END IF;
-        EXCEPTION WHEN lock_not_available OR transaction_rollback THEN
-            RETURN QUERY SELECT v_timers, 'busy', NULL;
-        WHEN connection_exception OR insufficient_resources OR operator_intervention OR system_error THEN
-            RAISE;
-        WHEN OTHERS THEN
-            RETURN QUERY SELECT v_timers, 'failed', sqlerrm;
-        END;
-    END LOOP;
+    FROM (
+        SELECT DISTINCT x.grp, CASE WHEN x.status = 'duplicate' THEN 'queued'
+            WHEN x.status = 'busy' AND EXISTS (SELECT FROM unnest(v_rows) y WHERE y.code = '55P03') THEN 'id_locked' ELSE x.status END AS status
+        FROM unnest(v_rows) x) u;
 END $$;

@@ -36,11 +36,12 @@ BEGIN
     INTO r_usage.timer_rows, r_usage.timer_bytes, r_usage.timer_oldest
     FROM (
         SELECT octet_length(t.payload) AS bytes, t.deliver_at FROM queen.log_timers t
-        WHERE t.tenant_id = p_tenant AND t.fire_at <= 'infinity' -- implies the predicate of the tenant's index
-        ORDER BY t.fire_at, t.message_id
+        WHERE t.tenant_id = p_tenant AND t.fire_at <= 'infinity' -- implies the predicate of the index by queue
+        ORDER BY t.queue, t.fire_at
         LIMIT p_exact_rows + 1
     ) s;
     IF r_usage.timer_rows > p_exact_rows THEN
+        r_usage.timer_oldest := least(r_usage.timer_oldest, (SELECT min(f.fire_at) FROM queen._first_timers(p_tenant) f));
         v_factor := queen._sample_factor('queen.log_timers');
         SELECT greatest(v_factor * count(*), r_usage.timer_rows),
             greatest(v_factor * sum(octet_length(t.payload)), r_usage.timer_bytes)

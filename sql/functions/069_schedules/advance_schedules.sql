@@ -64,7 +64,7 @@ END $$;
  * computed keeps the error and is tried again a minute later. A unique one fires only its latest due time, and none
  * while its key is held. Returns whether it stopped at a limit.
  *
- * Locks:     schedule rows FOR UPDATE SKIP LOCKED, and as _try_reserve_keys.
+ * Locks:     as _lock_due_schedules, and as _try_reserve_keys.
  * Bounds:    p_limit schedules, and about p_limit timers and 8 MiB of payloads.
  */
 CREATE OR REPLACE FUNCTION queen._advance_schedules(p_tenant_id uuid, p_limit integer, p_now timestamptz)
@@ -79,7 +79,8 @@ DECLARE
     v_timers queen.log_timers[];
     r queen.schedules;
     r_timer queen.log_timers;
-    r_locked record;
+    v_id tid;
+    r_locked record := queen._lock_due_schedules(p_tenant_id, p_limit, p_now);
     r_due record;
     v_key text;
     v_free boolean;
@@ -87,14 +88,8 @@ DECLARE
 BEGIN
     -- A loop, because each schedule has its own times and can fail alone. Its subtransactions write nothing
     -- but unique keys, so most need no transaction id.
-    FOR r_locked IN
-        SELECT s.ctid AS id, s AS schedule FROM queen.schedules s
-        WHERE s.tenant_id = p_tenant_id AND s.fire_at <= p_now
-        ORDER BY s.tenant_id, s.fire_at
-        LIMIT p_limit
-        FOR UPDATE SKIP LOCKED
-    LOOP
-        r := r_locked.schedule;
+    FOREACH v_id IN ARRAY r_locked.schedules LOOP
+        SELECT * INTO r FROM queen.schedules s WHERE s.ctid = v_id;
         BEGIN
             r_due := queen._due_times(r.rule, r.next_at, r.catch_up, p_now);
             r.last_error := NULL;
@@ -108,7 +103,7 @@ BEGIN
                 v_free := CASE WHEN concat(r.queue, E'\x1f', v_key) = ANY (v_taken) THEN false
                     ELSE queen._take_schedule_key(queen._schedule_timer(r, v_at, 0), v_key) END;
                 IF v_free IS NULL THEN
-                    UPDATE queen.schedules s SET fire_at = p_now + interval '1 second' WHERE s.ctid = r_locked.id;
+                    UPDATE queen.schedules s SET fire_at = p_now + interval '1 second' WHERE s.ctid = v_id;
                     CONTINUE;
                 END IF;
                 v_taken := array_append(v_taken, concat(r.queue, E'\x1f', v_key));
@@ -133,7 +128,7 @@ BEGIN
             END LOOP;
         END IF;
         r.payload := NULL;
-        v_ids := array_append(v_ids, r_locked.id);
+        v_ids := array_append(v_ids, v_id);
         v_advanced := array_append(v_advanced, r);
         EXIT WHEN least(v_rows_left, v_bytes_left) <= 0;
     END LOOP;
@@ -149,7 +144,7 @@ BEGIN
         fire_at = CASE WHEN a.last_error IS NULL THEN a.next_at ELSE p_now + interval '1 minute' END
     FROM unnest(v_advanced) WITH ORDINALITY a
     WHERE s.ctid = v_ids[a.ordinality];
-    RETURN least(v_rows_left, v_bytes_left) <= 0;
+    RETURN r_locked.more OR least(v_rows_left, v_bytes_left) <= 0;
 END $$;
 
 -- Returns when a program or an operator created the schedule that a timer's headers name. Returns NULL for other timers, and

@@ -4,8 +4,8 @@
  * lease has ended.
  *
  * Locks:     missing queues in name order; missing partitions; all touched partitions in id order (see
- *            _lock_transaction); then cursors in (partition, group) order. p_lock_timeout_ms limits each wait until
- *            the surrounding transaction ends.
+ *            _lock_transaction), but first as _lock_before_reserved; the ids of jobs; then cursors in (partition, group)
+ *            order. p_lock_timeout_ms limits each wait until the surrounding transaction ends.
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call.
  * Raises:    QN400 as log_push_v1 and log_ack_v1, or at another isolation level; 23505 'QDUP: ...' for a duplicate
@@ -63,6 +63,9 @@ BEGIN
     END IF;
     r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces,
         p_headers);
+    IF p_transaction_ids IS NOT NULL AND r_targets.items IS NOT NULL THEN
+        PERFORM queen._lock_before_reserved(r_targets, p_transaction_ids, p_keys, v_tenant);
+    END IF;
     PERFORM queen._lock_transaction(r_targets.queues, r_targets.partitions,
         ARRAY(SELECT u FROM unnest(p_ack_partition_ids) u WHERE queen._owns_partition(v_tenant, u)), v_tenant);
     IF cardinality(p_queues) > 0 THEN

@@ -39,7 +39,7 @@ BEGIN
            CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, a.k) ELSE r.item_ids[a.k + 1] END,
            r.status = 'duplicate', r.partition_id,
            CASE WHEN r.status = 'queued' THEN r.base_offset + a.k ELSE r.item_offsets[a.k + 1] END,
-           false, false, false
+           false, false, false, r.referenced_partition
     FROM unnest(p_rows) r
     CROSS JOIN LATERAL (
         SELECT k, coalesce(r.items[k + 1], r.first_item + k) AS at

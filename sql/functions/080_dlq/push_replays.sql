@@ -25,7 +25,7 @@ BEGIN
     FROM unnest(p_replays) u CROSS JOIN LATERAL (
         SELECT x.payload, x.key, x.trace_id, x.producer_sub, queen._redrive_headers(x, v_group) AS new_headers
         FROM queen.log_dlq x WHERE x.id = u.dlq_id OFFSET 0) d;
-    SELECT array_agg(ROW(g.grp, g.partition_id, g.first_item, g.last_item, p_window, NULL, NULL)::queen._push_group),
+    SELECT array_agg(ROW(g.grp, g.partition_id, g.first_item, g.last_item, p_window, NULL, NULL, NULL)::queen._push_group),
         array_agg((SELECT p.ctid FROM queen.log_partitions p WHERE p.id = g.partition_id))
     INTO v_groups, v_tids
     FROM (

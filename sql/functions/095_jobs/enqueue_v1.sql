@@ -18,6 +18,8 @@ CREATE OR REPLACE FUNCTION queen.enqueue_v1(
 ) RETURNS text
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_reference text;
 BEGIN
     IF p_unique OR num_nonnulls(p_unique_key, p_expires_at) > 0 THEN
         RETURN (
@@ -29,9 +31,12 @@ BEGIN
     END IF;
     PERFORM queen._await_task(queen._current_tenant(), p_queue);
     IF p_deliver_at IS NULL THEN
-        RETURN (
+        IF p_transaction_id IS NULL AND p_partition <> 'Default' THEN
+            v_reference := queen._append_keyed_job(p_queue, p_payload, p_partition, nullif(p_headers, 'null'));
+        END IF;
+        RETURN coalesce(v_reference, (
             SELECT queen.reference_v1(p_queue, p.partition, p.transaction_id, p."offset")
-            FROM queen.push_v2(p_queue, p_payload, p_partition, p_transaction_id, NULL, p_headers) p);
+            FROM queen.push_v2(p_queue, p_payload, p_partition, p_transaction_id, NULL, p_headers) p));
     END IF;
     RETURN (
         SELECT queen.reference_v1(p_queue, p_partition, t.transaction_id, p_deliver_at => t.deliver_at)

@@ -14,6 +14,20 @@ DECLARE
     v_is_reused boolean := false; -- the index has a message with the id from another time
     r_part queen.log_partitions;
 BEGIN
+    -- An id that is used again can go to another partition, and can even get the same offset there. A reference with an offset
+    -- names its partition if that is in the id pool, unless it comes from a server of release 7 or earlier. One without means
+    -- the newest job.
+    IF cardinality(v_parts) > 1 AND queen._reserved_number(r_ref.queue, v_id) IS NULL THEN
+        v_parts := ARRAY(
+            SELECT u.part FROM (SELECT unnest(v_parts) AS part, generate_series(1, cardinality(v_parts)) AS n) u
+            ORDER BY CASE WHEN r_ref."offset" IS NULL THEN (u.part).id IS DISTINCT FROM (
+                    SELECT k.partition_id FROM queen.job_ids k
+                    WHERE k.hash = queen._id_hash(p_queue_id, v_id)
+                      AND k.scope = ANY (CASE r_ref.partition WHEN 'Default' THEN '{0,3000,6000}' ELSE ARRAY[queen._number_of(r_ref.partition || '-0')] END)
+                      AND k.stored_at IS NOT NULL
+                    ORDER BY k.scope LIMIT 1)
+                ELSE queen._is_in_id_pool((u.part).name) END, u.n);
+    END IF;
     -- Each way is tried in all partitions before a more expensive one.
     FOR v_way IN 1..CASE WHEN r_ref."offset" IS NULL THEN 5 ELSE 2 END LOOP
         FOREACH r_part IN ARRAY v_parts LOOP

@@ -10,7 +10,7 @@ DECLARE
     r_out queen.enqueued_job;
 BEGIN
     IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL AND NOT p_sealed THEN
-        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub);
+        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], p_producer_sub, false);
         IF r_out.item IS NOT NULL THEN
             RETURN NEXT r_out;
             RETURN;
@@ -42,7 +42,7 @@ BEGIN
 END $$;
 
 -- Stores the only job of a call with _append_one, and returns NULL where that does.
-CREATE OR REPLACE FUNCTION queen._push_job(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_producer_sub text)
+CREATE OR REPLACE FUNCTION queen._push_job(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_producer_sub text, p_skip_locked boolean)
 RETURNS queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -50,7 +50,8 @@ DECLARE
     r_row queen.push_row;
 BEGIN
     PERFORM queen._check_priorities(p_tenant_id, ARRAY[p_queue], ARRAY[r_job.partition], '{1}', ARRAY[r_job.headers]);
-    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, NULL, r_job.headers, NULL, false, NULL, p_producer_sub);
+    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, NULL, r_job.headers, NULL, p_skip_locked, NULL,
+        p_producer_sub);
     IF r.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN

@@ -32,13 +32,16 @@ DECLARE
     v_has_ids boolean := false;
     v_has_keys boolean := false;
     v_may_replace boolean := false;
+    v_may_defer boolean; -- see busy_keys.sql
+    v_has_partitions boolean := false;
     v_delayed integer := 0;
     r_job queen._new_job;
     r_out queen.enqueued_job;
     r record;
 BEGIN
     PERFORM queen._check_timer_key(p_queue, '-');
-    SELECT q.encryption_enabled, q.records_completions INTO v_encrypted, v_is_task FROM queen.queues q
+    SELECT q.encryption_enabled, q.records_completions, NOT q.ordered AND v_in_transaction
+    INTO v_encrypted, v_is_task, v_may_defer FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
     IF (p_sealed IS TRUE) <> (v_encrypted IS TRUE) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: enqueue its jobs over HTTP') WHERE p_sealed IS NULL;
@@ -50,9 +53,12 @@ BEGIN
     END IF;
     -- For one job, starting a statement costs more than its work, so those that would find nothing are skipped.
     FOREACH r_job IN ARRAY p_jobs LOOP
-        v_has_ids := v_has_ids OR r_job.id IS NOT NULL;
-        v_has_keys := v_has_keys OR r_job.unique_key IS NOT NULL;
-        v_may_replace := v_may_replace OR r_job.timer_key IS NOT NULL;
+        IF coalesce(r_job.id, r_job.unique_key, r_job.timer_key) IS NOT NULL THEN
+            v_has_ids := v_has_ids OR r_job.id IS NOT NULL;
+            v_has_keys := v_has_keys OR r_job.unique_key IS NOT NULL;
+            v_may_replace := v_may_replace OR r_job.timer_key IS NOT NULL;
+        END IF;
+        v_has_partitions := v_has_partitions OR r_job.id IS NULL AND r_job.partition <> 'Default';
         v_delayed := v_delayed + num_nonnulls(r_job.deliver_at);
     END LOOP;
     IF v_has_ids AND v_count > 1 THEN
@@ -116,9 +122,15 @@ BEGIN
         END IF;
     END IF;
     IF v_delayed < v_count AND cardinality(p_jobs) > 0 THEN
-        FOR r_out IN SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
-            v_results[r_out.item] := r_out;
-        END LOOP;
+        IF v_may_defer AND v_has_partitions THEN
+            FOR r_out IN SELECT * FROM queen._push_or_defer_jobs(p_tenant_id, p_queue, p_jobs) LOOP
+                v_results[r_out.item] := r_out;
+            END LOOP;
+        ELSE
+            FOR r_out IN SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, p_sealed, p_producer_sub) LOOP
+                v_results[r_out.item] := r_out;
+            END LOOP;
+        END IF;
     END IF;
     IF v_has_keys AND cardinality(p_jobs) > 0 THEN
         -- A timer that has replaced another is a duplicate, but has been stored.

@@ -109,11 +109,14 @@ BEGIN
 END $$;
 
 -- Records the definition that has been applied to a queue, which makes it that of a task. Definitions for another group
--- belong to an earlier queue of that name. The caller holds the queue row.
+-- belong to an earlier queue of that name. The caller holds the queue row, and r_queue is from before the definition was
+-- applied: if the queue was not spread then, its hashed partitions have no ids that job_ids lacks.
 CREATE OR REPLACE FUNCTION queen._store_definition(r_queue queen.queues, p_definition jsonb, p_created_queue boolean)
 RETURNS void
 LANGUAGE sql VOLATILE AS $$
-    UPDATE queen.queues q SET records_completions = true WHERE q.id = r_queue.id AND NOT q.records_completions;
+    UPDATE queen.queues q
+    SET records_completions = true, ids_recorded_from = CASE WHEN r_queue.ever_spread THEN clock_timestamp() ELSE '-infinity' END
+    WHERE q.id = r_queue.id AND NOT q.records_completions;
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)
     ON CONFLICT (tenant_id, queue) DO UPDATE

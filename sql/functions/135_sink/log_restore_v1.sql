@@ -62,8 +62,10 @@ BEGIN
             queen._restored_numbers(r_queue, p_partitions, p_counts, p_keys, p_headers), p_payloads, p_transaction_ids,
             p_keys, p_trace_ids, p_producer_subs, p_headers);
     ELSIF cardinality(p_payloads) > 0 THEN
+        -- The ids in spread partitions count for Default, even if the queue will only be spread when its task is defined.
         v_rows := queen._push_groups(v_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL,
-            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers);
+            false, v_tenant, p_trace_ids, p_producer_subs, NULL, p_message_ids => '{}', p_headers => p_headers,
+            p_is_chosen => ARRAY(SELECT queen._is_default_or_spread(n) FROM unnest(p_partitions) n));
     END IF;
     PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
     FROM unnest(v_rows) r WHERE r.status = 'failed';

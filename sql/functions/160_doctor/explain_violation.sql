@@ -21,6 +21,7 @@ LANGUAGE sql STABLE AS $$
             ('hidden', 'a group''s pops do not find a partition with pending messages'),
             ('id range', 'the deduplication index records the wrong range of transaction ids'),
             ('ids', 'message ids do not follow the timestamps'),
+            ('job id', 'the id of a job is not recorded, so its duplicates are not detected'),
             ('last write', 'the time of the last push is wrong, so pops can miss the partition'),
             ('open message', 'a message that a group has received and not finished is recorded wrongly'),
             ('orphan', 'rows remain without their partition or queue'),

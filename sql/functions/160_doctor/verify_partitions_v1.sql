@@ -36,6 +36,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._verify_segments(v_ids, p_from_offset, p_to_offset)
         UNION ALL SELECT * FROM queen._verify_hash_rows(v_ids, p_from_offset, p_to_offset)
         UNION ALL SELECT * FROM queen._verify_frames(v_ids, p_from_offset, p_to_offset)
+        UNION ALL SELECT * FROM queen._verify_job_ids(v_ids, p_from_offset, p_to_offset)
     ) v
     LIMIT 1000;
 END $$;

@@ -8,7 +8,7 @@ CREATE OR REPLACE FUNCTION queen._lock_topic_partitions(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_groups queen._push_group[] := ARRAY(
-        SELECT ROW(NULL, t.partition_id, NULL, NULL, NULL, NULL, NULL)::queen._push_group
+        SELECT ROW(NULL, t.partition_id, NULL, NULL, NULL, NULL, NULL, NULL)::queen._push_group
         FROM unnest(p_topics, p_partitions) u (topic, partition)
         CROSS JOIN LATERAL queen._find_topic_partition(p_tenant_id, u.topic, u.partition) t
         WHERE t.partition_id IS NOT NULL
@@ -40,7 +40,7 @@ DECLARE
     v_ends integer[];
     v_items integer[];
     v_groups queen._push_group[];
-    r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL)::queen._push_group;
+    r_group queen._push_group := ROW(-1, NULL, 1, 0, 0, NULL, NULL, NULL)::queen._push_group;
     v_max_time bigint;
     v_max_times bigint[];
 BEGIN

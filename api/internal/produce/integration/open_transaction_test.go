@@ -30,6 +30,7 @@ func TestPlainJobsPassAnOpenTransaction(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithLongLockWait)
 	ts.Exec(`SELECT queen.define_job_queue_v1('q', '{}')`)
+	ts.Exec(`UPDATE queen.queues SET ids_recorded_from = now()`) // ids still select their partitions, as after an upgrade
 	var blocked sync.WaitGroup
 	defer blocked.Wait()
 	for n := range 4 {
@@ -110,5 +111,54 @@ func TestABlockedPushDoesNotDelayTheOthersOfItsCall(t *testing.T) {
 			blocked.Go(func() { ts.Push(apitest.Items(append(c.blocked, apitest.Item("other", "free", "1"))...)) })
 			ts.Await("the message for the free partition is stored", func() bool { return len(ts.StoredByPartition("other")) == 2 })
 		})
+	}
+}
+
+// The requests share a call, in which only one has the id that the transaction holds.
+func TestAJobWaitsOnlyForItsOwnID(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
+	ts.Exec(`SELECT queen.define_job_queue_v1('q', '{}')`)
+	tx, err := ts.DB.Pool.Begin(t.Context())
+	require.NoError(t, err)
+	defer tx.Rollback(t.Context())
+	var original string
+	require.NoError(t, tx.QueryRow(t.Context(), `SELECT reference FROM queen.enqueue_v2('q', '1', '{"transactionId": "held"}')`).Scan(&original))
+
+	var blocked, free sync.WaitGroup
+	defer blocked.Wait()
+	queued, resume := ts.Producer.SuspendPushes()
+	blocked.Go(func() {
+		result := ts.Push(apitest.Items(itemWithID("held")))[0]
+		require.Equal(t, []string{"duplicate", original}, []string{result.Status, result.Reference})
+	})
+	for n := range 8 {
+		free.Go(func() { ts.Push(apitest.Items(itemWithID(fmt.Sprint("together-", n)))) })
+	}
+	ts.Await("the requests to be queued", func() bool { return queued() == 9 })
+	resume()
+	free.Wait()
+	awaitLongLockWait(ts)
+	for n := range 8 {
+		require.Equal(t, "queued", ts.Push(apitest.Items(itemWithID(fmt.Sprint("later-", n))))[0].Status)
+	}
+	require.NoError(t, tx.Commit(t.Context()))
+	blocked.Wait()
+	require.Equal(t, 17, ts.QueryInt(`SELECT sum(frames) FROM queen.log_segments`))
+}
+
+// An id that is used again can get the same offset in another partition.
+func TestReferencesTellTheJobsOfOneIDApart(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Exec(`SELECT queen.define_job_queue_v1('q', '{}'), queen.configure_queue_v1('q', '{"dedupWindowSeconds": 0}')`)
+	ts.Exec(`SELECT queen.cancel_job_v1(reference) FROM queen.enqueue_v2('q', '1', '{"transactionId": "x"}')`)
+	defer ts.LockPartition("q", "Default-2400")()
+	pushed := ts.Push(apitest.Items(itemWithID("x")))[0].Reference
+	defer ts.LockPartition("q", "Default-2401")()
+	var committed struct{ Results []struct{ Reference string } }
+	ts.Post("/api/v1/transaction", `{"operations":[{"type":"push","items":[`+itemWithID("x")+`]}]}`).Decode(t, &committed)
+	for _, reference := range []string{pushed, committed.Results[0].Reference} {
+		require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.get_job_v2($1) WHERE state = 'pending' AND "offset" = 0`, reference))
 	}
 }

@@ -1,0 +1,124 @@
+-- A job with a key of partition_by holds that key's partition until its transaction ends, so two transactions with the same
+-- keys in different orders would deadlock. Such jobs are independent, and one without an id cannot be a duplicate. If its
+-- partition stays busy for a short time, it is therefore stored as a timer that is due at once, which needs no such lock.
+
+-- Lowers lock_timeout for the wait for a key, and returns the previous value. The wait is well below the default of
+-- deadlock_timeout. A transaction waits in vain only once, because it may have thousands of further jobs.
+CREATE OR REPLACE FUNCTION queen._limit_key_wait() RETURNS text
+LANGUAGE sql VOLATILE AS $$
+    SELECT queen._limit_lock_wait(CASE WHEN current_setting('regent.key_was_busy', true) = 'on' THEN '1ms' ELSE '100ms' END)
+$$;
+
+-- Reports whether the jobs of an unordered queue may become timers: it has a task without one_run_per, and a server would both
+-- accept and fire a timer.
+CREATE OR REPLACE FUNCTION queen._may_defer_jobs(p_tenant_id uuid, p_queue text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue AND d.definition -> 'conflation' = 'false';
+    RETURN FOUND AND queen._timers_fire() AND NOT EXISTS (
+        SELECT FROM queen.system_state s WHERE s.key = 'timers_schedule_enabled' AND s.value -> 'enabled' = 'false'
+        UNION ALL
+        SELECT FROM queen.kv_quota q
+        WHERE q.tenant_id = p_tenant_id
+          AND (NOT q.enabled OR q.max_timers <= coalesce((SELECT u.timer_rows FROM queen.kv_usage u WHERE u.tenant_id = p_tenant_id), 0)));
+END $$;
+
+/*
+ * Does what _push_jobs does, for an application's transaction and an unordered task, but stores the jobs whose keys are busy
+ * as timers. Above READ COMMITTED, a key also counts as busy if it has had a job since the snapshot.
+ *
+ * Locks:     as _push_jobs, or if one of those is unavailable, as _defer_busy_keys.
+ */
+CREATE OR REPLACE FUNCTION queen._push_or_defer_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
+RETURNS SETOF queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+    r_out queen.enqueued_job;
+BEGIN
+    -- One job for a free key needs no subtransaction.
+    IF cardinality(p_jobs) = 1 AND p_jobs[1].deliver_at IS NULL THEN
+        r_out := queen._push_job(p_tenant_id, p_queue, p_jobs[1], NULL, true);
+        IF r_out.item IS NOT NULL THEN
+            RETURN NEXT r_out;
+            RETURN;
+        END IF;
+    END IF;
+    BEGIN
+        v_timeout := queen._limit_key_wait();
+        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, false, NULL);
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+    EXCEPTION WHEN lock_not_available OR deadlock_detected OR serialization_failure THEN
+        RETURN QUERY SELECT * FROM queen._defer_busy_keys(p_tenant_id, p_queue, p_jobs);
+    END;
+END $$;
+
+/*
+ * Does the rest of _push_or_defer_jobs after a push has failed. Above READ COMMITTED it takes every key for busy, because
+ * a lock would not tell. If timers are not available, it only repeats the push, which then waits as long as any other.
+ *
+ * Locks:     the free keys without waiting, new timers, then as _push_jobs.
+ */
+CREATE OR REPLACE FUNCTION queen._defer_busy_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[])
+RETURNS SETOF queen.enqueued_job
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_tries boolean := current_setting('transaction_isolation') = 'read committed';
+    v_timeout text;
+    v_is_pushed boolean;
+    r record;
+    r_job queen._new_job;
+    v_rest queen._new_job[] := '{}';
+BEGIN
+    IF NOT queen._may_defer_jobs(p_tenant_id, p_queue) THEN
+        RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, p_jobs, false, NULL);
+        RETURN;
+    END IF;
+    -- A loop, because each key is tried separately. The jobs of a key with an id among them wait for it anyway.
+    FOR r IN
+        SELECT j.partition COLLATE "C" AS key, array_agg(j ORDER BY j.item) AS jobs, count(j.id) > 0 AS has_ids
+        FROM unnest(p_jobs) j WHERE j.deliver_at IS NULL GROUP BY 1
+    LOOP
+        v_timeout := queen._limit_lock_wait('1ms');
+        v_is_pushed := CASE WHEN r.key = 'Default' OR r.has_ids THEN true
+            WHEN v_tries THEN queen._try_lock_spread(ARRAY[p_queue], ARRAY[r.key], p_tenant_id) END;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        IF v_is_pushed THEN
+            v_rest := v_rest || r.jobs;
+            CONTINUE;
+        END IF;
+        PERFORM set_config('regent.key_was_busy', 'on', true);
+        FOREACH r_job IN ARRAY r.jobs LOOP
+            r_job.deliver_at := v_now;
+            r_job.timer_key := gen_random_uuid(); -- the usual one is too long for some keys
+            RETURN NEXT queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq'));
+        END LOOP;
+    END LOOP;
+    RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, v_rest, false, NULL);
+END $$;
+
+-- Calls _append_job for a job of enqueue_v1 that has a key and no id, if its queue is an unordered task's. Returns the job's
+-- reference, or NULL if it has stored nothing.
+CREATE OR REPLACE FUNCTION queen._append_keyed_job(p_queue text, p_payload json, p_key text, p_headers jsonb) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tenant uuid := queen._current_tenant();
+    v_queue_id uuid;
+    v_timeout text;
+    r_job queen.enqueued_job;
+BEGIN
+    SELECT q.id INTO v_queue_id FROM queen.queues q
+    WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND q.records_completions AND NOT q.ordered
+      AND NOT q.encryption_enabled;
+    IF NOT FOUND OR p_payload IS NULL THEN
+        RETURN NULL;
+    END IF;
+    PERFORM queen._check_surrogates(ARRAY[p_payload]);
+    v_timeout := queen._limit_lock_wait();
+    r_job := queen._append_job(v_tenant, p_queue, v_queue_id, false, p_payload::text,
+        jsonb_build_object('partition', p_key) || CASE WHEN p_headers IS NULL THEN '{}' ELSE jsonb_build_object('headers', p_headers) END);
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, ARRAY[p_key], ARRAY[p_headers::text]);
+    RETURN r_job.reference;
+END $$;
