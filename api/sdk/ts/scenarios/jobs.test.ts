@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { api, check, JobCanceled, jobReference, Regent, Transaction } from '../src/index.js';
 import { reference } from '../src/operations/jobs.js';
-import { regent, url } from './fixture.js';
+import { logger, regent, url } from './fixture.js';
 
 await test('references are those of SQL', () => {
   assert.equal(reference('é?', 'p>>', 'id', 7), 'w6k_H3A-Ph9pZB83');
@@ -62,4 +62,20 @@ await test('wait throws when the waiting job is canceled', async () => {
   }).enqueue(20_000);
   await client.work({ signal: stop.signal, noSignals: true });
   assert.ok(thrown instanceof JobCanceled, String(thrown));
+});
+
+await test("a worker stores progress again after a proxy's outage", async () => {
+  let refusals = 1;
+  const client = new Regent(url, {
+    fetch: async (input) => ((input as Request).url.endsWith('/progress') && refusals-- > 0 ? new Response('no route', { status: 404 }) : fetch(input)),
+  });
+  const stop = new AbortController();
+  const task = client.task('progressing', {}, (n: number, m) => m.setProgress(n));
+  const working = client.work({ signal: stop.signal, noSignals: true, logger });
+  await (await task.enqueue(1)).wait();
+  const job = await task.enqueue(2);
+  await job.wait();
+  stop.abort();
+  await working;
+  assert.equal((await job.status()).progress, 2);
 });

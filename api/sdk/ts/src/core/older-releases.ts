@@ -194,9 +194,10 @@ export function olderEnqueueCall(release: number, jobs: JobMembers[]): string {
 export class ServerFeatures {
   /** An output can follow another ack that completes its job. An older schema would lose it. */
   awaitsOutputs = false;
+  /** It silences further warnings. Progress is still sent, because the refusal may have been a proxy's. */
   lacksProgress = false;
 
-  /** Records whether the server refuses all progress, and returns what to log. */
+  /** Records whether the route for progress is missing, and returns what to log. */
   explainRefusedProgress(error: unknown): unknown {
     this.lacksProgress ||= lacksRoute(error);
     return this.lacksProgress ? 'progress needs a newer Regent server; upgrade it' : error;

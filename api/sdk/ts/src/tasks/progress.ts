@@ -31,7 +31,6 @@ export class Progress {
   ) {}
 
   async set(value: unknown): Promise<void> {
-    if (this.worker.server.lacksProgress) return;
     try {
       this.unsent = encodeHandlerValue(value, 'progress');
     } catch (error) {
