@@ -226,7 +226,7 @@ class MissingResults(QuietTest):
         return client
 
     def test_an_ack_is_repeated(self) -> None:
-        bodies: list[object] = [[], {}, b"<html>"]
+        bodies: list[object] = [[], {}, b""]
         regent.push(self.queue, Item(1))
         errors: list[object] = []
         for i, body in enumerate(bodies):

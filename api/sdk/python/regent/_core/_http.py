@@ -47,6 +47,14 @@ def results(response: httpx.Response, count: int, what: str, member: str | None 
     raise httpx.RemoteProtocolError(missing_results(count, what))
 
 
+def result_with(response: httpx.Response, member: str) -> dict[str, Any]:
+    """Return a body that has a member, or raise an error after which the request can be repeated."""
+    with contextlib.suppress(ValueError):
+        if isinstance(body := response.json(), dict) and member in body:
+            return body
+    raise httpx.RemoteProtocolError(f"the response does not have the member {member}")
+
+
 def check(response: Response[Any]) -> Any:
     """Return the body of a successful response and raise RegentError for any other.
 
@@ -84,7 +92,7 @@ def raise_unless_result(response: httpx.Response) -> None:
     """Raise RegentError for an error response, and for a page that a proxy has sent in place of a result."""
     if not response.is_success:
         raise response_error(response.status_code, response.headers, response.content)
-    if response.content.lstrip()[:1] not in b"{[" and response.headers.get("Content-Type", "").startswith("text/"):
+    if response.content.lstrip()[:1] not in b"{[":
         raise response_error(response.status_code, response.headers, b'{"error": "the response is not from Regent"}')
 
 

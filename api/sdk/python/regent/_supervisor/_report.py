@@ -67,7 +67,7 @@ class Reporter:
             if transient(error) or error.status >= 500:
                 return
             warnings = warnings_of_refused_report(error, any(queue.endswith(HOOK_SUFFIX) for queue in self.definitions))
-        except (httpx.HTTPError, ValueError):
+        except (httpx.HTTPError, ValueError, TypeError, KeyError):  # also for a proxy's page with status 200
             return
         for warning in warnings:
             if warning not in self._logged:

@@ -5,7 +5,7 @@ import time
 
 import httpx
 
-from .._core._http import is_proxy_refusal, rejected
+from .._core._http import is_proxy_refusal, rejected, result_with
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from ._base import WorkerBase
@@ -72,7 +72,8 @@ class Cancellations:
         ]
         body = {"consumerGroup": worker.options.group or None, "ranges": ranges}
         response = await worker.request("POST", "/api/v1/cancellations", json=body, timeout=_TIMEOUT)
-        if not (canceled := {(m["partitionId"], m["offset"]) for m in response.json()["canceled"]}):
+        found = result_with(response, "canceled")["canceled"]
+        if not (canceled := {(m["partitionId"], m["offset"]) for m in found}):
             return
         for lease in leases:
             lease.canceled = [(lease.partition, m["offset"]) in canceled for m in lease.messages]

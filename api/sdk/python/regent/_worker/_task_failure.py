@@ -91,7 +91,8 @@ async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], me
     """Return for how long a job waits for a newer worker, or 0 if it fails."""
     try:
         async with asyncio.timeout(_REFUSAL_TIMEOUT):
-            return int((await send_optional(request, "/api/v1/refusals", members)).json()["postponeMs"])
+            response = await send_optional(request, "/api/v1/refusals", members)
+        return int(_http.result_with(response, "postponeMs")["postponeMs"])
     except RegentError as error:
         # After a conflict, the ack reports the lost lease.
         return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS
