@@ -22,7 +22,7 @@ func queryTexts(t *testing.T, conn *pgx.Conn, sql string) []string {
 	return texts
 }
 
-// Logical replication carries no sequence and no unlogged table, and cannot update or delete a row without a key.
+// Logical replication carries no sequence and no unlogged table, and cannot update or delete a row without a replica identity.
 func TestEveryRelationCanBeMoved(t *testing.T) {
 	t.Parallel()
 	conn := dbtest.New(t).Conn(t)
@@ -30,7 +30,7 @@ func TestEveryRelationCanBeMoved(t *testing.T) {
 		WHERE c.relnamespace IN ('queen'::regnamespace, 'queen_streams'::regnamespace) AND `
 	require.ElementsMatch(t, queryTexts(t, conn, relations+`c.relkind = 'S'`),
 		queryTexts(t, conn, `SELECT sequence::text FROM queen._sequence_positions()`), "add new sequences to _sequence_positions")
-	require.Empty(t, queryTexts(t, conn, relations+`c.relkind = 'r' AND (c.relpersistence <> 'p' OR NOT EXISTS (
+	require.Empty(t, queryTexts(t, conn, relations+`c.relkind = 'r' AND (c.relpersistence <> 'p' OR c.relreplident <> 'f' AND NOT EXISTS (
 		SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary AND i.indimmediate))`))
 }
 
