@@ -139,7 +139,7 @@ func (r *pairsRun) cancelAll() {
 			map[string]any{"queue": "q", "consumerGroup": r.main, "state": "scheduled,pending,running,retrying"}, next).Scan(&next))
 	}
 	for _, j := range r.jobs {
-		if e := r.expect(j, r.main); e.states[0] == "scheduled" || e.progress != nil && r.isUnfinished(e.progress) {
+		if e := r.expect(j, r.main); e.states[0] == "scheduled" || e.progress != nil && r.isUnfinished(e.progress) && !j.latest().followsLater {
 			r.cancelJob(j, r.main)
 		}
 	}

@@ -40,6 +40,7 @@ type enqueued struct {
 	heldAt                   time.Duration // when its timer last had to wait for its predecessor
 	replacedBy               *enqueued     // a later timer with its id, or the job of which it is a duplicate
 	message                  *storedMessage
+	followsLater             bool // it is debounced, and its message is that of the later request which has replaced it
 }
 
 type storedMessage struct {
@@ -211,6 +212,8 @@ func (h *jobHistory) cancelJob(j *enqueued, group string) (undo func()) {
 	if j = j.latest(); j.timer == "scheduled" {
 		j.timer = "canceled"
 		return func() { j.timer = "scheduled" }
+	} else if j.followsLater && !j.message.deleted {
+		return h.cancelReplaced(j, group)
 	}
 	h.events++
 	var current []*storedMessage
@@ -239,6 +242,17 @@ func (h *jobHistory) cancelJob(j *enqueued, group string) (undo func()) {
 			maps.DeleteFunc(m.canceled, func(_ string, at int) bool { return at == event })
 		}
 	}
+}
+
+// cancelReplaced cancels a debounced job without the later request that has replaced it, unless that has ended.
+func (h *jobHistory) cancelReplaced(j *enqueued, group string) (undo func()) {
+	before := j.timer
+	for reader := range h.groups {
+		if p := h.expect(j, reader).progress; (group == "" || group == reader) && p != nil && h.isUnfinished(p) {
+			j.timer = "canceled"
+		}
+	}
+	return func() { j.timer = before }
 }
 
 // withRedrives returns a message and all that a group's dead letters of it have become.

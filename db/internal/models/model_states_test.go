@@ -217,7 +217,7 @@ func (r *statesRun) fireTimers() {
 			j.timer = "fired"
 			if later := r.replacementOf(j); later != nil {
 				require.Nil(r.t, j.message, "%s was stored after the later request %s", j, later)
-				j.message = later
+				j.message, j.followsLater = later, true
 				continue
 			}
 			require.True(r.t, j.deduplicates || j.message != nil, "%s did not fire", j)

@@ -52,14 +52,21 @@ BEGIN
     ON CONFLICT DO NOTHING;
 END $$;
 
--- Records that a timer has been canceled, until a week after its time, or for as long as its queue keeps finished jobs.
+-- Returns how long after its time a canceled timer is remembered: a week, or as long as its queue keeps finished jobs.
+CREATE OR REPLACE FUNCTION queen._canceled_timer_retention(p_tenant_id uuid, p_queue text) RETURNS interval
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN make_interval(secs => greatest(7 * 86400, (
+        SELECT x.completed_retention_seconds FROM queen._named_queue(p_tenant_id, p_queue) q JOIN queen.queues x ON x.id = q.id)));
+END $$;
+
+-- Records that a timer has been canceled.
 CREATE OR REPLACE FUNCTION queen._record_canceled_timer(r queen.log_timers) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, expires_at)
     SELECT queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), t.at, 'canceled',
-        greatest(r.deliver_at, clock_timestamp()) + make_interval(secs => greatest(7 * 86400, (
-            SELECT x.completed_retention_seconds FROM queen._named_queue(r.tenant_id, r.queue) q JOIN queen.queues x ON x.id = q.id)))
+        greatest(r.deliver_at, clock_timestamp()) + queen._canceled_timer_retention(r.tenant_id, r.queue)
     FROM unnest(queen._timer_times(r)) t (at)
     ON CONFLICT DO NOTHING;
     PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;

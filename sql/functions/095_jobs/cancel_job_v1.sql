@@ -1,7 +1,7 @@
 /*
  * Cancels a job in the caller's transaction. 028_progress/cancel_locks.sql describes how pops learn of it.
  *
- * Locks:     the timer rows, or as _block_delivery; waits at most 5 s for each. At the commit, as _apply_cancellation.
+ * Locks:     the timer rows or their outcomes, or as _block_delivery; waits at most 5 s for each. At the commit, as _apply_cancellation.
  * Isolation: READ COMMITTED only.
  * Bounds:    as get_job_v1.
  * Raises:    as get_job_v1 and _check_cancelable; 55P03.
@@ -33,6 +33,11 @@ BEGIN
         END IF;
         r_place := queen._find_job(v_tenant, r_ref); -- a timer may also have fired meanwhile
     END LOOP;
+    IF r_ref."offset" IS NULL AND queen._is_replaced(r_place, r_ref) THEN
+        PERFORM queen._cancel_replaced(v_tenant, r_place, r_ref)
+        WHERE EXISTS (SELECT FROM queen._jobs_at(r_place, r_ref, p_group) j WHERE j.state IN ('pending', 'running', 'retrying'));
+        r_place := NULL;
+    END IF;
     -- There is one message, unless a group's dead letter has been redriven. The others of that job are then canceled for
     -- that group too, because a seek can make any of them pending. For the same reason, a job that counts as canceled only
     -- because a seek has skipped it is canceled for good.

@@ -102,3 +102,23 @@ BEGIN
     END LOOP;
     RETURN nullif(ARRAY(SELECT u.id FROM unnest(p_timers) u (id) WHERE u.id <> ALL (v_removed)), '{}');
 END $$;
+
+-- Reports whether a reference is that of a debounced job which a later request has replaced. It then leads to a message with another id.
+CREATE OR REPLACE FUNCTION queen._is_replaced(r_place queen._job_place, r_ref queen._reference) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT (queen._id_at(r_place.partition_id, 0, r_place."offset") <> r_ref.transaction_id COLLATE "C") IS TRUE
+$$;
+
+-- Cancels such a job without the later request, to which its references then no longer lead. Locks its outcomes.
+CREATE OR REPLACE FUNCTION queen._cancel_replaced(p_tenant_id uuid, r_place queen._job_place, r_ref queen._reference) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.log_timer_outcomes o
+    SET state = 'canceled', partition_id = NULL, "offset" = NULL, ended_at = clock_timestamp(),
+        expires_at = clock_timestamp() + queen._canceled_timer_retention(p_tenant_id, r_ref.queue)
+    WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
+      AND o.partition_id = r_place.partition_id AND o."offset" = r_place."offset";
+    IF FOUND THEN
+        PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(p_tenant_id, r_ref.queue) q;
+    END IF;
+END $$;

@@ -69,10 +69,8 @@ BEGIN
         WHERE queen._later_request(p.id, v_requested_at) IS NOT NULL) THEN
         RETURN true;
     END IF;
-    -- The reference of a debounced job that has been replaced leads to a message with another id.
     RETURN EXISTS (
-        SELECT FROM queen.partition_head h
-        WHERE h.id = r.partition_id AND (h.head_offset > r."offset" OR queen._id_at(h.id, 0, r."offset") <> r_ref.transaction_id COLLATE "C")
+        SELECT FROM queen.partition_head h WHERE h.id = r.partition_id AND (h.head_offset > r."offset" OR queen._is_replaced(r, r_ref))
     ) OR EXISTS (
         SELECT FROM queen.log_timers t
         WHERE t.tenant_id = p_tenant_id AND t.queue = r_ref.queue AND t.timer_key >= v_prefix || '/' AND t.timer_key < v_prefix || '0'

@@ -56,6 +56,13 @@ BEGIN
     FROM (VALUES ('backlog', '2', 'completed completed'), ('idle', '', 'completed completed'), ('canceled', '1', 'completed canceled'),
         ('together', '2', 'completed completed'), ('delayed', '4|3', 'completed completed completed completed')) c (q, runs, states);
 
+    -- Canceling a job that has been replaced leaves the later request alone.
+    PERFORM queen.define_job_queue_v1('withdrawn', '{"ordered": true, "conflation": true}');
+    PERFORM pg_temp.enqueue('withdrawn', 1, c_debounced), pg_temp.enqueue('withdrawn', 2, c_now), pg_temp.pass('2 minutes');
+    PERFORM pg_temp.is(j.state, 'canceled', 'the replaced job') FROM queen.cancel_job_v1((pg_temp.job('withdrawn', 1)).reference) j;
+    PERFORM pg_temp.is(pg_temp.run_all('withdrawn'), '2', 'the later request'), pg_temp.is(pg_temp.job_states('withdrawn'), 'canceled completed', 'both');
+    PERFORM pg_temp.is(j.state, 'completed', 'after the run') FROM queen.cancel_job_v1((pg_temp.job('idle', 1)).reference) j;
+
     -- After the clock has stepped back, an earlier job has the later time.
     UPDATE queen.log_segments SET created_at = created_at + interval '1 minute';
     UPDATE queen.log_partitions SET last_stamp = last_stamp + interval '1 minute';
