@@ -44,6 +44,8 @@ const (
 	holdsWork                              // it holds back jobs and feeds for an hour, or until it is undone
 	resetsOptions                          // it undoes the earlier options
 	endsWaits                              // it can turn retrying jobs into pending ones
+	encrypts                               // it makes the queue refuse plaintext
+	storesPayload                          // it stores a payload, which only a server can encrypt
 	dependsOnKind                          // it meets every kind of task even in CI
 )
 
@@ -66,7 +68,7 @@ var pairChanges = []pairChange{
 	{name: "no dead letters", sql: configure(`"deadLetterQueue": false, "dlqAfterMaxRetries": false`)},
 	{name: "a short retention", sql: configure(`"retentionEnabled": true, "completedRetentionSeconds": 1`), traits: early},
 	{name: "groupIdleSeconds", sql: configure(`"groupIdleSeconds": 300`), traits: early},
-	{name: "encryption", sql: configure(`"encryptionEnabled": true`), undo: configure(`"encryptionEnabled": false`), traits: mayBeRefused},
+	{name: "encryption", sql: configure(`"encryptionEnabled": true`), undo: configure(`"encryptionEnabled": false`), traits: mayBeRefused | encrypts},
 	{name: "no deduplication", sql: configure(`"dedupWindowSeconds": 0`), traits: forgetsIDs},
 	{name: "an archive", traits: early, sql: `SELECT queen.log_sink_due_v1('default', 'server', '{q}');` +
 		configure(`"retentionSinkHold": "default", "retentionSinkHoldMaxSeconds": 86400`)},
@@ -97,13 +99,13 @@ var pairChanges = []pairChange{
 	{name: "repairs", sql: `SELECT queen.repair_clock_v1(), queen.repair_sequences_v1()`},
 	{name: "retrying at once", traits: endsWaits,
 		sql: `SELECT queen.retry_job_v1(reference) FROM jobs WHERE name = 'retrying'; SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`},
-	{name: "changing a schedule", sql: `SELECT queen.pause_schedule_v1('q', 'user-1'); SELECT queen.pause_schedule_v1('q', 'user-1', false);
+	{name: "changing a schedule", traits: storesPayload, sql: `SELECT queen.pause_schedule_v1('q', 'user-1'); SELECT queen.pause_schedule_v1('q', 'user-1', false);
 		SELECT queen.set_schedule_v1('q', 'unused', '@yearly', '0'); SELECT queen.delete_schedule_v1('q', 'unused')`},
 
-	{name: "a redrive", sql: `SELECT queen.redrive_dead_letters_step_v1('q')`, repeats: is("failed")},
-	{name: "a redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q"}')`, repeats: is("failed")},
-	{name: "a redrive by id", sql: `SELECT queen.replay_dead_letter_v1(id) FROM letter`, repeats: is("failed")},
-	{name: "a redrive by message", sql: `SELECT queen.retry_message_v1(partition_id, transaction_id) FROM letter`, repeats: is("failed")},
+	{name: "a redrive", sql: `SELECT queen.redrive_dead_letters_step_v1('q')`, repeats: is("failed"), traits: storesPayload},
+	{name: "a redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q"}')`, repeats: is("failed"), traits: storesPayload},
+	{name: "a redrive by id", sql: `SELECT queen.replay_dead_letter_v1(id) FROM letter`, repeats: is("failed"), traits: storesPayload},
+	{name: "a redrive by message", sql: `SELECT queen.retry_message_v1(partition_id, transaction_id) FROM letter`, repeats: is("failed"), traits: storesPayload},
 	{name: "a seek to the beginning", sql: `SELECT queen.seek_consumer_group_v1('q', $group, p_timestamp => '2000-01-01')`, repeats: isAnyJob},
 	{name: "deleting the group", sql: `SELECT queen.delete_consumer_group_v1($group, 'q')`, repeats: isAnyJob},
 

@@ -256,6 +256,12 @@ func (s *scene) apply(task *sceneTask, c pairChange) {
 	_, err := s.conn.Exec(s.ctx, sql)
 	s.note("%s: %v", c.name, err)
 	state := enginetest.SQLState(err)
+	if c.traits&storesPayload != 0 && task.has(encrypts) && (err == nil || state == "QN409") {
+		if c.repeats != nil {
+			excuse(s.t, "Dead letters that stay")
+		}
+		return
+	}
 	if c.traits&mayBeRefused != 0 && (state == "QN400" || state == "QN409") || task.has(holdsWork) && state == "QN503" {
 		return
 	}
