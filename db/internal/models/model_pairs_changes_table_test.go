@@ -129,7 +129,8 @@ var pairChanges = []pairChange{
 	{name: "a seek to the end", sql: `SELECT queen.continue_group_reset_v1(queen.seek_consumer_group_v1('q', $group, true, p_in_steps => true))`,
 		request: "a seek forward", ends: isWaiting},
 	{name: "a seek to the middle", sql: `SELECT queen.seek_consumer_group_v1('q', $group, p_timestamp => $middle)`, request: "a seek forward", traits: dependsOnKind,
-		ends: func(j *sceneJob) bool { return j.state == "pending" && j.storedAt == 0 }, repeats: func(j *sceneJob) bool { return j.storedAt >= time.Hour }},
+		ends:    func(j *sceneJob) bool { return j.state == "pending" && j.storedAt == 0 && !j.staysStarted },
+		repeats: func(j *sceneJob) bool { return j.storedAt >= time.Hour }},
 	{name: "deleting the queue", sql: `SELECT queen.delete_queue_v1('q')`, request: "deleting the queue", traits: mayBeRefused | forgetsIDs,
 		ends: isStored},
 }

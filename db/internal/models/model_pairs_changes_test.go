@@ -97,6 +97,7 @@ type sceneJob struct {
 	name, state, reference string
 	storedAt               time.Duration
 	expires                bool
+	staysStarted           bool // it is pending again, but a seek back leaves it alone
 	options                map[string]any
 	runs                   int // since the workers have returned
 }
@@ -269,7 +270,7 @@ func (s *scene) apply(task *sceneTask, c pairChange) {
 	task.applied = append(task.applied, c)
 	for _, j := range task.jobs {
 		if c.traits&endsWaits != 0 && j.state == "retrying" && jobStatuses(s.t, s.conn, []string{j.reference}, "")[0].State == "pending" {
-			j.state = "pending"
+			j.state, j.staysStarted = "pending", true
 		}
 	}
 }
