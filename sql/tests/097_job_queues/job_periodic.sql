@@ -67,10 +67,10 @@ BEGIN
     PERFORM pg_temp.is((SELECT array_agg(k ORDER BY k COLLATE "C") FROM held, jsonb_object_keys(headers) k),
         '{regent-expires-at,regent-priority,regent-schedule,regent-scheduled-at,regent-unique-key}', 'headers');
 
-    -- Only the payloads of a definition enter an encrypted queue as they are.
+    -- The payloads of a definition, and of a schedule from before the encryption, enter an encrypted queue as they are.
     PERFORM queen.set_schedule_v1('u', 'plain', '@yearly', '1');
     PERFORM queen.configure_queue_v1('u', '{"encryptionEnabled": true}'), pg_temp.tick();
-    PERFORM pg_temp.is(pg_temp.run_all('u'), '0', 'an encrypted queue');
+    PERFORM pg_temp.is(translate(pg_temp.run_all('u'), '|', ' '), '0 1', 'an encrypted queue');
 
     -- They cannot have text, unless they had it before the queue was encrypted.
     PERFORM queen.define_job_queue_v1('e', v_text), queen.configure_queue_v1('e', '{"encryptionEnabled": true}');

@@ -79,10 +79,11 @@ BEGIN
     END LOOP;
 
     -- A delayed job that cannot be stored fails for good.
-    PERFORM queen.define_job_queue_v1('sealed', '{}'), pg_temp.enqueue('sealed', 0, '[{"delayMs": 1000}]');
-    PERFORM queen.configure_queue_v1('sealed', '{"encryptionEnabled": true}');
+    PERFORM queen.define_job_queue_v1('refused', '{}'), pg_temp.enqueue('refused', 0, '[{"delayMs": 1000}]');
+    SET CONSTRAINTS ALL IMMEDIATE;
+    ALTER TABLE queen.log_segments ADD CHECK (false) NOT VALID;
     PERFORM count(pg_temp.pass('1 day')) FROM generate_series(1, 20);
-    PERFORM pg_temp.is(pg_temp.endings('sealed'), '1 failed', 'a timer');
+    PERFORM pg_temp.is(pg_temp.endings('refused'), '1 failed', 'a timer');
 END $$;
 ROLLBACK TO empty;
 
