@@ -106,14 +106,21 @@ func (w *worker) refuse(m *rest.PoppedMessage, reason string, rolloutSeconds int
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
 		Error: reason, RolloutSeconds: rolloutSeconds,
 	}
-	var response rest.RefusalResponse
+	// Unlike in rest.RefusalResponse, the member can be missing, as it is in a proxy's own response.
+	type postponement struct {
+		Ms *int32 `json:"postponeMs"`
+	}
+	var response postponement
 	err := w.sendOptional(ctx, func() (err error) {
-		response, err = post[rest.RefusalResponse](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
+		response, err = post[postponement](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
 		return err
 	})
 	// After a conflict, the ack reports the lost lease.
-	if err != nil && (!rejected(err) || hasStatus(err, http.StatusConflict)) {
+	if rejected(err) && !hasStatus(err, http.StatusConflict) {
+		return 0
+	}
+	if err != nil || response.Ms == nil {
 		return refusalRetryMs
 	}
-	return response.PostponeMs
+	return *response.Ms
 }

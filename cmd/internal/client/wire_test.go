@@ -35,7 +35,7 @@ func TestOwnTypesUseTheMembersOfTheAPI(t *testing.T) {
 		{AckResult{}, members(wire.AckResult{}), nil},
 		{ConfigureRequest{}, members(wire.ConfigureRequest{}), nil},
 		{DeadLetter{}, members(wire.DeadLetter{}), nil},
-		{BrowsedMessage{}, members(wire.MessageDetail{}), []string{"data"}},
+		{BrowsedMessage{}, members(wire.MessageDetail{}, wire.BrowsedMessage{}), nil},
 		{Timer{}, members(wire.Timer{}, wire.TimerLookup{}), []string{"data"}},
 		{ReplayResult{}, members(wire.ReplayResponse{}, wire.ReplayedAs{}, wire.ReplayFailure{}), []string{"transactionId", "failedAt"}},
 	} {

@@ -58,6 +58,7 @@ var proxyPages = []struct {
 	{http.StatusOK, "text/html", "<h1>We will be back soon</h1>"},
 	{http.StatusMethodNotAllowed, "text/html", "<h1>Not allowed</h1>"},
 	{http.StatusBadRequest, "application/json", `{"message":"no route"}`},
+	{http.StatusOK, "application/json", `{"status":"maintenance"}`},
 }
 
 // proxyScenarios are about responses that are not Regent's.
@@ -93,6 +94,20 @@ var proxyScenarios = []scenario{
 			require.Contains(f, f.acked(), id+"=unstarted")
 		}
 		require.NotContains(f, f.output.String(), "cannot be stored")
+	}},
+	{name: "proxy: its success does not fail a job that waits for a newer worker", run: func(f *fixture) {
+		f.startEcho()
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			if r.URL.Path != "/api/v1/refusals" {
+				return false
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, `{"status":"maintenance"}`)
+			return true
+		})
+		f.query(`SELECT reference FROM queen.enqueue_many_v1('echo', ARRAY['1'::json], '[{"transactionId": "newer"}]')`)
+		f.await(1, "newer=")
+		require.Contains(f, f.acked(), "newer=unstarted")
 	}},
 	{name: "proxy: a worker uses its fallbacks if only some routes pass", run: func(f *fixture) {
 		f.startEcho()
