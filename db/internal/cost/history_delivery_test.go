@@ -34,6 +34,26 @@ var limitedHistory = []historyTopic{deliveryTopic("unordered delivery with limit
 		"partitionConcurrency": 20, "partitionRate": {"messages": 999, "perSeconds": 1}}')`,
 )}
 
+// jobIDHistory has a task with as many recorded ids as there are partitions.
+var jobIDHistory = []historyTopic{{
+	name: "ids of jobs",
+	setup: func(size historySize) []string {
+		return []string{
+			`SELECT queen.define_job_queue_v1('ids', '{}')`,
+			fmt.Sprintf(`SELECT count(*) FROM (SELECT array_agg('1'::json) AS payloads, array_agg(md5(i::text)) AS ids
+				FROM generate_series(1, %d) i GROUP BY i / 500) b, queen.push_many_v2('ids', b.payloads, NULL, b.ids)`, size.partitions),
+			`VACUUM ANALYZE queen.job_ids`,
+		}
+	},
+	calls: []historyCall{
+		{name: "a new id", sql: `SELECT queen.enqueue_v2('ids', '1', '{"transactionId": "new"}')`},
+		{name: "new and repeated ids", sql: `SELECT queen.enqueue_many_v2('ids', '{1,2,3}', jsonb_build_array('{"transactionId": "new"}'::jsonb,
+			jsonb_build_object('transactionId', md5('1')), jsonb_build_object('transactionId', md5('2'), 'delayMs', 1)))`},
+		{name: "a job by its id", sql: `SELECT queen.get_job_v2(queen.reference_v1('ids', 'Default', md5('1')))`},
+		{name: "forget ids", sql: `SELECT queen.log_forget_groups_step_v1()`, perItem: 1},
+	},
+}}
+
 func deliveryTopic(name, queue string, setup ...string) historyTopic {
 	const (
 		// Each of these gives p the columns of a delivered message or slice.

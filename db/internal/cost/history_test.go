@@ -44,6 +44,7 @@ func historyTopics() []historyTopic {
 		limitedHistory,
 		maintenanceHistory,
 		kafkaHistory,
+		jobIDHistory,
 	)
 }
 
