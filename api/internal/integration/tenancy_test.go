@@ -311,7 +311,7 @@ var functionArguments = map[string]string{
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,
 	"log_restore_v1.p_from": `0`, "log_restore_v1.p_to": `1`, "log_restore_v1.p_partitions": `ARRAY['{partition}']`,
-	"p_number": `1`, "p_expect": `0`, "p_queue_id": `gen_random_uuid()`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
+	"p_number": `1`, "p_phase": `1`, "p_expect": `0`, "p_queue_id": `gen_random_uuid()`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'{key}'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
@@ -320,7 +320,7 @@ var functionArguments = map[string]string{
 
 // serverWideFunctions work on all tenants, so a tenant's session must not call them.
 var serverWideFunctions = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
-	"log_feed_step_v1", "log_list_feeds_v1", "log_index_times_step_v1",
+	"log_sweep_step_v1", "log_sweep_many_step_v1", "log_feed_step_v1", "log_list_feeds_v1", "log_index_times_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",

@@ -3,6 +3,7 @@ package produce
 import (
 	"context"
 	"encoding/json"
+	"strings"
 
 	"github.com/google/uuid"
 
@@ -10,6 +11,7 @@ import (
 	"regent.local/regent/api/internal/spool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
+	"regent.local/regent/db/dberr"
 )
 
 // A producer sends the definition of a task before its first job, because a push would create an ordinary queue. If that
@@ -43,6 +45,8 @@ func (p *Producer) applyDefinitions(ctx context.Context, r *PushRequest, tenant 
 			delete(r.definitions, queue)
 		case p.spool != nil && spoolable(err):
 			p.unavailable.Store(true)
+		case strings.HasPrefix(dberr.From(err).Code, "22"): // a data exception, such as for a huge number
+			return wire.BadField("definition", "must be JSON that the type jsonb accepts")
 		default:
 			return err
 		}
