@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -77,7 +78,8 @@ func TestSkipFailsIfTheGroupHasMoved(t *testing.T) {
 
 	s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=earliest")))
 	require.Contains(t, s.text(partitions), "Offset 0")
-	require.Regexp(t, `Skipped [1-9]\d* messages\.`, s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=latest"))).text())
+	result := s.ok(s.submit(s.get("seek?queue=orders&group=billing&to=latest")))
+	require.Contains(t, result.Header().Get("Set-Cookie"), url.QueryEscape("Skipped 4 messages."), "the next page shows it")
 	require.Contains(t, s.text(partitions), "The group is up to date")
 }
 
