@@ -142,7 +142,7 @@ func (s *scene) run() {
 	for _, c := range slices.Backward(task.applied) {
 		s.exec(c.undo)
 	}
-	if task.has(holdsWork) {
+	if task.has(holdsWork | feeds) { // a feed also waits while its queue is paused
 		s.wait(2 * time.Hour)
 		s.maintain()
 	}
