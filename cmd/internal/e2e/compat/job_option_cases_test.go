@@ -38,9 +38,10 @@ var uniqueCases = []jobCase{
 		}
 	}},
 	{"unique, retrying and scheduled", nil, func(q *jobQueue) func() {
-		retrying := q.fail(q.start(q.enqueue("retrying", byPayload), 1), time.Hour, "retrying")
+		// With one_run_per, a delayed job that came second could replace the other, which would then give up its key.
 		scheduled := q.enqueue("scheduled", jobOptions{"unique": true, "delayMs": dayMs})
 		q.expect(scheduled, jobStatus{State: "scheduled"})
+		retrying := q.fail(q.start(q.enqueue("retrying", byPayload), 1), time.Hour, "retrying")
 		return func() {
 			for _, j := range []*job{retrying, scheduled} {
 				q.requireHolder(j, j.name, byPayload)
