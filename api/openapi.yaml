@@ -4575,7 +4575,7 @@ components:
           type: string
         data: {}
         data_preview:
-          description: With the parameter preview, the beginning of large data, which is then null.
+          description: "Only for the console: the beginning of large data, which is then null."
           type: string
         event_type:
           examples:
@@ -10917,7 +10917,7 @@ components:
           type: string
         data: {}
         data_preview:
-          description: With the parameter preview, the beginning of large data, which is then null.
+          description: "Only for the console: the beginning of large data, which is then null."
           type: string
         event_type:
           examples:
@@ -29489,15 +29489,6 @@ paths:
             description: As delivered, percent-encoded.
             examples:
               - order-4711
-            type: string
-        - description: With true, data of more than 16 KiB is null, and data_preview has its beginning.
-          explode: false
-          in: query
-          name: preview
-          schema:
-            description: With true, data of more than 16 KiB is null, and data_preview has its beginning.
-            examples:
-              - "true"
             type: string
       responses:
         "200":

@@ -35,7 +35,7 @@ type Trace struct {
 	WorkerID      string          `json:"worker_id"`
 	CreatedAt     time.Time       `json:"created_at"`
 	TraceNames    []string        `json:"trace_names"`
-	DataPreview   string          `json:"data_preview,omitempty" doc:"With the parameter preview, the beginning of large data, which is then null."`
+	DataPreview   string          `json:"data_preview,omitempty" doc:"Only for the console: the beginning of large data, which is then null."`
 }
 
 // NamedTraceList is a page of the traces under one name, oldest first.

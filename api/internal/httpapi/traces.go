@@ -145,7 +145,9 @@ func traceNames(raw jsontext.Value) []string {
 
 type tracesInput struct {
 	MessagePath
-	Preview boolParam `query:"preview" doc:"With true, data of more than 16 KiB is null, and data_preview has its beginning." example:"true"`
+	// With true, data of more than 16 KiB is null, and data_preview has its beginning. The console uses this. It is hidden
+	// because an operation's first query parameter would change the signature of its method in the Go client.
+	Preview boolParam `query:"preview" hidden:"true"`
 }
 
 func (h *traceHandler) listTraces(ctx context.Context, in *tracesInput) (*rawReply, error) {

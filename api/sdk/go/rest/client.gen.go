@@ -3687,7 +3687,7 @@ type NamedTrace struct {
 	CreatedAt     time.Time       `json:"created_at"`
 	Data          json.RawMessage `json:"data"`
 
-	// DataPreview With the parameter preview, the beginning of large data, which is then null.
+	// DataPreview Only for the console: the beginning of large data, which is then null.
 	DataPreview *string `json:"data_preview,omitempty"`
 
 	// EventType Example: info
@@ -7501,7 +7501,7 @@ type Trace struct {
 	CreatedAt     time.Time       `json:"created_at"`
 	Data          json.RawMessage `json:"data"`
 
-	// DataPreview With the parameter preview, the beginning of large data, which is then null.
+	// DataPreview Only for the console: the beginning of large data, which is then null.
 	DataPreview *string `json:"data_preview,omitempty"`
 
 	// EventType Example: info
@@ -9091,12 +9091,6 @@ type ListTraceNamesParams struct {
 
 	// Offset Number of rows to skip.
 	Offset *int32 `form:"offset,omitempty" json:"offset,omitempty"`
-}
-
-// ListTracesParams defines parameters for ListTraces.
-type ListTracesParams struct {
-	// Preview With true, data of more than 16 KiB is null, and data_preview has its beginning.
-	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
 // ListStreamPartitionsParams defines parameters for ListStreamPartitions.
@@ -11011,7 +11005,7 @@ type ClientInterface interface {
 	// Returns an empty list if there are no traces, whether or not the message exists.
 	//
 	// Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-	ListTraces(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+	ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// TransactionWithBody Store and acknowledge messages, all or nothing
 	//
@@ -14330,8 +14324,8 @@ func (c *Client) ListTraceNames(ctx context.Context, params *ListTraceNamesParam
 // Returns an empty list if there are no traces, whether or not the message exists.
 //
 // Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-func (c *Client) ListTraces(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
-	req, err := NewListTracesRequest(c.Server, partitionID, transactionID, params)
+func (c *Client) ListTraces(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListTracesRequest(c.Server, partitionID, transactionID)
 	if err != nil {
 		return nil, err
 	}
@@ -23211,7 +23205,7 @@ func NewListTraceNamesRequest(server string, params *ListTraceNamesParams) (*htt
 }
 
 // NewListTracesRequest constructs an http.Request for the ListTraces method
-func NewListTracesRequest(server string, partitionID string, transactionID string, params *ListTracesParams) (*http.Request, error) {
+func NewListTracesRequest(server string, partitionID string, transactionID string) (*http.Request, error) {
 	var err error
 
 	var pathParam0 string
@@ -23241,33 +23235,6 @@ func NewListTracesRequest(server string, partitionID string, transactionID strin
 	queryURL, err := serverURL.Parse(operationPath)
 	if err != nil {
 		return nil, err
-	}
-
-	if params != nil {
-		// queryValues collects non-styled parameters (passthrough, JSON)
-		// that are safe to round-trip through url.Values.Encode().
-		queryValues := queryURL.Query()
-		// rawQueryFragments collects pre-encoded query fragments from
-		// styled parameters, preserving literal commas as delimiters
-		// per the OpenAPI spec (e.g. "color=blue,black,brown").
-		var rawQueryFragments []string
-
-		if params.Preview != nil {
-
-			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
-				return nil, err
-			} else {
-				for _, qp := range strings.Split(queryFrag, "&") {
-					rawQueryFragments = append(rawQueryFragments, qp)
-				}
-			}
-
-		}
-
-		if encoded := queryValues.Encode(); encoded != "" {
-			rawQueryFragments = append(rawQueryFragments, encoded)
-		}
-		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
 	}
 
 	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
@@ -25708,7 +25675,7 @@ type ClientWithResponsesInterface interface {
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-	ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*ListTracesReply, error)
+	ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*ListTracesReply, error)
 
 	// TransactionWithBodyWithResponse Store and acknowledge messages, all or nothing
 	//
@@ -44447,8 +44414,8 @@ func (c *ClientWithResponses) ListTraceNamesWithResponse(ctx context.Context, pa
 // Returns a wrapper object for the known response body format(s).
 //
 // Corresponds with GET /api/v1/traces/{partitionId}/{transactionId} (the `ListTraces` operationId).
-func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, params *ListTracesParams, reqEditors ...RequestEditorFn) (*ListTracesReply, error) {
-	rsp, err := c.ListTraces(ctx, partitionID, transactionID, params, reqEditors...)
+func (c *ClientWithResponses) ListTracesWithResponse(ctx context.Context, partitionID string, transactionID string, reqEditors ...RequestEditorFn) (*ListTracesReply, error) {
+	rsp, err := c.ListTraces(ctx, partitionID, transactionID, reqEditors...)
 	if err != nil {
 		return nil, err
 	}

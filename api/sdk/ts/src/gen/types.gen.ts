@@ -2839,7 +2839,7 @@ export type NamedTrace = {
     created_at: string;
     data: unknown;
     /**
-     * With the parameter preview, the beginning of large data, which is then null.
+     * Only for the console: the beginning of large data, which is then null.
      */
     data_preview?: string;
     event_type: string;
@@ -6435,7 +6435,7 @@ export type Trace = {
     created_at: string;
     data: unknown;
     /**
-     * With the parameter preview, the beginning of large data, which is then null.
+     * Only for the console: the beginning of large data, which is then null.
      */
     data_preview?: string;
     event_type: string;
@@ -15249,12 +15249,7 @@ export type ListTracesData = {
          */
         transactionId: string;
     };
-    query?: {
-        /**
-         * With true, data of more than 16 KiB is null, and data_preview has its beginning.
-         */
-        preview?: string;
-    };
+    query?: never;
     url: '/api/v1/traces/{partitionId}/{transactionId}';
 };
 

@@ -27,7 +27,7 @@ class Trace:
         id (UUID):
         trace_names (list[str]):
         worker_id (str):
-        data_preview (str | Unset): With the parameter preview, the beginning of large data, which is then null.
+        data_preview (str | Unset): Only for the console: the beginning of large data, which is then null.
     """
 
     consumer_group: str

@@ -8,28 +8,19 @@ from ... import errors
 from ...client import AuthenticatedClient, Client
 from ...models.error import Error
 from ...models.trace_list import TraceList
-from ...types import UNSET, Response, Unset
+from ...types import Response
 
 
 def _get_kwargs(
     partition_id: str,
     transaction_id: str,
-    *,
-    preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
-    params: dict[str, Any] = {}
-
-    params["preview"] = preview
-
-    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
-
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/traces/{partition_id}/{transaction_id}".format(
             partition_id=quote(str(partition_id), safe=""),
             transaction_id=quote(str(transaction_id), safe=""),
         ),
-        "params": params,
     }
 
     return _kwargs
@@ -95,7 +86,6 @@ def sync_detailed(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
-    preview: str | Unset = UNSET,
 ) -> Response[Error | TraceList]:
     """List the traces of a message, oldest first
 
@@ -104,8 +94,6 @@ def sync_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        preview (str | Unset): With true, data of more than 16 KiB is null, and data_preview has
-            its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -118,7 +106,6 @@ def sync_detailed(
     kwargs = _get_kwargs(
         partition_id=partition_id,
         transaction_id=transaction_id,
-        preview=preview,
     )
 
     response = client.get_httpx_client().request(
@@ -133,7 +120,6 @@ def sync(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
-    preview: str | Unset = UNSET,
 ) -> Error | TraceList | None:
     """List the traces of a message, oldest first
 
@@ -142,8 +128,6 @@ def sync(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        preview (str | Unset): With true, data of more than 16 KiB is null, and data_preview has
-            its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -157,7 +141,6 @@ def sync(
         partition_id=partition_id,
         transaction_id=transaction_id,
         client=client,
-        preview=preview,
     ).parsed
 
 
@@ -166,7 +149,6 @@ async def asyncio_detailed(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
-    preview: str | Unset = UNSET,
 ) -> Response[Error | TraceList]:
     """List the traces of a message, oldest first
 
@@ -175,8 +157,6 @@ async def asyncio_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        preview (str | Unset): With true, data of more than 16 KiB is null, and data_preview has
-            its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -189,7 +169,6 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         partition_id=partition_id,
         transaction_id=transaction_id,
-        preview=preview,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -202,7 +181,6 @@ async def asyncio(
     transaction_id: str,
     *,
     client: AuthenticatedClient,
-    preview: str | Unset = UNSET,
 ) -> Error | TraceList | None:
     """List the traces of a message, oldest first
 
@@ -211,8 +189,6 @@ async def asyncio(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        preview (str | Unset): With true, data of more than 16 KiB is null, and data_preview has
-            its beginning.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -227,6 +203,5 @@ async def asyncio(
             partition_id=partition_id,
             transaction_id=transaction_id,
             client=client,
-            preview=preview,
         )
     ).parsed
