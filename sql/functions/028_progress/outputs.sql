@@ -96,11 +96,17 @@ BEGIN
         WHERE (k.expires_at <= statement_timestamp()) IS NOT TRUE LIMIT 1);
 END $$;
 
+-- Returns the keys under which the output of a message can be, in order of precedence. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._output_keys(p_partition_id uuid, p_offset bigint, p_group text) RETURNS text[]
+LANGUAGE sql STABLE AS $$
+    SELECT ARRAY[queen._output_key(p_partition_id, p_offset, p_group), concat_ws('/', 'output', p_partition_id, p_offset, p_group),
+        queen._awaited_key(p_partition_id, p_offset, p_group)]
+$$;
+
 -- Returns what set_output_v1 has stored for a message, or else its reservation, or NULL.
 CREATE OR REPLACE FUNCTION queen._stored_output(p_tenant_id uuid, p_partition_id uuid, p_offset bigint, p_group text) RETURNS jsonb
 LANGUAGE sql STABLE AS $$
-    SELECT queen._job_value(p_tenant_id, queen._output_key(p_partition_id, p_offset, p_group),
-        concat_ws('/', 'output', p_partition_id, p_offset, p_group), queen._awaited_key(p_partition_id, p_offset, p_group))
+    SELECT queen._job_value(p_tenant_id, VARIADIC queen._output_keys(p_partition_id, p_offset, p_group))
 $$;
 
 /*

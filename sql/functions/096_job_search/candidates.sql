@@ -18,7 +18,7 @@ LANGUAGE sql IMMUTABLE AS $$
 $$;
 
 /*
- * Returns one row with an offset up to p_high, above which no job of a group matches the filter's payload, error and from.
+ * Returns one row with an offset up to p_high, above which no job of a group matches the filter's states, payload, error and from.
  * It is NULL if no job does, or p_high is. cost is the part of the budget that this has used.
  *
  * Bounds:    as _last_payload_candidate, and 1,000 outcomes.
@@ -29,6 +29,14 @@ LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN e.may_match THEN CASE WHEN queen._filters_payloads(f) THEN p.at ELSE p_high END END, coalesce(p.cost, 0)
     FROM (
         SELECT p_high IS NOT NULL AND (
+            'completed' = ANY (f.states) AND c.committed >= h.log_start
+            OR f.states && '{pending,running,retrying}' AND (h.head_offset > coalesce(c.committed, -1)
+                OR (SELECT true FROM queen.log_open_messages m WHERE m.partition_id = h.id AND m.consumer_group = p_group LIMIT 1))
+            OR 'dead_letter' = ANY (f.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = h.id LIMIT 1)
+            OR 'canceled' = ANY (f.states) AND (c.sought_past IS NOT NULL
+                OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)
+                OR (SELECT true FROM queen.log_outcomes o WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
+        ) AND (
             f.error IS NULL AND (h.head_stamp < f.from_at) IS NOT TRUE
             OR h.head_offset - h.log_start >= 1000
             OR f.error IS NOT NULL AND queen._has_tried(c) AND (h.head_offset > c.committed

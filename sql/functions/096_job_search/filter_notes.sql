@@ -19,6 +19,8 @@ BEGIN
         SELECT n.note FROM (VALUES
             (v_encrypted IS NOT NULL,
                 format('The database cannot read encrypted payloads, such as those of queue %s, so they match no filter.', to_json(v_encrypted))),
+            (NOT p_found AND f.queue IS NULL AND f.django_task IS NOT NULL,
+                format('No queue has the name %s, so it was taken for the dotted path of a Django task.', to_json(f.django_task))),
             (NOT p_found AND num_nonnulls(f.error, f.payload_text) > 0,
                 'Filters on an error or a text are case-sensitive.'),
             (NOT p_found AND v_names @? '$[*] ? (@ starts with "$")',

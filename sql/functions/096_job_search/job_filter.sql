@@ -7,7 +7,7 @@
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{queue,task,state,error,match,text,from,to,consumerGroup,partition,kind,all}';
+    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,text,from,to,consumerGroup,partition,kind,all}';
     f queen._job_filter;
     r record;
 BEGIN
@@ -18,9 +18,9 @@ BEGIN
         IF r.key <> ALL (c_members) THEN
             PERFORM queen._raise('QN400', format('the filter has no member %s, only %s', to_json(left(r.key, 100)),
                 array_to_string(c_members, ', ')), 'p_filter');
-        ELSIF r.key = 'all' AND r.type <> 'boolean' THEN
-            PERFORM queen._raise('QN400', 'all must be true or false', 'all');
-        ELSIF r.key NOT IN ('all', 'match') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
+        ELSIF r.key IN ('all', 'excludePostponed') AND r.type <> 'boolean' THEN
+            PERFORM queen._raise('QN400', r.key || ' must be true or false', r.key);
+        ELSIF r.key NOT IN ('all', 'excludePostponed', 'match') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
             PERFORM queen._raise('QN400', r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
         ELSIF r.key = 'kind' AND r.value <> '"task"' THEN
             PERFORM queen._raise('QN400', 'kind must be task', 'kind');
@@ -42,9 +42,15 @@ BEGIN
     -- A timer belongs to all groups, so a filter for one group includes it only on request.
     f.states := coalesce(queen._filter_states(p_filter ->> 'state'),
         CASE WHEN f.consumer_group IS NULL THEN p_states ELSE array_remove(p_states, 'scheduled') END);
-    f.states := ARRAY(SELECT DISTINCT unnest(f.states));
+    f.postponed := CASE WHEN p_filter -> 'excludePostponed' = 'true' THEN false
+        WHEN 'postponed' = ANY (f.states) AND 'retrying' <> ALL (f.states) THEN true END;
+    IF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
+        PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
+    END IF;
+    f.states := ARRAY(SELECT DISTINCT unnest(array_replace(f.states, 'postponed', 'retrying')));
     IF f.states = '{}' OR NOT f.states <@ p_states THEN
-        PERFORM queen._raise('QN400', 'state must be ' || regexp_replace(array_to_string(p_states, ', '), ', ([a-z_]+)$', E' or \\1'), 'state');
+        PERFORM queen._raise('QN400', 'state must be ' || regexp_replace(
+            replace(array_to_string(p_states, ', '), 'retrying', 'retrying, postponed'), ', ([a-z_]+)$', E' or \\1'), 'state');
     ELSIF f.queue IS NOT NULL AND NOT queen._has_queue_or_timers(p_tenant_id, f.queue) THEN
         PERFORM queen._raise('QN404', 'Queue not found');
     ELSIF f.queue IS NULL AND queen._has_queue_or_timers(p_tenant_id, p_filter ->> 'task') THEN

@@ -23,6 +23,7 @@ DECLARE
     v_list text := p_action || CASE WHEN p_dry_run THEN ' preview' ELSE '' END; -- a preview's cursor would skip jobs
     r_after record := queen._parse_job_cursor(v_list, p_after);
     v_runs queen._job_run[];
+    v_postponed bigint[]; -- for each run
     r queen._job_changes;
 BEGIN
     IF NOT p_filter ?| '{queue,task}' AND p_filter -> 'all' IS DISTINCT FROM 'true' THEN
@@ -40,6 +41,10 @@ BEGIN
     f.follows_timers := 'scheduled' = ANY (f.states) AND f.error IS NULL AND NOT p_dry_run;
     v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, r_after.start) s);
     r.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
+    v_postponed := ARRAY(
+        SELECT CASE WHEN u.state <> 'retrying' OR NOT f.postponed THEN 0 WHEN f.postponed THEN u.jobs
+            ELSE queen._count_offsets(queen._postponed_offsets(u.partition_id, u.consumer_group, u.offsets, f.as_of)) END
+        FROM unnest(v_runs[:r.runs]) u);
     IF r.runs > 0 AND NOT p_dry_run THEN
         r := queen._change_runs(p_action, f, v_runs[:r.runs]);
         IF v_runs[1].phase = 1 AND NOT queen._has_queue_or_timers(f.tenant_id, f.queue) THEN
@@ -48,14 +53,15 @@ BEGIN
     END IF;
     RETURN (
         SELECT json_build_object('matched', coalesce(sum(g.jobs), 0), 'changed', coalesce(r.changed, 0),
-            'canceling', coalesce(r.canceling, 0), 'kept', coalesce(r.kept, 0), 'reason', r.reason,
+            'canceling', coalesce(r.canceling, 0), 'kept', coalesce(r.kept, 0), 'reason', r.reason, 'postponed', coalesce(sum(g.postponed), 0),
             'queues', coalesce(json_strip_nulls(json_agg(g ORDER BY g.queue COLLATE "C", g.state COLLATE "C")), '[]'),
             'notes', queen._filter_notes(f, count(*) > 0), 'before', queen._utc(f.arrived_before),
             'next', queen._job_cursor(v_list, v_runs[r.runs + 1], f.arrived_before))
         FROM (
             SELECT u.queue, u.state, sum(u.jobs) AS jobs, CASE WHEN (SELECT NOT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, u.queue) q)
-                THEN sum(u.jobs) FILTER (WHERE u.consumer_group NOT IN ('__QUEUE_MODE__', '__timer__')) END AS events
-            FROM unnest(v_runs[:r.runs]) u GROUP BY 1, 2) g);
+                THEN sum(u.jobs) FILTER (WHERE u.consumer_group NOT IN ('__QUEUE_MODE__', '__timer__')) END AS events,
+                nullif(sum(v_postponed[u.ordinality]), 0) AS postponed
+            FROM unnest(v_runs[:r.runs]) WITH ORDINALITY u GROUP BY 1, 2) g);
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._change_runs(p_action text, f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes

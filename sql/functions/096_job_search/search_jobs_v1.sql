@@ -30,7 +30,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs of all queues with their tasks and the beginning of their payloads. p_filter can have queue, task, state '
-'(several with commas), error (a part of it), match (JSON that the payload contains), text (a part of the payload), from, '
+'(several with commas; retrying includes postponed, unless excludePostponed is true), '
+'error (a part of it), match (JSON that the payload contains), text (a part of the payload), from, '
 'to, consumerGroup, partition and kind (task, for only the jobs of tasks). '
 'Scheduled jobs come first, then unfinished and then finished ones, each in order of '
 'queue and partition. Pass the result''s next as p_after until it is null, even after a result without jobs.';

@@ -36,6 +36,11 @@ BEGIN
            OR r.state = 'dead_letter' AND f.arrived_before IS NOT NULL THEN
             r.offsets := queen._with_error_and_end(f, h.id, c, p_group, r.state, r.offsets);
         END IF;
+        IF r.state = 'retrying' AND f.postponed THEN
+            r.offsets := queen._postponed_offsets(h.id, p_group, r.offsets, f.as_of);
+        ELSIF r.state = 'retrying' AND NOT f.postponed THEN
+            r.offsets := r.offsets - queen._postponed_offsets(h.id, p_group, r.offsets, f.as_of);
+        END IF;
         -- _states knows only offsets, so it includes those whose messages compaction has removed.
         IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0 AND queen._is_compacted(h.id)) THEN
             SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r.offsets
@@ -52,6 +57,21 @@ BEGIN
             offsets[i] := offsets[i] * v_all;
         END LOOP;
     END IF;
+END $$;
+
+-- Returns those of a partition's retrying jobs that are only postponed.
+CREATE OR REPLACE FUNCTION queen._postponed_offsets(p_partition_id uuid, p_group text, p_retrying int8multirange, p_now timestamptz)
+RETURNS int8multirange
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN p_retrying * (
+        SELECT CASE WHEN queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now)
+                THEN queen._offsets(c.committed + 1, upper(p_retrying)) ELSE '{}' END + (
+            SELECT coalesce(range_agg(queen._just(m."offset")), '{}') FROM queen.log_open_messages m
+            WHERE c.next_due IS NOT NULL AND m.partition_id = p_partition_id AND m.consumer_group = p_group
+              AND m."offset" >= lower(p_retrying) AND m."offset" < upper(p_retrying)
+              AND queen._is_postponed(m.due_at, m.leased_at, m.last_error_at, p_now))
+        FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group);
 END $$;
 
 -- Returns those jobs of one state whose last error, and whose end if they have one, match a filter. These are the values

@@ -57,7 +57,7 @@ LANGUAGE sql STABLE AS $$
     SELECT
         'grants', 'error', 'role ' || r.rolname, 'the role cannot read ' || string_agg(v.view, ', '),
         format('GRANT SELECT ON %s TO %I;', string_agg('queen.' || v.view, ', '), r.rolname)
-    FROM queen._status_views() v
+    FROM (SELECT DISTINCT x.view, x.roles FROM queen._status_views() x) v
     JOIN pg_catalog.pg_roles r ON r.rolname = ANY (v.roles)
     WHERE NOT pg_catalog.has_table_privilege(r.oid, 'queen.' || v.view, 'SELECT')
       AND EXISTS (SELECT FROM own o WHERE o.oid = r.oid AND o.known)

@@ -1,0 +1,92 @@
+-- What was stored with the jobs of a page. The view matches its columns by position, so each query also has an empty row
+-- for each offset: a job whose message is missing then has NULL, and cannot shift the values of those after it.
+
+-- Returns the timer of a run, or no row. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._run_timer(p_tenant_id uuid, p_state text, p_queue text, p_timer_key text) RETURNS SETOF queen.log_timers
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.log_timers t
+    WHERE p_state = 'scheduled' AND t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
+    OFFSET 0
+$$;
+
+-- Returns the payloads of a page in order. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._page_payloads(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS TABLE (payload text)
+LANGUAGE sql STABLE AS $$
+    SELECT max(j.payload COLLATE "C")
+    FROM unnest(p_runs) WITH ORDINALITY u
+    CROSS JOIN LATERAL (
+        SELECT o.at, NULL AS payload FROM queen._each_offset(u.offsets) o
+        UNION ALL
+        SELECT m.at, m.payload FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, u.consumer_group, u.state, u.offsets) m
+        WHERE p.id = u.partition_id
+        UNION ALL
+        SELECT NULL, t.payload FROM queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t
+        OFFSET 0) j
+    GROUP BY u.ordinality, j.at
+    ORDER BY u.ordinality, j.at
+$$;
+
+-- Returns a payload or an output as jsonb, or NULL if it is encrypted, or if converting or printing it could fail a query.
+-- jsonb prints numbers without exponents, so a few kilobytes can become gigabytes.
+CREATE OR REPLACE FUNCTION queen._queryable(p_text text) RETURNS jsonb
+LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+    c_max_bytes CONSTANT integer := 16777216;
+    v_value jsonb := CASE WHEN octet_length(p_text) <= c_max_bytes THEN queen._as_jsonb(p_text) END;
+BEGIN
+    RETURN CASE WHEN v_value IS NULL THEN NULL
+        WHEN queen._is_envelope(p_text) THEN NULL
+        WHEN octet_length(p_text) < 1000 THEN v_value -- prints as less than the limit
+        WHEN queen._printed_digits(v_value) <= c_max_bytes THEN v_value END;
+END $$;
+
+-- Returns the ids, keys, priorities, times of enqueueing and references of a page, as _listed_job and _listed_timer have them.
+CREATE OR REPLACE FUNCTION queen._page_messages(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._job_columns;
+BEGIN
+    SELECT array_agg(j.id), array_agg(j.key), array_agg(j.priority), array_agg(j.created_at),
+        array_agg(queen._encode_reference(p_runs[1].queue, j.partition, j.id, j.at, j.deliver_at))
+    INTO r.ids, r.keys, r.priorities, r.enqueued_at, r.refs
+    FROM (
+        SELECT m.at, coalesce(t.transaction_id, m.id) AS id, coalesce(t.updated_at, m.created_at) AS created_at, k.*,
+            least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at
+        FROM unnest(p_runs) WITH ORDINALITY u
+        LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true
+        CROSS JOIN LATERAL (
+            SELECT n.partition, CASE WHEN NOT queen._is_default_or_spread(n.partition) THEN n.partition END AS key,
+                ('{normal,high,low}'::text[])[1 + CASE WHEN n.partition = 'Default' THEN queen._priority_base(t.headers)
+                    WHEN queen._is_default_or_spread(n.partition) AND n.partition ~ 'high|low' THEN queen._number_of(n.partition)
+                    ELSE 0 END / 3000] AS priority
+            FROM (SELECT coalesce(t.partition, u.name)) n (partition) OFFSET 0) k
+        LEFT JOIN LATERAL (
+            SELECT x.at, coalesce(max(x.letter_id), max(x.id)) AS id, max(x.created_at) AS created_at
+            FROM (
+                SELECT o.at, NULL AS letter_id, NULL AS id, NULL::timestamptz AS created_at FROM queen._each_offset(u.offsets) o
+                UNION ALL
+                SELECT d."offset", d.transaction_id, NULL, NULL FROM queen.log_dlq d
+                WHERE u.state = 'dead_letter' AND d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets)
+                  AND d."offset" < upper(u.offsets) AND d."offset" <@ u.offsets AND d.consumer_group = u.consumer_group
+                UNION ALL
+                SELECT i.at, NULL, i.id, i.created_at FROM queen._stored_ids(u.partition_id, u.offsets) i
+            ) x
+            GROUP BY x.at) m ON true
+        ORDER BY u.ordinality, m.at
+    ) j;
+    RETURN r;
+END $$;
+
+-- Returns the ids and times of those offsets whose messages are stored. It reads each segment once. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._stored_ids(p_partition_id uuid, p_offsets int8multirange) RETURNS TABLE (at bigint, id text, created_at timestamptz)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(m.kept, m.counted), coalesce(m.id, queen._frame_id(m.id_base, coalesce(m.kept, m.counted) - m.base_offset)::text), m.created_at
+    FROM (SELECT greatest(x.log_start, lower(p_offsets)) FROM queen.log_partitions x WHERE x.id = p_partition_id OFFSET 0) p (first)
+    CROSS JOIN LATERAL (
+        SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
+            unnest(s.transaction_ids) AS id, s.id_base, s.base_offset, s.created_at
+        FROM queen._segments_between(p_partition_id, p.first, upper(p_offsets) - 1) s
+        WHERE int8range(s.base_offset, s.end_offset, '[]') && p_offsets
+    ) m
+    WHERE coalesce(m.kept, m.counted) >= p.first AND coalesce(m.kept, m.counted) <@ p_offsets
+$$;

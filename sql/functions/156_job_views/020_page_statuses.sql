@@ -1,0 +1,151 @@
+-- What has become of the jobs of a page. These are the values of _message_status and _message_jobs, which would take half a
+-- minute for 100,000 jobs. The test jobs_view.sql and the model of states compare them.
+
+-- Returns the attempts, errors, times and workers of a page of stored messages.
+CREATE OR REPLACE FUNCTION queen._page_statuses(p_runs queen._job_run[], p_now timestamptz) RETURNS queen._job_columns
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._job_columns;
+BEGIN
+    SELECT array_agg(j.attempts), array_agg(j.last_error), array_agg(j.run_at), array_agg(j.started_at), array_agg(j.finished_at), array_agg(j.worker)
+    INTO r.attempts, r.last_errors, r.run_at, r.started_at, r.finished_at, r.workers
+    FROM (
+        SELECT s.*
+        FROM unnest(p_runs) WITH ORDINALITY u
+        CROSS JOIN LATERAL (
+            SELECT (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state = 'dead_letter') AS log_start, (
+                SELECT x FROM queen.log_consumers x
+                WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group AND u.state NOT IN ('completed', 'dead_letter')) AS cursor
+            OFFSET 0) p
+        CROSS JOIN LATERAL queen._each_offset(u.offsets) o
+        CROSS JOIN LATERAL (
+            SELECT d.attempts, d.last_error, d.run_at, d.started_at, NULL::timestamptz AS finished_at, d.worker
+            FROM queen._job_attempt(p.cursor, o.at, u.state, p_now) d WHERE u.state IN ('pending', 'running', 'retrying')
+            UNION ALL
+            SELECT e.attempts, e.last_error, NULL, e.started_at, e.finished_at, e.worker
+            FROM (SELECT) one LEFT JOIN queen._job_outcome_at(u.partition_id, u.consumer_group, o.at) e ON true WHERE u.state = 'completed'
+            UNION ALL
+            SELECT f.attempts, f.last_error, NULL, f.started_at, f.finished_at, f.worker
+            FROM queen._failed_job(u.partition_id, u.consumer_group, o.at, p.log_start) f WHERE u.state = 'dead_letter'
+            UNION ALL
+            SELECT k.attempts, k.last_error, NULL, k.started_at, k.finished_at, k.worker
+            FROM queen._canceled_job(u.partition_id, u.consumer_group, o.at, p.cursor, p_now) k WHERE u.state = 'canceled'
+            OFFSET 0) s
+        ORDER BY u.ordinality, o.at
+    ) j;
+    RETURN r;
+END $$;
+
+-- The same for a page of timers.
+CREATE OR REPLACE FUNCTION queen._timer_statuses(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._job_columns;
+BEGIN
+    SELECT array_agg(0), array_agg(t.last_error ORDER BY u.ordinality), array_agg(t.fire_at ORDER BY u.ordinality)
+    INTO r.attempts, r.last_errors, r.run_at
+    FROM unnest(p_runs) WITH ORDINALITY u LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true;
+    RETURN r;
+END $$;
+
+-- Returns one row with what a job's open row, or else its cursor, knows about its last attempt. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._job_attempt(c queen.log_consumers, p_offset bigint, p_state text, p_now timestamptz)
+RETURNS TABLE (attempts integer, last_error text, run_at timestamptz, started_at timestamptz, worker text)
+LANGUAGE sql STABLE AS $$
+    SELECT a.attempts,
+        CASE WHEN a.attempts > 0 AND d.leased_until <= p_now THEN 'the lease expired'
+            WHEN p_offset = d.error_offset OR d.is_shared AND a.attempts > 0 THEN d.last_error END,
+        CASE WHEN p_state = 'retrying' AND d.retry_at > p_now THEN d.retry_at END,
+        CASE WHEN a.attempts > 0 THEN d.leased_at END, CASE WHEN a.attempts > 0 THEN d.worker_name END
+    FROM (
+        SELECT m.attempts, false AS is_shared, m.leased_at, m.worker_name, m.last_error, m."offset" AS error_offset,
+            CASE WHEN m.lease_id IS NOT NULL THEN m.due_at END AS leased_until, CASE WHEN m.lease_id IS NULL THEN m.due_at END AS retry_at
+        FROM queen.log_open_messages m
+        WHERE c.next_due IS NOT NULL AND p_offset <= c.committed
+          AND m.partition_id = c.partition_id AND m.consumer_group = c.consumer_group AND m."offset" = p_offset
+        UNION ALL
+        SELECT CASE WHEN p_offset <= c.committed THEN 0 WHEN c.lease_conflated AND p_state <> 'canceled' THEN c.attempt_count
+                ELSE queen._deliveries(c, p_offset) END,
+            c.lease_conflated AND p_state <> 'canceled', c.lease_acquired_at, c.worker_name, c.last_error, c.last_error_offset, c.lease_expires_at, c.retry_at
+        LIMIT 1
+    ) d, LATERAL (SELECT CASE WHEN p_state = 'pending' THEN 0 ELSE d.attempts END) a (attempts)
+$$;
+
+-- Returns what the outcome of a job's run says about this job, or no row. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._job_outcome_at(p_partition_id uuid, p_group text, p_offset bigint)
+RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text, replaced_by bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT a.attempts, CASE WHEN w.is_own THEN o.last_error END, CASE WHEN a.attempts > 0 THEN o.started_at END, o.finished_at,
+        CASE WHEN a.attempts > 0 THEN o.worker_name END, nullif(o.replaced_by, p_offset)
+    FROM queen._outcome_at(p_partition_id, p_group, p_offset) o,
+        LATERAL (SELECT o.replaced_by IS NOT NULL OR p_offset = coalesce(o.first_offset, o."offset")) w (is_own),
+        LATERAL (SELECT CASE WHEN w.is_own THEN o.attempts ELSE (o.state = 'completed')::integer END) a (attempts)
+$$;
+
+-- Returns one row for a job that has a dead letter. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._failed_job(p_partition_id uuid, p_group text, p_offset bigint, p_log_start bigint)
+RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(e.attempts, d.retry_count + 1), CASE WHEN d.failed_at < e.started_at AND p_offset >= p_log_start THEN e.last_error ELSE d.error END,
+        e.started_at, coalesce(e.finished_at, d.failed_at), e.worker
+    FROM (SELECT) one
+    LEFT JOIN queen._job_outcome_at(p_partition_id, p_group, p_offset) e ON true
+    LEFT JOIN LATERAL (
+        SELECT * FROM (
+            SELECT x.retry_count, x.failed_at, x.error FROM queen.log_dlq x
+            WHERE x.partition_id = p_partition_id AND x."offset" IN (p_offset, e.replaced_by) AND x.consumer_group = p_group OFFSET 0) l
+        ORDER BY l.failed_at DESC LIMIT 1) d ON true
+$$;
+
+-- Returns one row for a job that was canceled or skipped, or has expired. The outcome of a job that has replaced it does not
+-- count. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._canceled_job(p_partition_id uuid, p_group text, p_offset bigint, c queen.log_consumers, p_now timestamptz)
+RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
+LANGUAGE sql STABLE AS $$
+    SELECT j.attempts, CASE WHEN x.expired THEN 'the job expired before it started' ELSE j.last_error END, j.started_at,
+        CASE WHEN x.expired THEN k.expires_at ELSE coalesce(k.canceled_at, j.finished_at) END, j.worker
+    FROM (
+        SELECT min(y.canceled_at) FILTER (WHERE y.consumer_group IN ('', p_group)) AS canceled_at,
+            min(y.expires_at) FILTER (WHERE y.consumer_group = queen._expiry_group()) AS expires_at
+        FROM queen.log_cancellations y WHERE y.partition_id = p_partition_id AND y."offset" = p_offset
+    ) k, (
+        SELECT e.attempts, e.last_error, e.started_at, e.finished_at, e.worker
+        FROM queen._job_outcome_at(p_partition_id, p_group, p_offset) e WHERE e.replaced_by IS NULL
+        UNION ALL
+        SELECT d.attempts, d.last_error, d.started_at, NULL, d.worker FROM queen._job_attempt(c, p_offset, 'canceled', p_now) d
+        LIMIT 1
+    ) j, LATERAL (SELECT k.expires_at <= coalesce(k.canceled_at, j.finished_at, p_now) AND j.attempts = 0) x (expired)
+$$;
+
+-- Returns the outputs of a page of completed jobs.
+CREATE OR REPLACE FUNCTION queen._page_outputs(p_tenant_id uuid, p_runs queen._job_run[], p_now timestamptz) RETURNS jsonb[]
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT CASE WHEN (v.stored ? 'pending_until' AND (
+                SELECT queen._is_reserved_output(v.stored, u.state, x.started_at) FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at) x)) IS NOT TRUE
+            THEN queen._queryable(v.stored ->> 'output') END
+        FROM unnest(p_runs) WITH ORDINALITY u
+        CROSS JOIN LATERAL (
+            -- Most tasks return nothing. A zero follows the slash, so each range holds the keys of one partition.
+            SELECT (
+                SELECT true FROM (VALUES ('output/'), ('awaited/')) n (prefix), LATERAL (
+                    SELECT FROM queen.kv x
+                    WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs'
+                      AND x.key BETWEEN concat(n.prefix, u.partition_id, '/') AND concat(n.prefix, u.partition_id, '0') LIMIT 1) k
+                LIMIT 1) OFFSET 0) p (has_outputs)
+        CROSS JOIN LATERAL queen._each_offset(u.offsets) o
+        LEFT JOIN LATERAL (
+            SELECT * FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at)
+            WHERE p.has_outputs AND u.consumer_group <> '__QUEUE_MODE__' OFFSET 0) e ON true -- queue mode replaces no jobs
+        CROSS JOIN LATERAL (
+            -- After a seek back to the job that replaced this one, its output is that of a later run.
+            SELECT CASE WHEN p.has_outputs AND (e."offset" < e.replaced_by) IS NOT TRUE THEN (
+                SELECT k.value
+                FROM unnest(queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)) n (key)
+                CROSS JOIN LATERAL (
+                    SELECT x.value, x.expires_at FROM queen.kv x
+                    WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs' AND x.key = n.key OFFSET 0) k
+                WHERE (k.expires_at <= p_now) IS NOT TRUE LIMIT 1) END OFFSET 0) v (stored)
+        ORDER BY u.ordinality, o.at);
+END $$;

@@ -1,0 +1,28 @@
+/*
+ * Returns the next page of a task's jobs in one state of the view jobs. A page can be empty although another follows.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    250 jobs, whose outputs have at most 16 MiB; about 10 MB of payloads, or one larger segment.
+ * Raises:    as search_jobs_v1.
+ */
+CREATE OR REPLACE FUNCTION queen.log_find_job_page_v1(p_queue text, p_state text, p_as_of timestamptz, p_after text)
+RETURNS SETOF queen._job_page
+LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 1
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    f queen._job_filter := queen._parse_job_filter(queen._tenant(NULL),
+        jsonb_build_object('queue', p_queue, 'kind', 'task', 'state', p_state, 'excludePostponed', p_state = 'retrying'),
+        '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
+    r_from queen._job_run := (queen._parse_job_cursor('jobs', p_after)).start;
+BEGIN
+    f.as_of := p_as_of;
+    f.purpose := 'list';
+    f.reads_payloads := true;
+    f.max_jobs := 250;
+    f.budget := 10000;
+    RETURN QUERY
+    SELECT array_agg(s) FILTER (WHERE s.state IS NOT NULL), coalesce(sum(s.jobs), 0)::integer,
+        min(queen._job_cursor('jobs', s, NULL)) FILTER (WHERE s.state IS NULL)
+    FROM queen._select_jobs(f, r_from) s;
+END $$;
+COMMENT ON FUNCTION queen.log_find_job_page_v1(text, text, timestamptz, text) IS 'Finds the next jobs for the view jobs.';
