@@ -15,7 +15,7 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-var jobStates = []string{"scheduled", "pending", "running", "retrying", "dead_letter", "canceled", "completed"}
+var jobStates = []string{"scheduled", "pending", "running", "retrying", "postponed", "dead_letter", "canceled", "completed"}
 
 var jobFilters = filterFields{
 	{"queue", "Queue", "", "--queue"},
@@ -41,7 +41,7 @@ const maxJobGroups = "12"
 const jobSearchTime = 2 * time.Second
 
 // jobQuery returns the filter in the URL. The list and the bulk actions both use it. Unless it names a task or
-// a queue, it leaves out the events that consumer groups have not read yet.
+// a queue, it leaves out the events that consumer groups have not read yet. As in the counts, retrying means that a job has failed.
 func jobQuery(r *request) (url.Values, error) {
 	query := r.filters(jobFilters.names()...)
 	if r.group() != "" { // as every other page of a group names it
@@ -49,6 +49,9 @@ func jobQuery(r *request) (url.Values, error) {
 	}
 	if !query.Has("queue") && !query.Has("task") {
 		query.Set("kind", "task")
+	}
+	if states := strings.Split(r.jobState(), ","); slices.Contains(states, "retrying") && !slices.Contains(states, "postponed") {
+		query.Set("excludePostponed", "true")
 	}
 	resolveMatch(query)
 	return query, resolveTimes(query, "from", "to")
@@ -120,6 +123,9 @@ func loadJobStates(r *request) (ui.Node, error) {
 	counts := map[string]int64{"scheduled": c.Scheduled, "pending": c.Pending, "running": c.Running, "retrying": c.Retrying,
 		"dead_letter": c.DeadLetter, "canceled": c.Canceled, "completed": c.Completed}
 	states := stateLinks(r, func(state string) (string, int64) {
+		if state == "postponed" { // a group counts them as retrying
+			return "", 0
+		}
 		if c.Partial && state != "scheduled" {
 			return humanize.Comma(counts[state]) + "+", counts[state]
 		}
@@ -133,7 +139,7 @@ func loadJobStates(r *request) (ui.Node, error) {
 func taskJobStates(r *request, queue string, groups ui.Node) (ui.Node, error) {
 	c, err := get[wire.TaskJobCounts](r, "stats/job-counts", params("queue", queue))
 	counts := map[string]int64{"scheduled": c.Scheduled, "pending": c.Pending, "running": c.Running, "retrying": c.Retrying,
-		"dead_letter": c.DeadLetters, "canceled": c.Canceled, "completed": c.Completed}
+		"postponed": c.Postponed, "dead_letter": c.DeadLetters, "canceled": c.Canceled, "completed": c.Completed}
 	states := stateLinks(r, func(state string) (string, int64) {
 		text := humanize.Comma(counts[state])
 		switch {
@@ -141,9 +147,6 @@ func taskJobStates(r *request, queue string, groups ui.Node) (ui.Node, error) {
 			text += "+"
 		case state != "scheduled" && c.Approximate:
 			text = "~" + text
-		}
-		if state == "retrying" && c.Postponed > 0 {
-			text += ", postponed " + humanize.Comma(c.Postponed)
 		}
 		if state == "canceled" && c.CanceledLastDay > c.Canceled {
 			text += ", last day " + humanize.Comma(c.CanceledLastDay)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -24,7 +25,7 @@ type jobVerb struct {
 
 var (
 	retryJobs = jobVerb{
-		name: "retry", button: "Retry all now", submit: "Retry now", noun: "Retry", tone: ui.Neutral, states: []string{"retrying"},
+		name: "retry", button: "Retry all now", submit: "Retry now", noun: "Retry", tone: ui.Neutral, states: []string{"retrying", "postponed"},
 		effect: "Their back-off ends, and they go to the next free workers. Check first that the cause is fixed, because each failure uses up an attempt.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Due now", s.Changed}, {"Unchanged", s.Matched - s.Changed}}
@@ -39,7 +40,7 @@ var (
 	}
 	cancelJobs = jobVerb{
 		name: "cancel", button: "Cancel all", submit: "Cancel the jobs", noun: "Cancellation", tone: ui.Danger,
-		states: []string{"scheduled", "pending", "running", "retrying"},
+		states: []string{"scheduled", "pending", "running", "retrying", "postponed"},
 		effect: "They will not run, and running handlers are told to stop. This cannot be undone.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Canceled", s.Changed - s.Canceling}, {"Told to stop", s.Canceling}, {"Already finished", s.Matched - s.Changed}}
@@ -83,6 +84,7 @@ func jobStepRequest(query url.Values) wire.JobStepRequest {
 		Queue: query.Get("queue"), Task: query.Get("task"), State: query.Get("state"), Error: query.Get("error"),
 		Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
 		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"), Kind: query.Get("kind"),
+		ExcludePostponed: query.Has("excludePostponed"),
 	}}
 }
 
@@ -96,13 +98,15 @@ func (v jobVerb) preview(r *request, query url.Values) (sum wire.JobStep, err er
 			return sum, err
 		}
 		for _, q := range step.Queues {
-			jobs[wire.JobStateCount{Queue: q.Queue, State: q.State}] += q.Jobs
+			jobs[wire.JobStateCount{Queue: q.Queue, State: q.State}] += q.Jobs - q.Postponed
+			jobs[wire.JobStateCount{Queue: q.Queue, State: "postponed"}] += q.Postponed
 		}
 		sum.Matched, sum.Before, sum.Next, body.After = sum.Matched+step.Matched, step.Before, step.Next, step.Next
 		if step.Next == "" || time.Now().After(deadline) {
 			break
 		}
 	}
+	maps.DeleteFunc(jobs, func(_ wire.JobStateCount, n int64) bool { return n == 0 })
 	sum.Queues = largestFirst(jobs)
 	return sum, nil
 }
@@ -132,6 +136,9 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Paragraph("No job that matches this filter is in a state to which this applies.")}, err
 	}
 	facts, flags := jobFilters.describe(query)
+	if jobStepRequest(query).ExcludePostponed {
+		flags = append(flags, "--exclude-postponed")
+	}
 	if jobStepRequest(query).All {
 		facts, flags = append([]ui.Fact{ui.Labeled("Task", ui.Text("All tasks"))}, facts...), append(flags, "--all")
 	}
@@ -152,7 +159,7 @@ func previewTable(counts []wire.JobStateCount) ui.Node {
 	var others int64
 	for i, c := range counts {
 		if i < maxPreviewRows {
-			table.Add(c.State+" "+c.Queue, ui.Name(c.Queue), jobBadge(wire.Job{State: c.State}, false), ui.Count(c.Jobs))
+			table.Add(c.State+" "+c.Queue, ui.Name(c.Queue), jobBadge(wire.Job{State: c.State}, c.State == "postponed"), ui.Count(c.Jobs))
 		} else {
 			others += c.Jobs
 		}

@@ -90,7 +90,7 @@ func jobCount(n int64, state string, scope url.Values) ui.Node {
 
 func unfinishedFigures(u wire.UnfinishedJobs, scope url.Values) []ui.Fact {
 	return []ui.Fact{ui.Labeled("Pending", jobCount(u.Pending, "pending", scope)), ui.Labeled("Running", jobCount(u.Running, "running", scope)),
-		ui.Labeled("Retrying", jobCount(u.Retrying, "retrying", scope)), ui.Labeled("Postponed", ui.Unless(u.Postponed == 0, ui.Count(u.Postponed)))}
+		ui.Labeled("Retrying", jobCount(u.Retrying, "retrying", scope)), ui.Labeled("Postponed", ui.Unless(u.Postponed == 0, jobCount(u.Postponed, "postponed", scope)))}
 }
 
 func tasksPage(r *request) (ui.Heading, []panel) {

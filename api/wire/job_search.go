@@ -9,7 +9,7 @@ import (
 type JobFilter struct {
 	Queue         string `json:"queue,omitempty" query:"queue" doc:"Only this queue." example:"emails"`
 	Task          string `json:"task,omitempty" query:"task" doc:"Only this task: the name of its queue, or the dotted path of a Django task."`
-	State         string `json:"state,omitempty" query:"state" doc:"Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling." example:"retrying"`
+	State         string `json:"state,omitempty" query:"state" doc:"Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed." example:"retrying"`
 	Error         string `json:"error,omitempty" query:"error" doc:"Only jobs whose last error contains this text, case-sensitively."`
 	Match         string `json:"match,omitempty" query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match." example:"{\"user\":7}"`
 	Text          string `json:"text,omitempty" query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
@@ -18,6 +18,8 @@ type JobFilter struct {
 	ConsumerGroup string `json:"consumerGroup,omitempty" query:"consumerGroup" doc:"Only this group. The default is the workers of a task, and on other queues each group that reads them."`
 	Partition     string `json:"partition,omitempty" query:"partition" doc:"Only partitions with this name."`
 	Kind          string `json:"kind,omitempty" query:"kind" doc:"With the value task, only the jobs of tasks, and not the messages of other queues and groups."`
+
+	ExcludePostponed bool `json:"excludePostponed,omitempty" query:"excludePostponed" doc:"Leave out the postponed jobs, so that retrying selects only those that have failed."`
 }
 
 // FoundJob is a job in the result of a search.
@@ -65,14 +67,16 @@ type JobStep struct {
 	Before    string          `json:"before" doc:"The time from which on later jobs are left alone." example:"2026-07-30T09:12:44.011204Z"`
 	Next      string          `json:"next,omitempty" doc:"Pass it as after to continue, even if this step has found nothing. Absent when the action is complete."`
 	Notes     []string        `json:"notes,omitempty" doc:"Sentences that tell why the filter may have missed jobs."`
+	Postponed int64           `json:"postponed,omitempty" doc:"Those of the matched jobs that were only postponed, and had not failed."`
 }
 
 // JobStateCount counts the matching jobs of a queue that have one state.
 type JobStateCount struct {
-	Queue  string `json:"queue" example:"emails"`
-	State  string `json:"state" example:"retrying"`
-	Jobs   int64  `json:"jobs" example:"1000"`
-	Events int64  `json:"events,omitempty" doc:"How many of them are events of consumer groups, on a queue that is not a task's."`
+	Queue     string `json:"queue" example:"emails"`
+	State     string `json:"state" example:"retrying"`
+	Jobs      int64  `json:"jobs" example:"1000"`
+	Events    int64  `json:"events,omitempty" doc:"How many of them are events of consumer groups, on a queue that is not a task's."`
+	Postponed int64  `json:"postponed,omitempty" doc:"With the state retrying, how many of them are only postponed."`
 }
 
 // JobWait tells why a job does not run.

@@ -109,7 +109,7 @@ func testThreeWays(t *testing.T, o *extensionServer, src source) {
 	require.Contains(t, compared, "queen_writer=X", "grants are compared too")
 	require.Contains(t, compared, fmt.Sprintf("functions|%d|", Release), "so are the recorded hashes")
 	execSQL(t, extension.conn, `SET ROLE queen_reader`)
-	for _, view := range []string{"queue_status", "group_status", "partition_status", "retention_status", "maintenance_status", "partition_pins"} {
+	for _, view := range []string{"queue_status", "group_status", "partition_status", "retention_status", "maintenance_status", "partition_pins", "jobs", "task_status", "worker_status"} {
 		execSQL(t, extension.conn, `SELECT * FROM queen.`+view)
 	}
 	_, err := extension.conn.Exec(t.Context(), `SELECT * FROM queen.queues`)

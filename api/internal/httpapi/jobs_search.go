@@ -81,7 +81,7 @@ func (h *jobSearchHandler) register(api *router) {
 			wire.LocatedJobs{References: []string{wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}})},
 	}, h.locate)
 	for _, action := range []struct{ name, summary, description string }{
-		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs."},
+		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs, which include the postponed ones unless excludePostponed is set."},
 		{"cancel", "Cancel matching jobs", "Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to " +
 			"scheduled ones only if state names them, because they are canceled for all groups."},
 		{"redrive", "Redrive matching jobs", "Applies to dead letters. Only the group that failed receives the new message."},

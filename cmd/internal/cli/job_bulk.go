@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -39,7 +40,7 @@ func (b *jobBulk) addFlags(cmd *cobra.Command) {
 
 // isRequested reports whether a flag is set that only a bulk action has.
 func (b *jobBulk) isRequested() bool {
-	return b.all || b.dryRun || b.yes || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
+	return b.all || b.dryRun || b.yes || b.ExcludePostponed || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
 }
 
 func newJobRedriveCmd() *cobra.Command {
@@ -70,6 +71,10 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	request := wire.JobStepRequest{JobFilter: filter, All: b.all, DryRun: true}
 	preview, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " counted" })
 	printNotes(cmd, preview.Notes)
+	if preview.Postponed > 0 && !strings.Contains(strings.ToLower(b.State), "postponed") {
+		printNotes(cmd, []string{fmt.Sprintf("The retrying jobs include %s. To leave them alone, add --exclude-postponed.",
+			term.Count(preview.Postponed, "postponed job"))})
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("count jobs: %w", err)
@@ -125,6 +130,7 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 		total.Changed += step.Changed
 		total.Canceling += step.Canceling
 		total.Kept += step.Kept
+		total.Postponed += step.Postponed
 		total.Reason, total.Before = cmp.Or(total.Reason, step.Reason), step.Before
 		for _, count := range step.Queues {
 			i, found := slices.BinarySearchFunc(total.Queues, count, func(a, b wire.JobStateCount) int {
@@ -133,6 +139,7 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 			if found {
 				total.Queues[i].Jobs += count.Jobs
 				total.Queues[i].Events += count.Events
+				total.Queues[i].Postponed += count.Postponed
 			} else {
 				total.Queues = slices.Insert(total.Queues, i, count)
 			}

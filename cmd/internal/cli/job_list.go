@@ -25,7 +25,8 @@ func (f *jobFilterFlags) add(cmd *cobra.Command) {
 	fl := cmd.Flags()
 	fl.StringVar(&f.Task, "task", "", "only this task; for a Django task, its dotted path")
 	fl.StringVar(&f.Kind, "kind", "", "with the value task, only the jobs of tasks, and no messages of other queues")
-	fl.StringVar(&f.State, "state", "", "only these states, separated by commas")
+	fl.StringVar(&f.State, "state", "", "only these states, separated by commas; retrying includes postponed")
+	fl.BoolVar(&f.ExcludePostponed, "exclude-postponed", false, "leave out postponed jobs, so that retrying selects only failed ones")
 	fl.StringVar(&f.Error, "error", "", "only jobs whose last error contains this text")
 	fl.StringArrayVar(&f.fields, "field", nil, "only payloads with this member, such as user.id=7; the value is JSON, or else a string; may be repeated")
 	fl.StringVar(&f.Match, "match", "", "only payloads that contain this JSON")
@@ -74,7 +75,7 @@ func newJobListCmd() *cobra.Command {
 		Short: "List the jobs of all queues",
 		Long: `List shows the newest jobs first in a table. The other formats default to --sort
 queue: scheduled jobs, then unfinished and then finished ones, each by queue and
-partition. The states are scheduled, pending, running, retrying,
+partition. The states are scheduled, pending, running, retrying, postponed,
 dead_letter, canceled and completed. It searches in short steps until it has
 --limit jobs, and then prints the --after that continues the list.
 

@@ -23,11 +23,22 @@ func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, li
 	if newest {
 		params.Sort = new("newest")
 	}
+	if f.ExcludePostponed {
+		params.ExcludePostponed = new(true)
+	}
+	var release string
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.ClientWithResponses.SearchJobs(ctx, params)
+		response, err := c.ClientWithResponses.SearchJobs(ctx, params)
+		if err == nil {
+			release = response.Header.Get("Regent-Release")
+		}
+		return response, err
 	})
 	if err != nil {
 		return page, explainOldJobRoutes(err)
+	}
+	if f.ExcludePostponed && release == "" { // release 7 ignores the parameter
+		return page, fmt.Errorf("%w for --exclude-postponed", ErrOldServer)
 	}
 	err = Decode(body, &page)
 	return page, err
@@ -39,6 +50,9 @@ func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequ
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
 		Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
+	if r.ExcludePostponed { // release 7 refuses the member, even if it is false
+		request.ExcludePostponed = new(true)
+	}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx, responseGrace)
 		switch action {

@@ -43,6 +43,9 @@ func (r *statesRun) checkAll() {
 		r.checkJobLists(group)
 		r.checkMessageList(group)
 	}
+	if r.isTask {
+		r.checkJobsView()
+	}
 	if r.isTask && (r.chance(30) || r.groups[laterGroup]) {
 		r.checkStatuses("", r.main) // other groups that read a task's queue do not decide the status of its jobs
 	}
@@ -136,6 +139,32 @@ func (r *statesRun) checkJobLists(group string) {
 		}
 		require.Contains(r.t, want.states, listed[m.String()], "the list with %s", want.progress)
 	}
+}
+
+// checkJobsView checks that the view has each job of the lists once, with the values of its status. The other checks compare
+// those with the model. They name the task's group, and this one relies on its being the default.
+func (r *statesRun) checkJobsView() {
+	var differences []string
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `
+		WITH viewed AS MATERIALIZED (
+			SELECT jsonb_build_array(reference, id, replace(state, 'postponed', 'retrying'), attempts, last_error, run_at, started_at,
+				finished_at, worker, output, state = 'postponed') AS job
+			FROM queen.jobs WHERE task = 'q'
+		), listed AS MATERIALIZED (
+			SELECT jsonb_build_array(l ->> 'reference', l ->> 'transactionId', s, j.attempts, j.last_error, j.run_at, j.started_at,
+				j.finished_at, j.worker, CASE WHEN s = 'completed' THEN j.output END,
+				s = 'retrying' AND (queen.describe_job_v1(j.reference) ->> 'postponed')::boolean) AS job
+			FROM unnest('{pending,running,retrying,dead_letter,canceled,completed}'::text[]) s,
+				json_array_elements(queen.list_jobs_v1('q', s, p_limit => 1000) -> 'jobs') l, queen.get_job_v2(l ->> 'reference') j
+			UNION ALL
+			SELECT jsonb_build_array(l ->> 'reference', j.transaction_id, 'scheduled', 0, j.last_error, j.run_at, NULL, NULL, NULL, NULL, false)
+			FROM json_array_elements(queen.search_jobs_v1('{"task": "q", "state": "scheduled"}', 1000) -> 'jobs') l, queen.get_job_v2(l ->> 'reference') j
+		)
+		SELECT ARRAY(
+			SELECT 'only in the view: ' || job::text FROM (TABLE viewed EXCEPT ALL TABLE listed) v
+			UNION ALL
+			SELECT 'only in the lists: ' || job::text FROM (TABLE listed EXCEPT ALL TABLE viewed) l)`).Scan(&differences))
+	require.Empty(r.t, differences)
 }
 
 // checkMessageList checks the states of messages, which have words of their own.

@@ -11,13 +11,14 @@ CREATE OR REPLACE FUNCTION queen.get_group_controls_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
 BEGIN
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(v_group, 'consumerGroup');
     RETURN queen._controls_document((queen._find_queue(p_queue, queen._tenant(p_tenant_id))).id, v_group);
 END $$;
 COMMENT ON FUNCTION queen.get_group_controls_v1(text, text, uuid) IS
-'Returns whether a consumer group or its queue is paused, and the group''s limits. A NULL p_group means queue mode.';
+'Returns whether a consumer group or its queue is paused, and the group''s limits. A NULL p_group means the group of the '
+'queue''s task, or else queue mode.';
 
 -- Builds the result of get_group_controls_v1.
 CREATE OR REPLACE FUNCTION queen._controls_document(p_queue_id uuid, p_group text) RETURNS json

@@ -18,7 +18,7 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_queue_id uuid := queen._lock_queue_controls(p_queue, queen._tenant(p_tenant_id));
 BEGIN
     PERFORM queen._check_name(v_group, 'consumerGroup');
@@ -27,7 +27,8 @@ BEGIN
     RETURN queen.get_group_controls_v1(p_queue, v_group, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.set_group_controls_v1(text, text, jsonb, uuid) IS
-'Pauses, resumes or limits a consumer group on a queue, or queue mode if p_group is NULL. p_controls has any of '
+'Pauses, resumes or limits a consumer group on a queue. A NULL p_group means that of its task, or else queue mode. '
+'p_controls has any of '
 'paused, maxConcurrency, partitionConcurrency, rateLimit and partitionRate. A rate looks like {"messages": 10, '
 '"perSeconds": 1}. Omitted members are kept, and null resets one.';
 

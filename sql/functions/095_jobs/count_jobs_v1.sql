@@ -16,7 +16,7 @@ CREATE OR REPLACE FUNCTION queen.count_jobs_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_queue_id uuid := queen._jobs_queue(p_queue, v_group, p_tenant_id);
     v_now timestamptz := clock_timestamp();
 BEGIN
@@ -77,8 +77,8 @@ BEGIN
         WHERE n.state <> 'partial' OR d.is_partial OR (SELECT count(*) FROM others) > p_max_partitions);
 END $$;
 COMMENT ON FUNCTION queen.count_jobs_v1(text, text, uuid, integer) IS
-'Returns how many of a queue''s timers and stored messages are in each state for a consumer group, or for queue mode if '
-'p_group is NULL. running includes canceling. If it has to examine more than p_max_partitions, it stops and sets '
+'Returns how many of a queue''s timers and stored messages are in each state for a consumer group. The default is '
+'that of the queue''s task, or else queue mode. retrying includes postponed, and running includes canceling. If it has to examine more than p_max_partitions, it stops and sets '
 'partial; all counts but scheduled are then lower bounds. For a queue that is too large to count, the default is 10,000.';
 
 -- Returns the offsets of a partition by the list of jobs that they are in. running includes canceling, and dead_letter has

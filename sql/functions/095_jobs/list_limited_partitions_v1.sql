@@ -16,7 +16,7 @@ CREATE OR REPLACE FUNCTION queen.list_limited_partitions_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_queue_id uuid := queen._jobs_queue(p_queue, v_group, p_tenant_id);
     v_after text := (queen._parse_page('name', '{name}', p_limit, p_after)).name;
     v_now timestamptz := clock_timestamp();

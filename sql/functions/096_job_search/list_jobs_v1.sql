@@ -17,7 +17,7 @@ CREATE OR REPLACE FUNCTION queen.list_jobs_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_group text := coalesce(p_group, '__QUEUE_MODE__');
+    v_group text := queen._group_or_default(p_group, p_queue, p_tenant_id);
     v_phase integer := CASE WHEN p_state IN ('pending', 'running', 'retrying') THEN 2 ELSE 3 END;
     f queen._job_filter;
     r_after record;
@@ -47,7 +47,7 @@ BEGIN
         'next', CASE WHEN r.state IS NULL AND r.name IS NOT NULL THEN queen._page_cursor(p_state, r.at, r.name, '') END);
 END $$;
 COMMENT ON FUNCTION queen.list_jobs_v1(text, text, text, text, integer, text, uuid) IS
-'Lists the jobs of a queue that have a state in a consumer group, or in queue mode if p_group is NULL, without their '
+'Lists the jobs of a queue that have a state in a consumer group, by default as in count_jobs_v1, without their '
 'payloads. They are in order of partition; within one, the oldest come first, or if they are finished the newest. Pass '
 'the result''s next as p_after until it is null, even after a result without jobs.';
 

@@ -20,6 +20,13 @@ BEGIN
     RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
 END $$;
 
+-- Returns the group that a call names, or else that of the queue's task, or else queue mode.
+CREATE OR REPLACE FUNCTION queen._group_or_default(p_group text, p_queue text, p_tenant_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce(p_group, (SELECT queen._task_group(q.id) FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q), '__QUEUE_MODE__');
+END $$;
+
 -- Returns the members of a definition that are controls of a group.
 CREATE OR REPLACE FUNCTION queen._definition_limits() RETURNS text[]
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

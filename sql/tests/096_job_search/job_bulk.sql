@@ -155,7 +155,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"queue": "sealed", "text": "YWJj"}'), '0 0 0 0', 'an envelope');
 
     ASSERT pg_temp.refusal($q$SELECT queen.cancel_jobs_step_v1('{"error": "e"}')$q$) LIKE 'QN400 queue %all%';
-    ASSERT pg_temp.refusal($q$SELECT queen.retry_jobs_step_v1('{"all": true, "state": "canceled"}')$q$) = 'QN400 state state must be retrying';
+    ASSERT pg_temp.refusal($q$SELECT queen.retry_jobs_step_v1('{"all": true, "state": "canceled"}')$q$) = 'QN400 state state must be retrying or postponed';
     ASSERT pg_temp.refusal($q$SELECT queen.cancel_jobs_step_v1('{"queue": "log", "consumerGroup": "typo"}')$q$) LIKE 'QN404 consumerGroup %';
     PERFORM pg_temp.is((SELECT count(*) FROM queen.verify_v1()), 0, 'violations');
 END $$;

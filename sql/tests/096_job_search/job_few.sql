@@ -31,11 +31,13 @@ BEGIN
         PERFORM queen.define_job_queue_v1(q, q::jsonb || '{"retryBackoffMs": 3600000}');
         FOR i IN 1..60 LOOP
             PERFORM pg_temp.operate(q, i);
+            PERFORM pg_temp.take(q, 1), pg_temp.postpone(q) WHERE i = 30;
             CONTINUE WHEN i % 15 <> 3;
             FOR v_filter, v_later IN
                 SELECT jsonb_build_object('task', q, 'state', s) || more::jsonb, later::interval
                 FROM unnest('{"pending,running,retrying",retrying,dead_letter}'::text[]) s,
-                    unnest(ARRAY['{}', '{}', '{"error": "r 1"}', '{"error": "lease"}', '{"text": "1"}'], '{1 s,1 day,1 s,1 day,1 s}'::text[]) u (more, later)
+                    unnest(ARRAY['{}', '{}', '{"error": "r 1"}', '{"error": "lease"}', '{"text": "1"}', '{"excludePostponed": true}'],
+                        '{1 s,1 day,1 s,1 day,1 s,1 s}'::text[]) u (more, later)
             LOOP
                 r_short := pg_temp.selected(v_filter, v_later, '2200-01-01Z');
                 r_windows := pg_temp.selected(v_filter, v_later, NULL);

@@ -1,0 +1,69 @@
+/*
+ * Repeats the step of the action cancel, retry or redrive until it is complete, and commits after each. A procedure that
+ * commits has its caller's privileges and search_path, so it only calls the public steps, and qualifies every name.
+ *
+ * Locks:     those of one step at a time.
+ * Isolation: READ COMMITTED, outside of a transaction block; any for a dry run.
+ * Bounds:    as _job_step for each transaction.
+ * Raises:    as _job_step; 2D000 inside a transaction block.
+ */
+CREATE OR REPLACE PROCEDURE queen.log_change_jobs_v1(
+    p_action text,
+    p_filter jsonb,
+    p_dry_run boolean,
+    p_before timestamptz,
+    p_tenant_id uuid,
+    INOUT matched bigint,
+    INOUT changed bigint,
+    INOUT canceling bigint,
+    INOUT kept bigint
+)
+LANGUAGE plpgsql AS $$
+DECLARE
+    v_filter jsonb := queen.log_complete_job_filter_v1(p_action, p_filter);
+    v_step json;
+    r record;
+    v_next text;
+    v_reason text;
+    v_note text;
+    v_notice_at timestamptz := '-infinity';
+BEGIN
+    SELECT 0, 0, 0, 0 INTO matched, changed, canceling, kept;
+    LOOP
+        IF pg_catalog.texteq(p_action, 'cancel') THEN
+            v_step := queen.cancel_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
+        ELSIF pg_catalog.texteq(p_action, 'retry') THEN
+            v_step := queen.retry_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
+        ELSE
+            v_step := queen.redrive_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
+        END IF;
+        -- Also after the only step, or a call in a transaction block would work until it met more jobs.
+        IF NOT p_dry_run THEN
+            COMMIT;
+        END IF;
+        SELECT * INTO r FROM pg_catalog.json_to_record(v_step)
+            s (matched bigint, changed bigint, canceling bigint, kept bigint, reason pg_catalog.text, next pg_catalog.text, notes pg_catalog.text[]);
+        matched := matched OPERATOR(pg_catalog.+) r.matched;
+        changed := changed OPERATOR(pg_catalog.+) r.changed;
+        canceling := canceling OPERATOR(pg_catalog.+) r.canceling;
+        kept := kept OPERATOR(pg_catalog.+) r.kept;
+        v_reason := coalesce(v_reason, r.reason);
+        v_next := r.next;
+        EXIT WHEN v_next IS NULL;
+        IF pg_catalog.clock_timestamp() OPERATOR(pg_catalog.>=) v_notice_at THEN
+            RAISE NOTICE 'so far: % matched, % changed', matched, changed;
+            v_notice_at := pg_catalog.clock_timestamp() OPERATOR(pg_catalog.+) interval '2 seconds';
+        END IF;
+    END LOOP;
+    -- A step that finds nothing explains why, which would mislead if an earlier one has found jobs.
+    IF matched OPERATOR(pg_catalog.=) r.matched THEN
+        FOREACH v_note IN ARRAY r.notes LOOP
+            RAISE NOTICE '%', v_note;
+        END LOOP;
+    END IF;
+    IF v_reason IS NOT NULL THEN
+        RAISE WARNING 'dead letters kept: %; the first because %', kept, v_reason;
+    END IF;
+END $$;
+COMMENT ON PROCEDURE queen.log_change_jobs_v1(text, jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint, bigint) IS
+'Implements cancel_jobs_v1, retry_jobs_v1 and redrive_jobs_v1.';
