@@ -3,7 +3,8 @@
 version: "2"
 sql:
   - engine: postgresql
-    schema: [".tools/generate/sqlc/schema.sql", "sql/migrations", "sql/functions/*"]
+    # No query needs the folders after 900_views, and sqlc cannot read the recursive query of the view jobs.
+    schema: [".tools/generate/sqlc/schema.sql", "sql/migrations", "sql/functions/[0-8]*", "sql/functions/900_views"]
     queries: sql/queries
     strict_function_checks: true
     gen:

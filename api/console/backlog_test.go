@@ -14,9 +14,9 @@ func TestPartialCountsAndListsAreMarked(t *testing.T) {
 	const counts, partitions = "jobs?queue=q&group=g&panel=counts", "group?queue=q&group=g&panel=partitions"
 
 	page := s.get(counts + "&maxPartitions=2")
-	require.Contains(t, page.text(), "Scheduled 0 Pending 0+ Running 0+ Retrying 0+ Dead letter 0+ Canceled 0+ Completed 3+ Only about 2 partitions")
+	require.Contains(t, page.text(), "Scheduled 0 Pending 0+ Running 0+ Retrying 0+ Postponed Dead letter 0+ Canceled 0+ Completed 3+ Only about 2 partitions")
 	require.Contains(t, page.Body.String(), "maxPartitions=20&")
-	require.Contains(t, s.text(counts+"&maxPartitions=20"), "Pending 2 Running 0 Retrying 0 Dead letter 0 Canceled 0 Completed 3")
+	require.Contains(t, s.text(counts+"&maxPartitions=20"), "Pending 2 Running 0 Retrying 0 Postponed Dead letter 0 Canceled 0 Completed 3")
 	require.NotContains(t, s.text(counts+"&maxPartitions=20"), "+")
 	require.Equal(t, http.StatusBadRequest, s.get(counts+"&maxPartitions=many").Code)
 

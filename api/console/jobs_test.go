@@ -21,7 +21,7 @@ func TestJobsAreListedCanceledAndRetried(t *testing.T) {
 	s.sql(`SELECT queen.set_output_v1(partition_id, "offset", lease_id, '{"sent": 3}', 'sender') FROM queen.pop_v1('mail', 1, 'sender')`)
 	s.ok(s.submit(s.follow(s.get("group?queue=mail&group=sender"), "Set limits"), "partitionConcurrency", "1"))
 
-	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 1 Pending 1 Running 1 Retrying 1 Dead letter 0 Canceled 0 Completed 1")
+	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 1 Pending 1 Running 1 Retrying 1 Postponed Dead letter 0 Canceled 0 Completed 1")
 	require.Contains(t, s.text("limited?queue=mail&group=sender&panel=limited"), "anna Concurrency 2")
 	require.Contains(t, s.text(jobs+"&panel=list"), "mail waiting Group sender Key anna 1 Pending At a limit")
 	require.Regexp(t, "does not run: It waits at the limit of 1 ", s.follow(s.get(jobs+"&panel=list"), "mail waiting").text())
@@ -37,10 +37,28 @@ func TestJobsAreListedCanceledAndRetried(t *testing.T) {
 	for state, id := range map[string]string{"scheduled": "later", "pending": "waiting", "running": "busy"} {
 		s.ok(s.submit(s.follow(s.follow(s.get(jobs+"&panel=list&state="+state), "mail "+id), "Cancel job")))
 	}
-	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 0 Pending 0 Running 1 Retrying 1 Dead letter 0 Canceled 1 Completed 1")
+	require.Contains(t, s.text(jobs+"&panel=counts"), "Scheduled 0 Pending 0 Running 1 Retrying 1 Postponed Dead letter 0 Canceled 1 Completed 1")
 	require.Contains(t, s.text(jobs+"&panel=list&state=running"), "anna 1 Canceling")
 	require.Equal(t, http.StatusConflict, s.submit(s.get("cancel-job?queue=mail&partition=anna&transactionId=done")).Code)
 	require.Equal(t, http.StatusNotFound, s.get("job?queue=mail&transactionId=missing").Code)
+}
+
+func TestRetryingLeavesOutPostponedJobs(t *testing.T) {
+	s := newSite(t)
+	s.sql(`SELECT queen.define_job_queue_v1('mail', '{}')`)
+	s.sql(`SELECT queen.enqueue_v1('mail', '1', p_transaction_id => id) FROM unnest('{polling,failing}'::text[]) id`)
+	s.sql(`SELECT queen.log_ack_v2(ARRAY[p.partition_id], '{__QUEUE_MODE__}', ARRAY[p.lease_id], '{1}', ARRAY[p.transaction_id],
+		ARRAY[CASE p.transaction_id WHEN 'polling' THEN 'unstarted' ELSE 'failed' END], p_retry_after_ms => '{3600000}')
+		FROM queen.pop_v2('mail', 2, p_max_partitions => 0) p`)
+	require.Contains(t, s.text("jobs?queue=mail&panel=counts"), "Retrying 1 Postponed 1")
+	require.NotContains(t, s.text("jobs?queue=mail&panel=list&state=retrying"), "polling")
+	require.NotContains(t, s.text("jobs?queue=mail&panel=list&state=postponed"), "failing")
+	require.Contains(t, s.text("retry-jobs?queue=mail"), "mail Postponed 1 mail Retrying 1")
+
+	dialog := s.get("cancel-jobs?queue=mail&state=retrying")
+	require.Regexp(t, "Cancel 1 job .*--exclude-postponed", dialog.text())
+	s.submit(dialog, "confirm", "mail")
+	require.Contains(t, s.text("jobs?queue=mail&panel=counts"), "Retrying 0 Postponed 1")
 }
 
 func TestSearchMatchesAFieldExactly(t *testing.T) {

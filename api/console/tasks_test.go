@@ -82,7 +82,7 @@ func TestBulkActionsOnJobsCoverTheFilterUpToThePreview(t *testing.T) {
 		dialog = s.submit(dialog)
 	}
 	require.Regexp(t, "finished .* Canceled 3 .* Processed 3 of 3 jobs", dialog.text())
-	require.Contains(t, s.text("jobs?queue=default&panel=counts"), "Pending 3 Running 0 Retrying 0 Dead letter 0 Canceled 3")
+	require.Contains(t, s.text("jobs?queue=default&panel=counts"), "Pending 3 Running 0 Retrying 0 Postponed 0 Dead letter 0 Canceled 3")
 }
 
 func TestOutageComesBeforeSmallerProblems(t *testing.T) {
@@ -122,7 +122,7 @@ func TestActionsApplyToTheSelectionAndLeaveEventsAlone(t *testing.T) {
 		require.Regexp(t, `^\w+ 1 job .* leaves out 1 selected job`, dialog.text())
 		s.ok(s.submit(dialog))
 	}
-	require.Contains(t, s.text("jobs?panel=counts"), "Pending 2 Running 0 Retrying 0 Dead letter 0 Canceled 1")
+	require.Contains(t, s.text("jobs?panel=counts"), "Pending 2 Running 0 Retrying 0 Postponed 0 Dead letter 0 Canceled 1")
 	require.Contains(t, s.text("search?q=unwanted&panel=jobs"), "emails Canceled")
 
 	dialog := s.follow(s.get("jobs"), "Cancel all")

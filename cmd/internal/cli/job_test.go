@@ -58,6 +58,21 @@ func TestJobListAndBulkActions(t *testing.T) {
 	})
 }
 
+func TestFiltersTellPostponedFromFailedJobs(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		for _, status := range []string{"retry", "failed"} {
+			s.pipe(0, `"`+status+`"`, "push Q --partition", status)
+			s.pipe(0, s.run(0, "pop Q -o ndjson --partition", status), "ack - --retry-after 1h --status", status)
+		}
+		require.Regexp(t, `^TASK.*\n\S+ +postponed .*\n\z`, s.run(0, "job list --queue Q --state postponed -o table"))
+		require.Regexp(t, `^TASK.*\n\S+ +retrying .*\n\z`, s.run(0, "job list --queue Q --state retrying --exclude-postponed -o table"))
+		require.Contains(t, s.run(0, "job retry --queue Q --dry-run -o table"), "include 1 postponed job")
+		require.Contains(t, s.run(0, "job cancel --queue Q --state retrying --exclude-postponed --yes -o table"), "1 job canceled")
+		require.Regexp(t, `"postponed": ?1`, s.run(0, "job retry --queue Q --state postponed --yes -o json"))
+	})
+}
+
 func TestJobListIsNewestFirstAndItsIDsAreFound(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t

@@ -129,8 +129,13 @@ func TestJobQueriesOfRolesAndTenants(t *testing.T) {
 		INSERT INTO queen.tenant_roles SELECT r, 'b0000000-0000-4000-8000-000000000001' FROM unnest('{shop_reader,shop_writer,shop_admin}'::regrole[]) r`)
 	t.Cleanup(func() { s.run(`RESET SESSION AUTHORIZATION; DROP OWNED BY ` + roles + `; DROP ROLE ` + roles) })
 	become := func(role string) { s.run(`SET SESSION AUTHORIZATION ` + role) }
-	s.run(`SELECT queen.define_job_queue_v1('mail', '{}', p_tenant_id => t), queen.enqueue_many_v1('mail', ARRAY[to_json(n), to_json(n)], '[{}, {"delayMs": 60000}]', p_tenant_id => t),
-			queen.log_report_worker_v1(gen_random_uuid(), n, '[]', '[]', false, t)
+	for role, tenant := range map[string]string{"queen_admin": "main", "shop_admin": "shop"} {
+		become(role)
+		s.run(strings.ReplaceAll(`SELECT queen.define_job_queue_v1('mail', '{}');
+			SELECT queen.enqueue_many_v1('mail', ARRAY['"NAME"', '"NAME"']::json[], '[{}, {"delayMs": 60000}]')`, "NAME", tenant))
+	}
+	become("queen_server")
+	s.run(`SELECT queen.log_report_worker_v1(gen_random_uuid(), n, '[]', '[]', false, t)
 		FROM (VALUES ('main', NULL), ('shop', 'b0000000-0000-4000-8000-000000000001'::uuid)) v (n, t)`)
 	mainPage := s.run(`SELECT quote_literal(runs) FROM queen.log_find_job_page_v1('mail', 'pending', now(), NULL)`)
 

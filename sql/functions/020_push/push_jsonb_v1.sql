@@ -14,4 +14,4 @@ BEGIN
         p_transaction_id, p_key);
 END $$;
 COMMENT ON FUNCTION queen.push_jsonb_v1(text, jsonb, text, text, text) IS
-'Like push_v1, for a jsonb payload such as to_jsonb(NEW) in a trigger.';
+'Like push_jsonb_v2, without headers.';

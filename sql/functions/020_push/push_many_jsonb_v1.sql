@@ -14,4 +14,4 @@ BEGIN
         p_transaction_ids, p_keys);
 END $$;
 COMMENT ON FUNCTION queen.push_many_jsonb_v1(text, jsonb[], text[], text[], text[]) IS
-'Like push_many_v1, for jsonb payloads.';
+'Like push_many_jsonb_v2, without headers.';

@@ -14,5 +14,4 @@ BEGIN
     RETURN QUERY SELECT * FROM queen._push_many(p_queue, p_payloads, p_partitions, p_transaction_ids, p_keys, NULL);
 END $$;
 COMMENT ON FUNCTION queen.push_many_v1(text, json[], text[], text[], text[]) IS
-'Pushes messages to one queue, which commit or roll back with your transaction. Returns one row per message, in input '
-'order.';
+'Like push_many_v2, without headers.';

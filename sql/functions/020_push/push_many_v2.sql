@@ -15,4 +15,6 @@ BEGIN
         p_headers);
 END $$;
 COMMENT ON FUNCTION queen.push_many_v2(text, json[], text[], text[], text[], jsonb[]) IS
-'Like push_many_v1, with headers: an object of strings or NULL for each payload.';
+'Pushes messages to one queue, which commit or roll back with your transaction. Returns one row per message, in input '
+'order. '
+'p_headers has an object of strings or NULL for each payload.';

@@ -19,5 +19,4 @@ BEGIN
     RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, NULL);
 END $$;
 COMMENT ON FUNCTION queen.push_v1(text, json, text, text, text) IS
-'Pushes one message, which commits or rolls back with your transaction. Returns queued, or duplicate with the id and '
-'offset of the original.';
+'Like push_v2, without headers.';

@@ -14,4 +14,6 @@ BEGIN
     RETURN NEXT queen._push_one(p_queue, p_payload, p_partition, p_transaction_id, p_key, p_headers);
 END $$;
 COMMENT ON FUNCTION queen.push_v2(text, json, text, text, text, jsonb) IS
-'Like push_v1, with headers: an object of strings.';
+'Pushes one message, which commits or rolls back with your transaction. Returns queued, or duplicate with the id and '
+'offset of the original. '
+'p_headers is an object of strings.';

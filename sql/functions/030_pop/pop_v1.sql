@@ -37,7 +37,4 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.pop_v1(text, integer, text, text, integer, boolean, integer, text, text, boolean, integer) IS
-'Leases the next messages of a queue for a consumer group, or in queue mode if there is none. Acknowledge them with '
-'ack_lease_v1 or ack_v1 before the lease expires, or they are redelivered. With p_conflation, which a group''s first '
-'pop decides, returns only the last message of each partition. A NOTICE reports messages that retention deleted '
-'unread.';
+'Like pop_v2, without the headers.';

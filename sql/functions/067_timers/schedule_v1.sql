@@ -15,5 +15,4 @@ BEGIN
         p_transaction_id);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v1(text, json, timestamptz, text, text, text) IS
-'Schedules a message to be pushed at p_deliver_at, replacing any timer of the queue with the same key. The timer '
-'commits or rolls back with your transaction. Returns the ids that the message will have.';
+'Like schedule_v2, without headers and a message key.';

@@ -39,4 +39,7 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS
-'Like schedule_v1, with headers: an object of strings. p_message_key is the key of the message, as p_key is in a push.';
+'Schedules a message to be pushed at p_deliver_at, replacing any timer of the queue with the same key. The timer '
+'commits or rolls back with your transaction. Returns the ids that the message will have. '
+'p_headers is an object of strings. '
+'p_message_key is the key of the message, as p_key is in a push.';

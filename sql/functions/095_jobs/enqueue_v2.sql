@@ -66,7 +66,8 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_v2(text, json, jsonb, jsonb) IS
-'Stores a job of a task, and returns its reference. p_options has any of transactionId, partition, priority, headers, delayMs '
+'Stores a job of a task, and returns its reference. Cast a jsonb payload with ::json. '
+'p_options has any of transactionId, partition, priority, headers, delayMs '
 'or deliverAt, debounceKey, unique or uniqueKey, and expiresMs or expiresAt. The task''s stored definition supplies its '
 'uniqueness, priority and expiry; if its code computes a key, partition or uniqueKey is required. A client library passes '
 'p_definition, as for ensure_job_queue_v1, and then only p_options apply.';

@@ -2734,6 +2734,7 @@ type JobStep struct {
 
 // JobStepRequest defines model for JobStepRequest.
 type JobStepRequest struct {
+	ExcludePostponed *bool
 	// After The value of next from the previous step.
 	After *string `json:"after,omitempty"`
 
@@ -8501,6 +8502,7 @@ type LocateJobsParams struct {
 
 // SearchJobsParams defines parameters for SearchJobs.
 type SearchJobsParams struct {
+	ExcludePostponed *bool
 	// Queue Only this queue.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 

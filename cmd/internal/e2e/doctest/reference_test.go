@@ -3,6 +3,8 @@ package doctest
 import (
 	"flag"
 	"os"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -24,6 +26,11 @@ func TestReference(t *testing.T) {
 	defer conn.Close(t.Context())
 	var page string
 	require.NoError(t, conn.QueryRow(t.Context(), read(t, "reference.sql")).Scan(&page))
+	require.NotContains(t, page, "## Other functions", "give them a subject in reference.sql")
+	_, superseded, _ := strings.Cut(page, "## Superseded functions")
+	for _, entry := range regexp.MustCompile(`### (\w+_v)(\d+)\n\n(.*)`).FindAllStringSubmatch(superseded, -1) {
+		require.Regexp(t, `\b`+entry[1]+`[^`+entry[2]+`]`, entry[3], "the comment of %s%s must name its successor", entry[1], entry[2])
+	}
 	if *update {
 		require.NoError(t, os.WriteFile(path, []byte(page), 0o644))
 	}

@@ -20,8 +20,9 @@ from asgiref.sync import sync_to_async
 from django.contrib.auth.models import Permission, User
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
-from django.db import IntegrityError, OperationalError, connection, connections, transaction
+from django.db import IntegrityError, OperationalError, connection, connections, models, transaction
 from django.test import Client, SimpleTestCase, TestCase, TransactionTestCase, override_settings
+from django.test.utils import isolate_apps
 from django.utils import timezone
 
 from regent import DeadLetter, NoOutput, RegentError
@@ -470,6 +471,32 @@ class TypedTasks(TestCase):
     def test_an_own_ack(self) -> None:
         job = once.enqueue("a")
         self.assertEqual((run_tasks(), job.status().state), (1, "completed"))
+
+
+class QueriedJobs(TestCase):
+    @isolate_apps("shop")
+    def test_a_model_reads_the_view(self) -> None:
+        class Job(models.Model):
+            reference = models.TextField(primary_key=True)
+            task = models.TextField()
+            state = models.TextField()
+            payload = models.JSONField(null=True)
+            finished_at = models.DateTimeField(null=True)
+
+            class Meta:
+                managed = False
+                db_table = '"queen"."jobs"'
+
+        note.enqueue("done")
+        run_tasks()
+        waiting = job_of(note.enqueue("waiting"))
+        echo.using(run_after=timezone.now() + timedelta(days=1)).enqueue(1)
+        self.assertCountEqual(
+            Job.objects.values_list("task", "state").annotate(jobs=models.Count("*")),
+            [("shop.tasks.note", "completed", 1), ("shop.tasks.note", "pending", 1), ("shop.tasks.echo", "scheduled", 1)],
+        )
+        self.assertEqual(Job.objects.get(task="shop.tasks.note", payload__args__0="waiting").pk, waiting.reference)
+        self.assertEqual([job.payload["args"] for job in Job.objects.exclude(finished_at=None).iterator()], [["done"]])
 
 
 class Commits(TransactionTestCase):

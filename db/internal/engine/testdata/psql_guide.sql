@@ -1,0 +1,21 @@
+-- The installation that docs/operate/psql.md describes.
+CREATE TABLE users (id integer PRIMARY KEY, name text);
+INSERT INTO users VALUES (7, 'Ada'), (8, 'Ben');
+
+SELECT queen.define_job_queue_v1('emails', '{"retryBackoffMs": 3600000, "jobs": {}}'), queen.define_job_queue_v1('exports', '{"jobs": {}}');
+SELECT queen.enqueue_v2('emails', json_build_object('user', i, 'campaign', CASE WHEN i > 4 THEN 'spring' END),
+    jsonb_build_object('transactionId', 'welcome-' || i))
+FROM generate_series(1, 6) i ORDER BY i;
+SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL,
+    CASE p.transaction_id WHEN 'welcome-1' THEN 'dlq' ELSE 'failed' END, p_error => 'connection refused')
+FROM queen.pop_v2('emails', 6, p_max_partitions => 0) p;
+SELECT queen.enqueue_v2('exports', '{"user": 7}');
+SELECT queen.pop_v2('exports');
+SELECT queen.log_report_worker_v1(gen_random_uuid(), 'web-1:4711',
+    '[{"queue": "emails", "running": 0, "definition": {"retryBackoffMs": 3600000}}, {"queue": "exports", "running": 1, "definition": {}}]', '[]', false, NULL);
+
+SELECT queen.push_v2('orders', json_build_object('order', i)) FROM generate_series(1, 3) i;
+SELECT queen.pop_v2('orders', 3, 'billing', p_auto_ack => true, p_subscription_mode => 'all');
+SELECT queen.pop_v2('orders', 1, 'analytics', p_auto_ack => true, p_subscription_mode => 'all');
+SELECT queen.push_v2('rates', r::json, p_key => 'EUR') FROM unnest('{1.08,1.09}'::text[]) r;
+CALL queen.run_maintenance_v1();
