@@ -2986,6 +2986,10 @@ components:
             - 1000
           format: int64
           type: integer
+        postponed:
+          description: With the state retrying, how many of them are only postponed.
+          format: int64
+          type: integer
         queue:
           examples:
             - emails
@@ -3038,6 +3042,10 @@ components:
           items:
             type: string
           type: array
+        postponed:
+          description: Those of the matched jobs that were only postponed, and had not failed.
+          format: int64
+          type: integer
         queues:
           description: The jobs that it has found, by queue and state.
           items:
@@ -3074,6 +3082,9 @@ components:
         error:
           description: Only jobs whose last error contains this text, case-sensitively.
           type: string
+        excludePostponed:
+          description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+          type: boolean
         from:
           description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
           type: string
@@ -3102,7 +3113,7 @@ components:
             - emails
           type: string
         state:
-          description: "Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling."
+          description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
           examples:
             - retrying
           type: string
@@ -18398,7 +18409,7 @@ paths:
       x-access-level: read-write
   /api/v1/jobs/retry:
     post:
-      description: Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+      description: Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
       operationId: retry-jobs
       requestBody:
         content:
@@ -18554,12 +18565,12 @@ paths:
           schema:
             description: "Only this task: the name of its queue, or the dotted path of a Django task."
             type: string
-        - description: "Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling."
+        - description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
           explode: false
           in: query
           name: state
           schema:
-            description: "Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling."
+            description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
             examples:
               - retrying
             type: string
@@ -18621,6 +18632,13 @@ paths:
           schema:
             description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
             type: string
+        - description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+          explode: false
+          in: query
+          name: excludePostponed
+          schema:
+            description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+            type: boolean
         - description: Page size.
           explode: false
           in: query

@@ -25,6 +25,7 @@ DECLARE
     r record;
     v_next text;
     v_reason text;
+    v_notes text[];
     v_note text;
     v_notice_at timestamptz := '-infinity';
 BEGIN
@@ -43,6 +44,10 @@ BEGIN
         END IF;
         SELECT * INTO r FROM pg_catalog.json_to_record(v_step)
             s (matched bigint, changed bigint, canceling bigint, kept bigint, reason pg_catalog.text, next pg_catalog.text, notes pg_catalog.text[]);
+        -- A step that finds nothing explains why, which would mislead if an earlier one has found jobs.
+        IF matched OPERATOR(pg_catalog.=) 0 THEN
+            v_notes := r.notes;
+        END IF;
         matched := matched OPERATOR(pg_catalog.+) r.matched;
         changed := changed OPERATOR(pg_catalog.+) r.changed;
         canceling := canceling OPERATOR(pg_catalog.+) r.canceling;
@@ -55,12 +60,9 @@ BEGIN
             v_notice_at := pg_catalog.clock_timestamp() OPERATOR(pg_catalog.+) interval '2 seconds';
         END IF;
     END LOOP;
-    -- A step that finds nothing explains why, which would mislead if an earlier one has found jobs.
-    IF matched OPERATOR(pg_catalog.=) r.matched THEN
-        FOREACH v_note IN ARRAY r.notes LOOP
-            RAISE NOTICE '%', v_note;
-        END LOOP;
-    END IF;
+    FOREACH v_note IN ARRAY v_notes LOOP
+        RAISE NOTICE '%', v_note;
+    END LOOP;
     IF v_reason IS NOT NULL THEN
         RAISE WARNING 'dead letters kept: %; the first because %', kept, v_reason;
     END IF;

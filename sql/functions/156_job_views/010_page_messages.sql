@@ -32,12 +32,15 @@ CREATE OR REPLACE FUNCTION queen._queryable(p_text text) RETURNS jsonb
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
     c_max_bytes CONSTANT integer := 16777216;
-    v_value jsonb := CASE WHEN octet_length(p_text) <= c_max_bytes THEN queen._as_jsonb(p_text) END;
+    v_value jsonb;
 BEGIN
+    v_value := CASE WHEN octet_length(p_text) <= c_max_bytes THEN p_text::jsonb END;
     RETURN CASE WHEN v_value IS NULL THEN NULL
         WHEN queen._is_envelope(p_text) THEN NULL
         WHEN octet_length(p_text) < 1000 THEN v_value -- prints as less than the limit
         WHEN queen._printed_digits(v_value) <= c_max_bytes THEN v_value END;
+EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
+    RETURN NULL;
 END $$;
 
 -- Returns the ids, keys, priorities, times of enqueueing and references of a page, as _listed_job and _listed_timer have them.

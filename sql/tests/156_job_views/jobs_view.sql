@@ -70,6 +70,13 @@ BEGIN
     PERFORM queen.enqueue_many_v1('odd', ARRAY['{"task": "\u0000", "args": []}', '1e999999', '[' || repeat('1e131071,', 9000) || '1]',
         '{"encrypted": "x", "iv": "x", "authTag": "x", "kid": "x"}', 'null', '{"authTag": 1}']::json[]);
     PERFORM pg_temp.is(pg_temp.viewed('odd', 'payload'), 'null {"authTag": 1} - - - -', 'odd payloads');
+    -- At some depths, a payload can be stored and converted, but not searched.
+    SET LOCAL max_stack_depth = '300kB';
+    FOR i IN 1..12 LOOP
+        PERFORM pg_temp.refusal(format($q$SELECT queen.enqueue_many_v1('odd', ARRAY[%L::json])$q$, repeat('[', 300 * i) || '"authTag"' || repeat(']', 300 * i)));
+    END LOOP;
+    ASSERT (SELECT count(j.payload) > 2 FROM queen.jobs j WHERE j.task = 'odd');
+    RESET max_stack_depth;
 END $$;
 
 -- Django tasks that share a queue have their own names, whichever kind of job the queue has.

@@ -2685,6 +2685,9 @@ type JobStateCount struct {
 	// Jobs Example: 1000
 	Jobs int64 `json:"jobs"`
 
+	// Postponed With the state retrying, how many of them are only postponed.
+	Postponed *int64 `json:"postponed,omitempty"`
+
 	// Queue Example: emails
 	Queue string `json:"queue"`
 
@@ -2725,6 +2728,9 @@ type JobStep struct {
 	// Notes Sentences that tell why the filter may have missed jobs.
 	Notes *[]string `json:"notes,omitempty"`
 
+	// Postponed Those of the matched jobs that were only postponed, and had not failed.
+	Postponed *int64 `json:"postponed,omitempty"`
+
 	// Queues The jobs that it has found, by queue and state.
 	Queues []JobStateCount `json:"queues"`
 
@@ -2734,7 +2740,6 @@ type JobStep struct {
 
 // JobStepRequest defines model for JobStepRequest.
 type JobStepRequest struct {
-	ExcludePostponed *bool
 	// After The value of next from the previous step.
 	After *string `json:"after,omitempty"`
 
@@ -2752,6 +2757,9 @@ type JobStepRequest struct {
 
 	// Error Only jobs whose last error contains this text, case-sensitively.
 	Error *string `json:"error,omitempty"`
+
+	// ExcludePostponed Leave out the postponed jobs, so that retrying selects only those that have failed.
+	ExcludePostponed *bool `json:"excludePostponed,omitempty"`
 
 	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
 	From *string `json:"from,omitempty"`
@@ -2777,7 +2785,7 @@ type JobStepRequest struct {
 	// Example: emails
 	Queue *string `json:"queue,omitempty"`
 
-	// State Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling.
+	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
 	//
 	// Example: retrying
 	State *string `json:"state,omitempty"`
@@ -8502,14 +8510,13 @@ type LocateJobsParams struct {
 
 // SearchJobsParams defines parameters for SearchJobs.
 type SearchJobsParams struct {
-	ExcludePostponed *bool
 	// Queue Only this queue.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
 
 	// Task Only this task: the name of its queue, or the dotted path of a Django task.
 	Task *string `form:"task,omitempty" json:"task,omitempty"`
 
-	// State Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling.
+	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
 	State *string `form:"state,omitempty" json:"state,omitempty"`
 
 	// Error Only jobs whose last error contains this text, case-sensitively.
@@ -8535,6 +8542,9 @@ type SearchJobsParams struct {
 
 	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
 	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
+
+	// ExcludePostponed Leave out the postponed jobs, so that retrying selects only those that have failed.
+	ExcludePostponed *bool `form:"excludePostponed,omitempty" json:"excludePostponed,omitempty"`
 
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
@@ -10167,7 +10177,7 @@ type ClientInterface interface {
 
 	// RetryJobsWithBody End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10176,7 +10186,7 @@ type ClientInterface interface {
 
 	// RetryJobs End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -12416,7 +12426,7 @@ func (c *Client) RedriveJobs(ctx context.Context, body RedriveJobsJSONRequestBod
 
 // RetryJobsWithBody End the back-offs of matching jobs
 //
-// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 //
 // Takes any type of body and a specified content type.
 //
@@ -12435,7 +12445,7 @@ func (c *Client) RetryJobsWithBody(ctx context.Context, contentType string, body
 
 // RetryJobs End the back-offs of matching jobs
 //
-// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -18056,6 +18066,18 @@ func NewSearchJobsRequest(server string, params *SearchJobsParams) (*http.Reques
 		if params.Kind != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "kind", *params.Kind, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ExcludePostponed != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "excludePostponed", *params.ExcludePostponed, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -24709,7 +24731,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetryJobsWithBodyWithResponse End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -24718,7 +24740,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetryJobsWithResponse End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -42806,7 +42828,7 @@ func (c *ClientWithResponses) RedriveJobsWithResponse(ctx context.Context, body 
 
 // RetryJobsWithBodyWithResponse End the back-offs of matching jobs
 //
-// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -42821,7 +42843,7 @@ func (c *ClientWithResponses) RetryJobsWithBodyWithResponse(ctx context.Context,
 
 // RetryJobsWithResponse End the back-offs of matching jobs
 //
-// Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

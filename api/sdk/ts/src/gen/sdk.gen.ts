@@ -610,7 +610,7 @@ export const redriveJobs = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * End the back-offs of matching jobs
  *
- * Applies to retrying jobs. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+ * Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
  */
 export const retryJobs = <ThrowOnError extends boolean = false>(options: Options<RetryJobsData, ThrowOnError>): RequestResult<RetryJobsResponses, RetryJobsErrors, ThrowOnError> => (options.client ?? client).post<RetryJobsResponses, RetryJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

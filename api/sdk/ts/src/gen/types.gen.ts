@@ -1842,6 +1842,10 @@ export type JobStateCount = {
      */
     events?: number;
     jobs: number;
+    /**
+     * With the state retrying, how many of them are only postponed.
+     */
+    postponed?: number;
     queue: string;
     state: string;
 };
@@ -1875,6 +1879,10 @@ export type JobStep = {
      * Sentences that tell why the filter may have missed jobs.
      */
     notes?: Array<string>;
+    /**
+     * Those of the matched jobs that were only postponed, and had not failed.
+     */
+    postponed?: number;
     /**
      * The jobs that it has found, by queue and state.
      */
@@ -1911,6 +1919,10 @@ export type JobStepRequest = {
      */
     error?: string;
     /**
+     * Leave out the postponed jobs, so that retrying selects only those that have failed.
+     */
+    excludePostponed?: boolean;
+    /**
      * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
      */
     from?: string;
@@ -1935,7 +1947,7 @@ export type JobStepRequest = {
      */
     queue?: string;
     /**
-     * Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling.
+     * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
      */
     state?: string;
     /**
@@ -10068,7 +10080,7 @@ export type SearchJobsData = {
          */
         task?: string;
         /**
-         * Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter, canceled or completed. running includes canceling.
+         * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
          */
         state?: string;
         /**
@@ -10103,6 +10115,10 @@ export type SearchJobsData = {
          * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
          */
         kind?: string;
+        /**
+         * Leave out the postponed jobs, so that retrying selects only those that have failed.
+         */
+        excludePostponed?: boolean;
         /**
          * Page size.
          */

@@ -22,12 +22,14 @@ class JobStateCount:
         queue (str):
         state (str):
         events (int | Unset): How many of them are events of consumer groups, on a queue that is not a task's.
+        postponed (int | Unset): With the state retrying, how many of them are only postponed.
     """
 
     jobs: int
     queue: str
     state: str
     events: int | Unset = UNSET
+    postponed: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -38,6 +40,8 @@ class JobStateCount:
         state = self.state
 
         events = self.events
+
+        postponed = self.postponed
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -50,6 +54,8 @@ class JobStateCount:
         )
         if events is not UNSET:
             field_dict["events"] = events
+        if postponed is not UNSET:
+            field_dict["postponed"] = postponed
 
         return field_dict
 
@@ -64,11 +70,14 @@ class JobStateCount:
 
         events = d.pop("events", UNSET)
 
+        postponed = d.pop("postponed", UNSET)
+
         job_state_count = cls(
             jobs=jobs,
             queue=queue,
             state=state,
             events=events,
+            postponed=postponed,
         )
 
         job_state_count.additional_properties = d

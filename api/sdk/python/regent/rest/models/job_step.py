@@ -33,6 +33,7 @@ class JobStep:
             is complete.
         reason (str | Unset): Why the first of those is kept.
         notes (list[str] | Unset): Sentences that tell why the filter may have missed jobs.
+        postponed (int | Unset): Those of the matched jobs that were only postponed, and had not failed.
     """
 
     before: str
@@ -44,6 +45,7 @@ class JobStep:
     next_: str | Unset = UNSET
     reason: str | Unset = UNSET
     notes: list[str] | Unset = UNSET
+    postponed: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -70,6 +72,8 @@ class JobStep:
         if not isinstance(self.notes, Unset):
             notes = self.notes
 
+        postponed = self.postponed
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -88,6 +92,8 @@ class JobStep:
             field_dict["reason"] = reason
         if notes is not UNSET:
             field_dict["notes"] = notes
+        if postponed is not UNSET:
+            field_dict["postponed"] = postponed
 
         return field_dict
 
@@ -119,6 +125,8 @@ class JobStep:
 
         notes = cast(list[str], d.pop("notes", UNSET))
 
+        postponed = d.pop("postponed", UNSET)
+
         job_step = cls(
             before=before,
             canceling=canceling,
@@ -129,6 +137,7 @@ class JobStep:
             next_=next_,
             reason=reason,
             notes=notes,
+            postponed=postponed,
         )
 
         job_step.additional_properties = d

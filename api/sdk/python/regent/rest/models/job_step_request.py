@@ -33,8 +33,8 @@ class JobStepRequest:
             Encrypted payloads never match.
         partition (str | Unset): Only partitions with this name.
         queue (str | Unset): Only this queue.
-        state (str | Unset): Only these states, separated by commas: scheduled, pending, running, retrying, dead_letter,
-            canceled or completed. running includes canceling.
+        state (str | Unset): Only these states, separated by commas: scheduled, pending, running, retrying, postponed,
+            dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
         task (str | Unset): Only this task: the name of its queue, or the dotted path of a Django task.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never
             match.
@@ -42,6 +42,8 @@ class JobStepRequest:
             then.
         kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of other queues and
             groups.
+        exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects only those that have
+            failed.
     """
 
     after: str | Unset = UNSET
@@ -60,6 +62,7 @@ class JobStepRequest:
     text: str | Unset = UNSET
     to: str | Unset = UNSET
     kind: str | Unset = UNSET
+    exclude_postponed: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -94,6 +97,8 @@ class JobStepRequest:
         to = self.to
 
         kind = self.kind
+
+        exclude_postponed = self.exclude_postponed
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -130,6 +135,8 @@ class JobStepRequest:
             field_dict["to"] = to
         if kind is not UNSET:
             field_dict["kind"] = kind
+        if exclude_postponed is not UNSET:
+            field_dict["excludePostponed"] = exclude_postponed
 
         return field_dict
 
@@ -168,6 +175,8 @@ class JobStepRequest:
 
         kind = d.pop("kind", UNSET)
 
+        exclude_postponed = d.pop("excludePostponed", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -185,6 +194,7 @@ class JobStepRequest:
             text=text,
             to=to,
             kind=kind,
+            exclude_postponed=exclude_postponed,
         )
 
         job_step_request.additional_properties = d

@@ -23,6 +23,7 @@ def _get_kwargs(
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
     kind: str | Unset = UNSET,
+    exclude_postponed: bool | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
@@ -50,6 +51,8 @@ def _get_kwargs(
     params["partition"] = partition
 
     params["kind"] = kind
+
+    params["excludePostponed"] = exclude_postponed
 
     params["limit"] = limit
 
@@ -142,6 +145,7 @@ def sync_detailed(
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
     kind: str | Unset = UNSET,
+    exclude_postponed: bool | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
@@ -158,7 +162,8 @@ def sync_detailed(
         task (str | Unset): Only this task: the name of its queue, or the dotted path of a Django
             task.
         state (str | Unset): Only these states, separated by commas: scheduled, pending, running,
-            retrying, dead_letter, canceled or completed. running includes canceling.
+            retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
+            retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
@@ -173,6 +178,8 @@ def sync_detailed(
         partition (str | Unset): Only partitions with this name.
         kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
             other queues and groups.
+        exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects
+            only those that have failed.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         sort (str | Unset): queue, which is the default, or newest.
@@ -197,6 +204,7 @@ def sync_detailed(
         consumer_group=consumer_group,
         partition=partition,
         kind=kind,
+        exclude_postponed=exclude_postponed,
         limit=limit,
         after=after,
         sort=sort,
@@ -223,6 +231,7 @@ def sync(
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
     kind: str | Unset = UNSET,
+    exclude_postponed: bool | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
@@ -239,7 +248,8 @@ def sync(
         task (str | Unset): Only this task: the name of its queue, or the dotted path of a Django
             task.
         state (str | Unset): Only these states, separated by commas: scheduled, pending, running,
-            retrying, dead_letter, canceled or completed. running includes canceling.
+            retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
+            retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
@@ -254,6 +264,8 @@ def sync(
         partition (str | Unset): Only partitions with this name.
         kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
             other queues and groups.
+        exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects
+            only those that have failed.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         sort (str | Unset): queue, which is the default, or newest.
@@ -279,6 +291,7 @@ def sync(
         consumer_group=consumer_group,
         partition=partition,
         kind=kind,
+        exclude_postponed=exclude_postponed,
         limit=limit,
         after=after,
         sort=sort,
@@ -299,6 +312,7 @@ async def asyncio_detailed(
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
     kind: str | Unset = UNSET,
+    exclude_postponed: bool | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
@@ -315,7 +329,8 @@ async def asyncio_detailed(
         task (str | Unset): Only this task: the name of its queue, or the dotted path of a Django
             task.
         state (str | Unset): Only these states, separated by commas: scheduled, pending, running,
-            retrying, dead_letter, canceled or completed. running includes canceling.
+            retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
+            retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
@@ -330,6 +345,8 @@ async def asyncio_detailed(
         partition (str | Unset): Only partitions with this name.
         kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
             other queues and groups.
+        exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects
+            only those that have failed.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         sort (str | Unset): queue, which is the default, or newest.
@@ -354,6 +371,7 @@ async def asyncio_detailed(
         consumer_group=consumer_group,
         partition=partition,
         kind=kind,
+        exclude_postponed=exclude_postponed,
         limit=limit,
         after=after,
         sort=sort,
@@ -378,6 +396,7 @@ async def asyncio(
     consumer_group: str | Unset = UNSET,
     partition: str | Unset = UNSET,
     kind: str | Unset = UNSET,
+    exclude_postponed: bool | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
@@ -394,7 +413,8 @@ async def asyncio(
         task (str | Unset): Only this task: the name of its queue, or the dotted path of a Django
             task.
         state (str | Unset): Only these states, separated by commas: scheduled, pending, running,
-            retrying, dead_letter, canceled or completed. running includes canceling.
+            retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
+            retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
@@ -409,6 +429,8 @@ async def asyncio(
         partition (str | Unset): Only partitions with this name.
         kind (str | Unset): With the value task, only the jobs of tasks, and not the messages of
             other queues and groups.
+        exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects
+            only those that have failed.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         sort (str | Unset): queue, which is the default, or newest.
@@ -435,6 +457,7 @@ async def asyncio(
             consumer_group=consumer_group,
             partition=partition,
             kind=kind,
+            exclude_postponed=exclude_postponed,
             limit=limit,
             after=after,
             sort=sort,
