@@ -493,10 +493,17 @@ class QueriedJobs(TestCase):
         echo.using(run_after=timezone.now() + timedelta(days=1)).enqueue(1)
         self.assertCountEqual(
             Job.objects.values_list("task", "state").annotate(jobs=models.Count("*")),
-            [("shop.tasks.note", "completed", 1), ("shop.tasks.note", "pending", 1), ("shop.tasks.echo", "scheduled", 1)],
+            [
+                ("shop.tasks.note", "completed", 1),
+                ("shop.tasks.note", "pending", 1),
+                ("shop.tasks.echo", "scheduled", 1),
+            ],
         )
-        self.assertEqual(Job.objects.get(task="shop.tasks.note", payload__args__0="waiting").pk, waiting.reference)
-        self.assertEqual([job.payload["args"] for job in Job.objects.exclude(finished_at=None).iterator()], [["done"]])
+        found = Job.objects.get(task="shop.tasks.note", payload__args__0="waiting")
+        sql("SELECT state FROM queen.cancel_job_v1(%s)", found.reference)
+        self.assertEqual(waiting.status().state, "canceled")
+        finished = Job.objects.exclude(finished_at=None).order_by("finished_at")
+        self.assertEqual([job.payload["args"] for job in finished.iterator()], [["done"], ["waiting"]])
 
 
 class Commits(TransactionTestCase):
