@@ -27,6 +27,10 @@ BEGIN
     PERFORM pg_temp.is(s.health, queen.list_task_stats_v1('a') #>> '{tasks,0,health,state}', 'health');
     PERFORM pg_temp.is((SELECT (w.worker, w.running, w.tasks)::text FROM queen.worker_status w), '(host:1,3,"{a,b}")', 'the worker');
 
+    PERFORM queen.set_group_controls_v1('a', NULL, '{"paused": true}');
+    PERFORM pg_temp.is((SELECT concat_ws(': ', d.object, d.statement) FROM queen._doctor_controls(NULL) d),
+        $s$queue a: SELECT queen.set_group_controls_v1('a', NULL, '{"paused": false}');$s$, 'the doctor names no group');
+
     UPDATE queen.workers SET reported_at = reported_at - interval '2 minutes';
     PERFORM queen.pause_queue_v1('a'), queen.pause_schedule_v1('a', 's');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.worker_status), 0, 'a silent worker');
