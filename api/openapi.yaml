@@ -2853,6 +2853,20 @@ components:
         - limited
         - deadLetterId
       type: object
+    JobCountStep:
+      properties:
+        counts:
+          additionalProperties:
+            format: int64
+            type: integer
+          description: The jobs in each state of StoredJob. A state without jobs can be absent.
+          type: object
+        next:
+          description: Pass it as after, and add up the counts, until it is absent.
+          type: string
+      required:
+        - counts
+      type: object
     JobCounts:
       properties:
         canceled:
@@ -2930,6 +2944,73 @@ components:
       required:
         - jobs
       type: object
+    JobQuery:
+      properties:
+        after:
+          description: The value of next from the previous response.
+          type: string
+        consumerGroup:
+          description: Only this group. The default is the workers of a task, and on other queues each group that reads them.
+          type: string
+        error:
+          description: Only jobs whose last error contains this text, case-sensitively.
+          type: string
+        excludePostponed:
+          description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+          type: boolean
+        from:
+          description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+          type: string
+        id:
+          description: Find the jobs with this id. It needs queue, and allows no other filter than task.
+          type: string
+        kind:
+          description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+          type: string
+        limit:
+          description: Jobs in a page. The default is 100.
+          examples:
+            - 100
+          format: int32
+          maximum: 1000
+          minimum: 1
+          type: integer
+        match:
+          description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+          examples:
+            - "{\"user\":7}"
+          type: string
+        parameters:
+          description: JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+          examples:
+            - "{\"exports\":{\"names\":[\"account\"],\"bare\":true}}"
+          type: string
+        partition:
+          description: Only partitions with this name.
+          type: string
+        queue:
+          description: Only this queue.
+          examples:
+            - emails
+          type: string
+        state:
+          description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
+          examples:
+            - retrying
+          type: string
+        task:
+          description: "Only this task: the name of its queue, or the dotted path of a Django task."
+          type: string
+        text:
+          description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+          type: string
+        to:
+          description: Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+          type: string
+        uniqueKey:
+          description: Like id, for the jobs that have or had this unique key.
+          type: string
+      type: object
     JobRules:
       properties:
         expiresMs:
@@ -2974,6 +3055,59 @@ components:
           type: array
       required:
         - jobs
+      type: object
+    JobSelection:
+      properties:
+        after:
+          description: The value of next from the previous response.
+          type: string
+        consumerGroup:
+          description: Only this group. The default is the workers of a task, and on other queues each group that reads them.
+          type: string
+        error:
+          description: Only jobs whose last error contains this text, case-sensitively.
+          type: string
+        excludePostponed:
+          description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+          type: boolean
+        from:
+          description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+          type: string
+        kind:
+          description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+          type: string
+        match:
+          description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+          examples:
+            - "{\"user\":7}"
+          type: string
+        parameters:
+          description: JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+          examples:
+            - "{\"exports\":{\"names\":[\"account\"],\"bare\":true}}"
+          type: string
+        partition:
+          description: Only partitions with this name.
+          type: string
+        queue:
+          description: Only this queue.
+          examples:
+            - emails
+          type: string
+        state:
+          description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
+          examples:
+            - retrying
+          type: string
+        task:
+          description: "Only this task: the name of its queue, or the dotted path of a Django task."
+          type: string
+        text:
+          description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+          type: string
+        to:
+          description: Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+          type: string
       type: object
     JobStateCount:
       properties:
@@ -3104,6 +3238,9 @@ components:
           examples:
             - "{\"user\":7}"
           type: string
+        parameters:
+          description: As in POST /api/v1/jobs/query.
+          type: string
         partition:
           description: Only partitions with this name.
           type: string
@@ -3117,6 +3254,9 @@ components:
           examples:
             - retrying
           type: string
+        strict:
+          description: Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
+          type: boolean
         task:
           description: "Only this task: the name of its queue, or the dotted path of a Django task."
           type: string
@@ -3998,6 +4138,9 @@ components:
       type: object
     LocatedJobs:
       properties:
+        next:
+          description: With partial, pass it as after to search on. A job can be in several results.
+          type: string
         partial:
           description: Whether some partitions were not examined, so that further jobs may have the id.
           type: boolean
@@ -9314,6 +9457,92 @@ components:
         - processing
         - completed
         - deadLetter
+      type: object
+    StoredJob:
+      properties:
+        attempts:
+          format: int32
+          type: integer
+        enqueuedAt:
+          description: When it was enqueued, or later when its delay ended or it was redriven. Absent for a dead letter that has outlived its message.
+          format: date-time
+          type: string
+        finishedAt:
+          format: date-time
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        id:
+          examples:
+            - welcome-7
+          type: string
+        key:
+          description: Its partition key, if it has one.
+          type: string
+        lastError:
+          description: At most its first 1000 characters.
+          type: string
+        payloadError:
+          description: Why the payload is not available.
+          type: string
+        payloadText:
+          description: The payload's JSON as a string, so that one which a client cannot parse does not fail the page.
+          examples:
+            - "{\"user\":7}"
+          type: string
+        priority:
+          description: high, normal or low.
+          examples:
+            - normal
+          type: string
+        queue:
+          examples:
+            - emails
+          type: string
+        reference:
+          description: Identifies the job in later calls.
+          type: string
+        runAt:
+          description: When its delay, back-off or postponement ends.
+          format: date-time
+          type: string
+        startedAt:
+          format: date-time
+          type: string
+        state:
+          description: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed.
+          examples:
+            - retrying
+          type: string
+        task:
+          description: The dotted path of a Django task, or else the name of the queue.
+          examples:
+            - emails
+          type: string
+        worker:
+          type: string
+      required:
+        - task
+        - queue
+        - reference
+        - state
+        - id
+        - priority
+        - attempts
+      type: object
+    StoredJobPage:
+      properties:
+        jobs:
+          items:
+            $ref: "#/components/schemas/StoredJob"
+          type: array
+        next:
+          description: Pass it as after for the next page, even if this one is empty.
+          type: string
+      required:
+        - jobs
       type: object
     StoredMessage:
       properties:
@@ -18168,9 +18397,131 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/count:
+    post:
+      description: The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+      operationId: count-matching-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              task: emails
+              state: retrying
+            schema:
+              $ref: "#/components/schemas/JobSelection"
+        description: The filter and position.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                counts:
+                  pending: 12
+                  retrying: 1
+              schema:
+                $ref: "#/components/schemas/JobCountStep"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Count the jobs of tasks by state
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/jobs/locate:
     get:
-      description: Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+      description: Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
       operationId: locate-jobs
       parameters:
         - description: The id of the job, or that of the result of a Django task.
@@ -18189,6 +18540,13 @@ paths:
           name: queue
           schema:
             description: Only this queue.
+            type: string
+        - description: The value of next from a partial result.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from a partial result.
             type: string
       responses:
         "200":
@@ -18267,6 +18625,137 @@ paths:
       security:
         - token: []
       summary: Find jobs by their id alone
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/jobs/query:
+    post:
+      description: The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+      operationId: query-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              task: emails
+              state: retrying
+            schema:
+              $ref: "#/components/schemas/JobQuery"
+        description: The filter and position.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                jobs:
+                  - task: emails
+                    queue: emails
+                    reference: ZW1haWxzH0RlZmF1bHQtNx93ZWxjb21lLTcfMTI
+                    state: retrying
+                    id: welcome-7
+                    priority: normal
+                    attempts: 1
+                    lastError: connection refused
+                    enqueuedAt: "2026-07-30T09:12:44.011204Z"
+                    runAt: "2026-07-30T09:12:46.120533Z"
+                    payloadText: "{\"user\":7}"
+              schema:
+                $ref: "#/components/schemas/StoredJobPage"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the jobs of tasks with their payloads
       tags:
         - jobs
       x-access-level: read-only

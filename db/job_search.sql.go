@@ -47,6 +47,58 @@ func (q *Queries) CancelJobsStep(ctx context.Context, arg CancelJobsStepParams) 
 	return result, err
 }
 
+const countMatchingJobs = `-- name: CountMatchingJobs :one
+SELECT queen.log_count_matching_jobs_v1(
+    p_filter => $1::jsonb,
+    p_after => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type CountMatchingJobsParams struct {
+	Filter   json.RawMessage
+	After    *string
+	TenantID *uuid.UUID
+}
+
+// CountMatchingJobs counts the next jobs of tasks that match Filter.
+func (q *Queries) CountMatchingJobs(ctx context.Context, arg CountMatchingJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, countMatchingJobs, arg.Filter, arg.After, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const findJobs = `-- name: FindJobs :one
+SELECT queen.log_find_jobs_v1(
+    p_filter => $1::jsonb,
+    p_id => $2::text,
+    p_keys => $3::text[],
+    p_after => $4::text,
+    p_tenant_id => $5::uuid)::json AS result
+`
+
+type FindJobsParams struct {
+	Filter   json.RawMessage
+	ID       *string
+	Keys     []string
+	After    *string
+	TenantID *uuid.UUID
+}
+
+// FindJobs is QueryJobs for the jobs that have an id, or else one of the unique keys.
+func (q *Queries) FindJobs(ctx context.Context, arg FindJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, findJobs,
+		arg.Filter,
+		arg.ID,
+		arg.Keys,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const listJobs = `-- name: ListJobs :one
 SELECT queen.list_jobs_v1(
     p_queue => $1::text,
@@ -128,6 +180,62 @@ type LocateJobsParams struct {
 // LocateJobs returns the references of the jobs that have an id.
 func (q *Queries) LocateJobs(ctx context.Context, arg LocateJobsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, locateJobs, arg.TransactionID, arg.Queue, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const locateJobsV2 = `-- name: LocateJobsV2 :one
+SELECT queen.locate_jobs_v2(
+    p_transaction_id => $1::text,
+    p_after => $2::text,
+    p_queue => $3::text,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type LocateJobsV2Params struct {
+	TransactionID string
+	After         string
+	Queue         *string
+	TenantID      *uuid.UUID
+}
+
+// LocateJobsV2 continues a partial search of LocateJobs.
+func (q *Queries) LocateJobsV2(ctx context.Context, arg LocateJobsV2Params) ([]byte, error) {
+	row := q.db.QueryRow(ctx, locateJobsV2,
+		arg.TransactionID,
+		arg.After,
+		arg.Queue,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
+const queryJobs = `-- name: QueryJobs :one
+SELECT queen.log_query_jobs_v1(
+    p_filter => $1::jsonb,
+    p_limit => $2::integer,
+    p_after => $3::text,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type QueryJobsParams struct {
+	Filter   json.RawMessage
+	MaxRows  int32
+	After    *string
+	TenantID *uuid.UUID
+}
+
+// QueryJobs returns a page of the jobs of tasks that match Filter, with their stored payloads.
+func (q *Queries) QueryJobs(ctx context.Context, arg QueryJobsParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, queryJobs,
+		arg.Filter,
+		arg.MaxRows,
+		arg.After,
+		arg.TenantID,
+	)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

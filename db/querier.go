@@ -70,6 +70,8 @@ type Querier interface {
 	ContinueGroupReset(ctx context.Context, previous []byte, tenantID uuid.UUID) ([]byte, error)
 	// CountJobs counts the jobs of a queue by their state in a group.
 	CountJobs(ctx context.Context, arg CountJobsParams) ([]byte, error)
+	// CountMatchingJobs counts the next jobs of tasks that match Filter.
+	CountMatchingJobs(ctx context.Context, arg CountMatchingJobsParams) ([]byte, error)
 	// CountPushed pushes messages like PushMany and returns only the number stored.
 	CountPushed(ctx context.Context, arg CountPushedParams) (int64, error)
 	// CountTaskJobs counts the jobs of a task, or of all tasks, by state.
@@ -156,6 +158,8 @@ type Querier interface {
 	FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3, error)
 	// FindEncrypted returns those of the given queues and partitions that are encrypted.
 	FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([]EncryptedTargetRow, error)
+	// FindJobs is QueryJobs for the jobs that have an id, or else one of the unique keys.
+	FindJobs(ctx context.Context, arg FindJobsParams) ([]byte, error)
 	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
 	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
 	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
@@ -452,6 +456,8 @@ type Querier interface {
 	ListWorkers(ctx context.Context, tenantID *uuid.UUID) ([]byte, error)
 	// LocateJobs returns the references of the jobs that have an id.
 	LocateJobs(ctx context.Context, arg LocateJobsParams) ([]byte, error)
+	// LocateJobsV2 continues a partial search of LocateJobs.
+	LocateJobsV2(ctx context.Context, arg LocateJobsV2Params) ([]byte, error)
 	// MarkClock records the current time, so that message timestamps and the safe time remain correct if the clock
 	// steps back.
 	MarkClock(ctx context.Context) (StepRow, error)
@@ -519,6 +525,8 @@ type Querier interface {
 	PushMany(ctx context.Context, arg PushManyParams) ([]PushedMessage, error)
 	// PushMessage pushes one message.
 	PushMessage(ctx context.Context, arg PushMessageParams) (PushedMessage, error)
+	// QueryJobs returns a page of the jobs of tasks that match Filter, with their stored payloads.
+	QueryJobs(ctx context.Context, arg QueryJobsParams) ([]byte, error)
 	// QueueDepth returns the backlog of a queue, in total and per partition.
 	QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error)
 	// QueuePartitionsChanged is PartitionsChanged for one queue of the caller's tenant. A row without a name has only the safe time.

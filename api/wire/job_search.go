@@ -37,6 +37,7 @@ type FoundJob struct {
 type LocatedJobs struct {
 	References []string `json:"references" doc:"At most 20."`
 	Partial    bool     `json:"partial,omitempty" doc:"Whether some partitions were not examined, so that further jobs may have the id."`
+	Next       string   `json:"next,omitempty" doc:"With partial, pass it as after to search on. A job can be in several results."`
 }
 
 // JobSearchPage is a page of the jobs that match a filter.
@@ -54,6 +55,9 @@ type JobStepRequest struct {
 	Before string `json:"before,omitempty" doc:"Leave the jobs alone that were enqueued, or became dead letters, from this time on. Pass the value from a dry run. The default is the time of the first step."`
 	Limit  *int32 `json:"limit,omitempty" minimum:"1" maximum:"5000" doc:"Jobs in this step. The default is 1000." example:"1000"`
 	After  string `json:"after,omitempty" doc:"The value of next from the previous step."`
+
+	Strict     bool   `json:"strict,omitempty" doc:"Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all."`
+	Parameters string `json:"parameters,omitempty" doc:"As in POST /api/v1/jobs/query."`
 }
 
 // JobStep is the result of one step of a bulk action.

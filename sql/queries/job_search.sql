@@ -61,3 +61,35 @@ SELECT queen.locate_jobs_v1(
     p_transaction_id => @transaction_id::text,
     p_queue => sqlc.narg('queue')::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: LocateJobsV2 :one
+-- LocateJobsV2 continues a partial search of LocateJobs.
+SELECT queen.locate_jobs_v2(
+    p_transaction_id => @transaction_id::text,
+    p_after => @after::text,
+    p_queue => sqlc.narg('queue')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: QueryJobs :one
+-- QueryJobs returns a page of the jobs of tasks that match Filter, with their stored payloads.
+SELECT queen.log_query_jobs_v1(
+    p_filter => @filter::jsonb,
+    p_limit => @max_rows::integer,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: FindJobs :one
+-- FindJobs is QueryJobs for the jobs that have an id, or else one of the unique keys.
+SELECT queen.log_find_jobs_v1(
+    p_filter => @filter::jsonb,
+    p_id => sqlc.narg('id')::text,
+    p_keys => @keys::text[],
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
+-- name: CountMatchingJobs :one
+-- CountMatchingJobs counts the next jobs of tasks that match Filter.
+SELECT queen.log_count_matching_jobs_v1(
+    p_filter => @filter::jsonb,
+    p_after => sqlc.narg('after')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;

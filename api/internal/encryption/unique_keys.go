@@ -90,6 +90,15 @@ func (h *KeyHasher) ForSchedule(key string) string {
 	return current
 }
 
+// ForSearch returns the forms in which jobs can have a key. As in ForJobs, the plain one is included only if it is in use.
+func (h *KeyHasher) ForSearch(key string) []string {
+	current, other := h.forms(key)
+	if h.state.PlainRemain || other != key {
+		return []string{current, other}
+	}
+	return []string{current}
+}
+
 // ForJobs replaces the keys of new jobs. A key that is held keeps its form. Plain keys are looked up, and so reach the
 // database, only while the queue still has some.
 func (h *KeyHasher) ForJobs(ctx context.Context, keys []*string) error {

@@ -130,6 +130,7 @@ func resources(b *base, d Deps) []resource {
 		&enqueueHandler{b, d.Committer},
 		&jobListHandler{b},
 		&jobSearchHandler{b, d.Keyring, d.Waiting, d.Notifier},
+		&jobQueryHandler{b, d.Keyring},
 		&jobWorkerHandler{b, d.Keyring},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},

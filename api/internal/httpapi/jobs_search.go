@@ -42,6 +42,7 @@ type searchJobsInput struct {
 type locateJobsInput struct {
 	TransactionID string `query:"transactionId" required:"true" doc:"The id of the job, or that of the result of a Django task." example:"welcome-7"`
 	Queue         string `query:"queue" doc:"Only this queue."`
+	After         string `query:"after" doc:"The value of next from a partial result."`
 }
 
 type jobStepInput struct {
@@ -75,8 +76,8 @@ func (h *jobSearchHandler) register(api *router) {
 	}, h.search)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "locate-jobs", Method: http.MethodGet, Path: "/api/v1/jobs/locate", Tags: tags, Summary: "Find jobs by their id alone",
-		Description: "Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and " +
-			"the partition should use GET /api/v1/jobs instead.",
+		Description: "Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues " +
+			"through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.LocatedJobs](api, "Their references.",
 			wire.LocatedJobs{References: []string{wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}})},
 	}, h.locate)
@@ -158,12 +159,15 @@ func (h *jobSearchHandler) search(ctx context.Context, in *searchJobsInput) (*ty
 }
 
 func (h *jobSearchHandler) locate(ctx context.Context, in *locateJobsInput) (*typedReply[wire.LocatedJobs], error) {
-	if invalid := cmp.Or(checkName("queue", in.Queue), checkTexts(named{"transactionId", in.TransactionID})); invalid != nil {
+	if invalid := cmp.Or(checkName("queue", in.Queue), checkTexts(named{"transactionId", in.TransactionID}, named{"after", in.After})); invalid != nil {
 		return nil, invalid
 	}
 	args := db.LocateJobsParams{TransactionID: cmp.Or(wire.DjangoTransactionID(in.Queue, in.TransactionID), in.TransactionID),
 		Queue: codec.NilIfEmpty(in.Queue), TenantID: new(auth.Tenant(ctx))}
 	found, err := readDocument[wire.LocatedJobs](ctx, h.base, "locate jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		if in.After != "" {
+			return q.LocateJobsV2(ctx, db.LocateJobsV2Params{TransactionID: args.TransactionID, After: in.After, Queue: args.Queue, TenantID: args.TenantID})
+		}
 		return q.LocateJobs(ctx, args)
 	})
 	return &typedReply[wire.LocatedJobs]{found}, err
@@ -173,24 +177,31 @@ func (h *jobSearchHandler) locate(ctx context.Context, in *locateJobsInput) (*ty
 func summarize(job *wire.FoundJob, payload string) {
 	preview := fmt.Sprintf("%.*s", previewLength, payload)
 	job.PayloadPreview, job.PayloadTruncated = &preview, len(preview) < len(payload)
+	job.Task = cmp.Or(djangoTask(payload), job.Task)
+}
+
+// djangoTask does for a decrypted payload what _django_task does for the others.
+func djangoTask(payload string) string {
 	var call struct {
 		Task   string
 		Args   []json.RawMessage
 		Kwargs map[string]json.RawMessage
 	}
 	if json.Unmarshal([]byte(payload), &call) == nil && (call.Args != nil || call.Kwargs != nil) {
-		job.Task = cmp.Or(fmt.Sprintf("%.255s", call.Task), job.Task)
+		return fmt.Sprintf("%.255s", call.Task)
 	}
+	return ""
 }
 
 func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepInput) (*typedReply[wire.JobStep], error) {
 	request := in.Body
 	before, invalid := timeParam(request.Before).parse("before")
-	invalid = cmp.Or(checkMembers[wire.JobStepRequest](in.RawBody), invalid, checkTexts(named{"after", request.After}))
+	invalid = cmp.Or(checkMembers[wire.JobStepRequest](in.RawBody), invalid)
 	if invalid != nil {
 		return nil, invalid
 	}
-	filter, err := readJobFilter(request.JobFilter, request.All)
+	filter, err := readSelection(wire.JobSelection{JobFilter: request.JobFilter, Parameters: request.Parameters, After: request.After},
+		request.All, request.Strict)
 	if err != nil {
 		return nil, err
 	}

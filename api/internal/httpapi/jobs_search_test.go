@@ -66,3 +66,33 @@ func TestJobsOfAnEncryptedQueueAreShownOnlyWithTheKey(t *testing.T) {
 		require.Nil(t, job.PayloadPreview)
 	}
 }
+
+func TestQueriesOfAnEncryptedTask(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))
+	ts.SetEncryption("q", true)
+	payload := `"secret` + strings.Repeat("é", 20000) + `"`
+	enqueueJobs(ts, `{"payload":`+payload+`,"uniqueKey":"customer-7"}`)
+	for _, body := range []string{`{"queue":"q"}`, `{"queue":"q","uniqueKey":"customer-7"}`} {
+		jobs := apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", body)).Jobs
+		require.Len(t, jobs, 1, body)
+		require.Equal(t, []string{payload, ""}, []string{jobs[0].PayloadText, jobs[0].PayloadError}, body)
+	}
+	keyless := apitest.NewServerOn(t, ts.DB)
+	job := apitest.DecodeOK[wire.StoredJobPage](t, keyless.Post("/api/v1/jobs/query", `{"queue":"q"}`)).Jobs[0]
+	require.Empty(t, job.PayloadText)
+	require.Contains(t, job.PayloadError, "encrypted")
+	require.Equal(t, http.StatusServiceUnavailable, keyless.Post("/api/v1/jobs/query", `{"queue":"q","uniqueKey":"customer-7"}`).Status)
+
+	for body, field := range map[string]string{
+		`{"queue":"q","match":"1"}`: "match", `{"queue":"q","state":"failed"}`: "failed", `{"queue":"q","stat":"pending"}`: "stat",
+		`{"queue":"q","error":""}`: "error", `{"queue":"q","parameters":"{"}`: "parameters", `{"queue":"q","after":"abc"}`: "after",
+	} {
+		for route, members := range map[string]string{"query": "{", "count": "{", "cancel": `{"strict":true,`} {
+			refused := ts.Post("/api/v1/jobs/"+route, members+body[1:])
+			require.Equal(t, http.StatusBadRequest, refused.Status, "%s %s", route, body)
+			require.Contains(t, string(refused.Body), field, "%s %s", route, body)
+		}
+	}
+	require.EqualValues(t, 1, apitest.DecodeOK[wire.JobCountStep](t, ts.Post("/api/v1/jobs/count", `{"queue":"q"}`)).Counts["pending"])
+}

@@ -83,7 +83,11 @@ func TestMalformedBodiesAreRejectedOnEveryPost(t *testing.T) {
 			read++
 		}
 		require.Less(t, ts.Post(apitest.FillPath(path), "").Status, 500, "%s: nothing", path)
-		require.Equal(t, ts.Post(apitest.FillPath(path), `{}`).Status, ts.Post(apitest.FillPath(path), `{"nobody knows":[1]}`).Status, "%s: an unknown key", path)
+		want := ts.Post(apitest.FillPath(path), `{}`).Status
+		if path == "/api/v1/jobs/query" || path == "/api/v1/jobs/count" { // to ignore a filter would select more jobs
+			want = http.StatusBadRequest
+		}
+		require.Equal(t, want, ts.Post(apitest.FillPath(path), `{"nobody knows":[1]}`).Status, "%s: an unknown key", path)
 	}
 	require.Greater(t, read, 60)
 }

@@ -188,6 +188,8 @@ var routeBodies = map[string]string{
 	"purge-dead-letters":    `{"all":true}`,
 	"retry-jobs":            `{"task":"{queue}","before":"2020-01-01T00:00:00Z"}`,
 	"cancel-jobs":           `{"all":true,"before":"2020-01-01T00:00:00Z"}`,
+	"query-jobs":            `{"task":"{queue}"}`,
+	"count-matching-jobs":   `{"task":"{queue}"}`,
 	"redrive-jobs":          `{"queue":"{queue}"}`,
 	"register-stream-query": `{"name":"{name}","source_queue":"{queue}","config_hash":"v2","reset":true}`,
 	"get-stream-state":      `{"query_id":"{queryId}","partition_id":"{partitionId}"}`,

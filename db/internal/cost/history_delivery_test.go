@@ -129,6 +129,7 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"explain_job_v1", `SELECT queen.explain_job_v1(` + job + `, 'g')`},
 		{"describe_job_v1", `SELECT queen.describe_job_v1(` + job + `, 'g')`},
 		{"list_newest_jobs_v1", `SELECT queen.list_newest_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
+		{"log_query_jobs_v1", `SELECT queen.log_query_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"search_jobs_v1", `SELECT queen.search_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"cancel_jobs_step_v1", `SELECT queen.cancel_jobs_step_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', p_limit => 1)`},
 		{"cancel_job_v1", `SELECT queen.cancel_job_v1(` + job + `, 'g')`},

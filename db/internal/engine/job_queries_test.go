@@ -86,7 +86,8 @@ func TestJobProcedures(t *testing.T) {
 
 	require.Equal(t, "0 0 0", s.run(`CALL queen.cancel_jobs_v1('{"task": "mial"}')`))
 	require.Contains(t, strings.Join(s.notices, "\n"), `No queue has the name "mial"`)
-	s.refused(`CALL queen.cancel_jobs_v1('{}')`, "queue or task is required")
+	s.refused(`CALL queen.cancel_jobs_v1('{}')`, "needs a filter")
+	s.refused(`CALL queen.cancel_jobs_v1('{"match": {}}')`, "needs a filter")
 	s.refused(`CALL queen.cancel_jobs_v1(NULL)`, "must be a JSON object")
 	s.refused(`CALL queen.cancel_jobs_v1('{"task": "mail", "match": null}')`, "match must not be empty")
 	s.refused(`CALL queen.cancel_jobs_v1('{"task": "mail", "state": "failed"}')`, "state must be")

@@ -45,6 +45,7 @@ func (r *statesRun) checkAll() {
 	}
 	if r.isTask {
 		r.checkJobsView()
+		r.checkJobQueries()
 	}
 	if r.isTask && (r.chance(30) || r.groups[laterGroup]) {
 		r.checkStatuses("", r.main) // other groups that read a task's queue do not decide the status of its jobs
@@ -164,6 +165,34 @@ func (r *statesRun) checkJobsView() {
 			SELECT 'only in the view: ' || job::text FROM (TABLE viewed EXCEPT ALL TABLE listed) v
 			UNION ALL
 			SELECT 'only in the lists: ' || job::text FROM (TABLE listed EXCEPT ALL TABLE viewed) l)`).Scan(&differences))
+	require.Empty(r.t, differences)
+}
+
+// checkJobQueries checks that the clients' list and counts agree with the view, and that one job is found by its id.
+func (r *statesRun) checkJobQueries() {
+	var differences []string
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `
+		WITH viewed AS MATERIALIZED (
+			SELECT reference, id, state, key, priority, attempts, payload FROM queen.jobs WHERE task = 'q'
+		), queried AS MATERIALIZED (
+			SELECT j.reference, j.id, j.state, j.key, j.priority, j.attempts, j."payloadText"::jsonb
+			FROM json_to_recordset(queen.log_query_jobs_v1('{"queue": "q"}', 1000) -> 'jobs')
+				j (reference text, id text, state text, key text, priority text, attempts integer, "payloadText" text)
+		), totals AS (
+			SELECT state, count(*) AS jobs FROM viewed GROUP BY state
+		), counted AS (
+			SELECT c.key AS state, c.value::bigint AS jobs FROM json_each_text(queen.log_count_matching_jobs_v1('{"queue": "q"}') -> 'counts') c
+		)
+		SELECT ARRAY(
+			SELECT 'only in the view: ' || v::text FROM (TABLE viewed EXCEPT ALL TABLE queried) v
+			UNION ALL
+			SELECT 'only in the query: ' || q::text FROM (TABLE queried EXCEPT ALL TABLE viewed) q
+			UNION ALL
+			SELECT format('%s: %s in the view, but %s counted', state, t.jobs, c.jobs) FROM totals t FULL JOIN counted c USING (state)
+			WHERE coalesce(t.jobs, 0) <> coalesce(c.jobs, 0)
+			UNION ALL
+			SELECT 'not found by its id: ' || v::text FROM (SELECT * FROM viewed ORDER BY md5(reference || state) LIMIT 1) v
+			WHERE queen.log_find_jobs_v1('{"queue": "q"}', v.id) #> '{jobs,0}' IS NULL)`).Scan(&differences))
 	require.Empty(r.t, differences)
 }
 

@@ -31,7 +31,10 @@ SELECT
     NULL::timestamptz AS as_of,
     NULL::boolean AS follows_timers, -- a job whose timer has fired since arrived_before still counts as scheduled
     NULL::boolean AS only_tasks,
-    NULL::boolean AS postponed -- selects among the retrying jobs, which in states include the postponed ones
+    NULL::boolean AS postponed, -- selects among the retrying jobs, which in states include the postponed ones
+    NULL::boolean AS is_strict,
+    NULL::jsonb AS parameters, -- see payload_filter.sql
+    NULL::boolean AS returns_payloads
 WHERE false;
 
 -- Jobs of one partition that have the same state, or one timer. The columns up to at are a position, from which

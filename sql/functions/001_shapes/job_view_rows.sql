@@ -33,7 +33,7 @@ SELECT
     NULL::text[] AS workers
 WHERE false;
 
-CREATE OR REPLACE VIEW queen._task_status AS
+CREATE OR REPLACE VIEW queen._task_status_row AS
 SELECT
     NULL::text AS task,
     NULL::text AS health,
@@ -59,7 +59,7 @@ SELECT
     NULL::timestamptz AS counted_at
 WHERE false;
 
-CREATE OR REPLACE VIEW queen._worker_status AS
+CREATE OR REPLACE VIEW queen._worker_status_row AS
 SELECT
     NULL::text AS worker,
     NULL::bigint AS running,

@@ -15,7 +15,7 @@ BEGIN
     CALL queen.log_change_jobs_v1('cancel', p_filter, p_dry_run, p_before, p_tenant_id, matched, changed, canceling, v_kept);
 END $$;
 COMMENT ON PROCEDURE queen.cancel_jobs_v1(jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint) IS
-'Cancels the unfinished jobs that match a filter of search_jobs_v1, which needs task, queue or "all": true for all tasks. The '
+'Cancels the unfinished jobs that match a filter of search_jobs_v1, which must not be empty unless it has "all": true. The '
 'state retrying selects no postponed job. It commits after each 1,000 jobs, so call it outside of a transaction block. Jobs that '
 'are enqueued during the call, or from p_before on, are left alone. p_dry_run only counts. It returns how many jobs '
 'matched, how many it canceled, and how many of those a worker still has.';

@@ -70,7 +70,7 @@ LANGUAGE sql STABLE AS $$
         SELECT CASE WHEN x.may_match THEN least(x.end_offset, p_high) END AS at, (x.n + least(x.bytes_so_far, 32768) / 500)::integer AS cost
         FROM (
             SELECT y.*, y.n > 32 OR y.bytes_so_far > 32768
-                OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload) WHERE queen._payload_matches(f, u.payload) LIMIT 1) AS may_match
+                OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload) WHERE queen._payload_matches(f, h.queue_id::text, u.payload) LIMIT 1) AS may_match
             FROM (
                 SELECT z.base_offset, z.end_offset, z.payloads, count(*) OVER w AS n, sum(z.bytes::integer) OVER w AS bytes_so_far
                 FROM queen.log_segments z WHERE z.partition_id = h.id AND z.base_offset BETWEEN h.log_start AND p_high

@@ -45,7 +45,7 @@ LANGUAGE sql STABLE AS $$
             WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o."offset" = d."offset")),
         CASE WHEN d.consumer_group = p_group AND (b.bytes > 16384) IS NOT TRUE AND (f.error IS NULL OR strpos(d.error, f.error) > 0)
             AND (d.failed_at < f.from_at OR d.failed_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE
-            THEN queen._payload_matches(f, d.payload) END,
+            THEN queen._payload_matches(f, h.queue_id::text, d.payload) END,
         b.bytes
     FROM queen.log_dlq d CROSS JOIN LATERAL (SELECT CASE WHEN f.reads_payloads THEN octet_length(d.payload) END) b (bytes)
     WHERE d.partition_id = h.id AND d."offset" >= 0
@@ -63,7 +63,7 @@ CREATE OR REPLACE FUNCTION queen._few_unfinished(
 LANGUAGE sql STABLE AS $$
     SELECT j.at, j.state, j.at IS NOT NULL AND (s.bytes > 16384) IS NOT TRUE,
         CASE WHEN j.state = ANY (p_states) AND (f.error IS NULL OR strpos(j.error, f.error) > 0)
-            AND (j.state = 'retrying' AND j.postponed <> f.postponed) IS NOT TRUE THEN queen._payload_matches(f, s.payload) END,
+            AND (j.state = 'retrying' AND j.postponed <> f.postponed) IS NOT TRUE THEN queen._payload_matches(f, h.queue_id::text, s.payload) END,
         s.bytes
     FROM (SELECT greatest(coalesce(c.committed, queen._unstarted_position(r_subscription, h.id)) + 1, h.log_start) OFFSET 0) n (first)
     CROSS JOIN LATERAL (

@@ -2,19 +2,14 @@
  * Returns sentences that tell why a filter may have missed jobs. A filter is never interpreted more freely than it is
  * written, because the same one selects the jobs to cancel.
  *
- * Bounds:    one scan of the tenant's queues if the filter reads the payloads of all.
+ * Bounds:    as _encrypted_queue.
  */
 CREATE OR REPLACE FUNCTION queen._filter_notes(f queen._job_filter, p_found boolean) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_encrypted text;
+    v_encrypted text := queen._encrypted_queue(f);
     v_names jsonb := jsonb_path_query_array(f.payload_match, 'strict $.**{0 to 4} ? (@.type() == "object").keyvalue().key');
 BEGIN
-    IF queen._filters_payloads(f) AND f.queue IS NOT NULL THEN
-        v_encrypted := (SELECT f.queue FROM queen._named_queue(f.tenant_id, f.queue) q WHERE q.encryption_enabled);
-    ELSIF queen._filters_payloads(f) THEN
-        v_encrypted := (SELECT min(q.name) FROM queen.queues q WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled);
-    END IF;
     RETURN ARRAY(
         SELECT n.note FROM (VALUES
             (v_encrypted IS NOT NULL,

@@ -2,12 +2,16 @@
  * Validates the filter of a search or a bulk action. p_states are the states that it may name, and the default. An unknown
  * or empty member is an error, because ignoring it would affect more jobs than intended.
  *
- * Raises:    QN400 naming the member; QN404 for an unknown queue.
+ * A strict filter has the meanings of the view jobs: retrying leaves out the postponed jobs, and only tasks are searched unless
+ * it names a queue. A condition that cannot be applied is an error instead of a note. The procedures and the clients use it.
+ *
+ * Raises:    QN400 naming the member; QN404 for an unknown queue, unless a strict filter names a task, which may have no job yet.
  */
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,text,from,to,consumerGroup,partition,kind,all}';
+    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all}';
+    c_flags CONSTANT text[] := '{all,excludePostponed,strict}';
     f queen._job_filter;
     r record;
 BEGIN
@@ -18,9 +22,9 @@ BEGIN
         IF r.key <> ALL (c_members) THEN
             PERFORM queen._raise('QN400', format('the filter has no member %s, only %s', to_json(left(r.key, 100)),
                 array_to_string(c_members, ', ')), 'p_filter');
-        ELSIF r.key IN ('all', 'excludePostponed') AND r.type <> 'boolean' THEN
+        ELSIF r.key = ANY (c_flags) AND r.type <> 'boolean' THEN
             PERFORM queen._raise('QN400', r.key || ' must be true or false', r.key);
-        ELSIF r.key NOT IN ('all', 'excludePostponed', 'match') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
+        ELSIF r.key <> ALL (c_flags || '{match,parameters}') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
             PERFORM queen._raise('QN400', r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
         ELSIF r.key = 'kind' AND r.value <> '"task"' THEN
             PERFORM queen._raise('QN400', 'kind must be task', 'kind');
@@ -29,13 +33,15 @@ BEGIN
         END IF;
     END LOOP;
     f.tenant_id := p_tenant_id;
-    f.only_tasks := p_filter ? 'kind';
+    f.is_strict := p_filter @> '{"strict": true}';
+    f.only_tasks := p_filter ? 'kind' OR f.is_strict AND NOT p_filter ?| '{queue,task}';
     f.queue := p_filter ->> 'queue';
     f.consumer_group := p_filter ->> 'consumerGroup';
     f.partition := p_filter ->> 'partition';
     f.error := p_filter ->> 'error';
     f.payload_text := p_filter ->> 'text';
-    f.payload_match := p_filter -> 'match';
+    f.payload_match := CASE WHEN f.is_strict THEN nullif(p_filter -> 'match', '{}') ELSE p_filter -> 'match' END;
+    f.parameters := queen._parse_parameters(p_tenant_id, p_filter -> 'parameters');
     f.from_at := queen._filter_time(p_filter, 'from');
     f.to_at := queen._filter_time(p_filter, 'to');
     f.as_of := clock_timestamp();
@@ -43,21 +49,26 @@ BEGIN
     f.states := coalesce(queen._filter_states(p_filter ->> 'state'),
         CASE WHEN f.consumer_group IS NULL THEN p_states ELSE array_remove(p_states, 'scheduled') END);
     f.postponed := CASE WHEN p_filter -> 'excludePostponed' = 'true' THEN false
-        WHEN 'postponed' = ANY (f.states) AND 'retrying' <> ALL (f.states) THEN true END;
+        WHEN 'postponed' = ANY (f.states) THEN CASE WHEN 'retrying' <> ALL (f.states) THEN true END
+        WHEN f.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
     IF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
         PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
     END IF;
     f.states := ARRAY(SELECT DISTINCT unnest(array_replace(f.states, 'postponed', 'retrying')));
     IF f.states = '{}' OR NOT f.states <@ p_states THEN
         PERFORM queen._raise('QN400', 'state must be ' || regexp_replace(
-            replace(array_to_string(p_states, ', '), 'retrying', 'retrying, postponed'), ', ([a-z_]+)$', E' or \\1'), 'state');
-    ELSIF f.queue IS NOT NULL AND NOT queen._has_queue_or_timers(p_tenant_id, f.queue) THEN
+            replace(array_to_string(p_states, ', '), 'retrying', 'retrying, postponed'), ', ([a-z_]+)$', E' or \\1')
+            || CASE WHEN f.is_strict THEN ', not ' || to_json(left(p_filter ->> 'state', 100)) ELSE '' END, 'state');
+    ELSIF f.queue IS NOT NULL AND NOT (f.is_strict AND p_filter ? 'task') AND NOT queen._has_queue_or_timers(p_tenant_id, f.queue) THEN
         PERFORM queen._raise('QN404', 'Queue not found');
     ELSIF f.queue IS NULL AND queen._has_queue_or_timers(p_tenant_id, p_filter ->> 'task') THEN
         f.queue := p_filter ->> 'task';
     END IF;
     f.django_task := nullif(p_filter ->> 'task', f.queue);
     f.reads_payloads := queen._filters_payloads(f);
+    IF f.is_strict AND queen._encrypted_queue(f) IS NOT NULL THEN
+        PERFORM queen._refuse_encrypted(f, 'those of ' || to_json(queen._encrypted_queue(f)));
+    END IF;
     RETURN f;
 END $$;
 
@@ -78,42 +89,11 @@ BEGIN
         SELECT true FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue ORDER BY t.timer_key LIMIT 1) IS TRUE;
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._filters_payloads(f queen._job_filter) RETURNS boolean
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT num_nonnulls(f.django_task, f.payload_text, f.payload_match) > 0
-$$;
-
--- Returns the dotted path in the payload of a Django task, or NULL for any other payload.
-CREATE OR REPLACE FUNCTION queen._django_task(p_payload text) RETURNS text
-LANGUAGE plpgsql IMMUTABLE STRICT AS $$
-DECLARE
-    v_call jsonb := CASE WHEN strpos(p_payload, '"task"') > 0 THEN queen._as_jsonb(p_payload) END;
-BEGIN
-    RETURN CASE WHEN jsonb_typeof(v_call -> 'task') = 'string'
-        AND (jsonb_typeof(v_call -> 'args') = 'array' OR jsonb_typeof(v_call -> 'kwargs') = 'object') THEN left(v_call ->> 'task', 255) END;
-END $$;
-
--- Reports whether a stored payload is encrypted. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._is_envelope(p_payload text) RETURNS boolean
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN strpos(p_payload, '"authTag"') > 0 THEN queen._are_envelopes(ARRAY[p_payload]) ELSE false END
-$$;
-
--- Applies a filter to a payload. An encrypted or lost one matches no condition. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._payload_matches(f queen._job_filter, p_payload text) RETURNS boolean
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN NOT queen._filters_payloads(f) THEN true
-        WHEN p_payload IS NULL OR strpos(p_payload, f.payload_text) = 0 THEN false
-        WHEN f.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM f.django_task THEN false
-        WHEN f.payload_match IS NOT NULL AND (queen._as_jsonb(p_payload) @> f.payload_match) IS NOT TRUE THEN false
-        ELSE NOT queen._is_envelope(p_payload) END
-$$;
-
 -- Applies a filter to a timer of a queue that it includes. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_matches(f queen._job_filter, t queen.log_timers) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT (t.partition <> f.partition OR t.updated_at < f.from_at OR t.updated_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE
-        AND (f.error IS NULL OR strpos(t.last_error, f.error) > 0) IS TRUE AND queen._payload_matches(f, t.payload)
+        AND (f.error IS NULL OR strpos(t.last_error, f.error) > 0) IS TRUE AND queen._payload_matches(f, t.queue, t.payload)
 $$;
 
 -- Encodes a position of _select_jobs, or returns NULL for none. The steps of an action also pass on when it began.

@@ -22,12 +22,15 @@ DECLARE
         WHEN 'retry' THEN '{retrying}' WHEN 'redrive' THEN '{dead_letter}' ELSE '{scheduled,pending,running,retrying}' END::text[]);
     v_list text := p_action || CASE WHEN p_dry_run THEN ' preview' ELSE '' END; -- a preview's cursor would skip jobs
     r_after record := queen._parse_job_cursor(v_list, p_after);
+    v_is_unlimited boolean := NOT p_filter ?| '{queue,task}' AND NOT p_filter @> '{"all": true}';
     v_runs queen._job_run[];
     v_postponed bigint[]; -- for each run
     r queen._job_changes;
 BEGIN
-    IF NOT p_filter ?| '{queue,task}' AND p_filter -> 'all' IS DISTINCT FROM 'true' THEN
+    IF v_is_unlimited AND NOT f.is_strict THEN
         PERFORM queen._raise('QN400', 'queue or task is required unless all is true', 'queue');
+    ELSIF v_is_unlimited AND f.payload_match IS NULL AND NOT p_filter ?| '{state,error,text,from,to,partition}' THEN
+        PERFORM queen._raise('QN400', 'a change of the jobs of all tasks needs a filter, such as task or state', 'task');
     ELSIF (p_limit BETWEEN 1 AND 5000) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'limit must be from 1 to 5000', 'limit');
     ELSIF p_dry_run IS NULL THEN
@@ -41,10 +44,7 @@ BEGIN
     f.follows_timers := 'scheduled' = ANY (f.states) AND f.error IS NULL AND NOT p_dry_run;
     v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, r_after.start) s);
     r.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
-    v_postponed := ARRAY(
-        SELECT CASE WHEN u.state <> 'retrying' OR NOT f.postponed THEN 0 WHEN f.postponed THEN u.jobs
-            ELSE queen._count_offsets(queen._postponed_offsets(u.partition_id, u.consumer_group, u.offsets, f.as_of)) END
-        FROM unnest(v_runs[:r.runs]) u);
+    v_postponed := ARRAY(SELECT queen._count_postponed(f, u) FROM unnest(v_runs[:r.runs]) u);
     IF r.runs > 0 AND NOT p_dry_run THEN
         r := queen._change_runs(p_action, f, v_runs[:r.runs]);
         IF v_runs[1].phase = 1 AND NOT queen._has_queue_or_timers(f.tenant_id, f.queue) THEN

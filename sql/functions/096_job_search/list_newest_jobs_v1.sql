@@ -15,9 +15,17 @@ CREATE OR REPLACE FUNCTION queen.list_newest_jobs_v1(
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN queen._newest_jobs(queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter,
+        '{scheduled,pending,running,retrying,dead_letter,canceled,completed}'), p_limit, p_after);
+END $$;
+COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
+'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
+'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
+
+CREATE OR REPLACE FUNCTION queen._newest_jobs(f queen._job_filter, p_limit integer, p_after text) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter,
-        '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     r_start queen._job_mark := queen._parse_mark(p_limit, p_after, f.to_at);
     v_marks queen._job_mark[] := queen._first_marks(f, r_start);
     v_jobs queen._job_mark[] := '{}';
@@ -58,9 +66,6 @@ BEGIN
         'next', CASE WHEN m.kind IS NOT NULL
             THEN queen._page_cursor('newest', m.at, m.id::text, json_build_array(m.is_stored, m.stamp, m.consumer_group)::text) END);
 END $$;
-COMMENT ON FUNCTION queen.list_newest_jobs_v1(jsonb, integer, text, uuid) IS
-'Lists the jobs that search_jobs_v1 finds, in descending order of createdAt. Dead letters whose messages retention has '
-'deleted come last, the latest failure first. Pass the result''s next as p_after until it is null.';
 
 -- Returns the position of a cursor, or without one a position before all jobs that were enqueued until p_to. Raises QN400 as _parse_page.
 CREATE OR REPLACE FUNCTION queen._parse_mark(p_limit integer, p_after text, p_to timestamptz) RETURNS queen._job_mark

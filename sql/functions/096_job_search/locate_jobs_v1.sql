@@ -1,5 +1,5 @@
 /*
- * Finds jobs by their id alone. No index spans the partitions, so it asks each one, with the cheapest way first. An id
+ * Finds jobs by their id alone. No index has all ids, so it also asks each partition, with the cheapest way first. An id
  * that begins with a time was usually generated, so its search ends with the first way that finds a job.
  *
  * Isolation: any; all reads use one snapshot.
@@ -25,10 +25,9 @@ BEGIN
     IF coalesce(p_transaction_id, '') = '' THEN
         PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
     END IF;
-    v_found := ARRAY(
-        SELECT queen._listed_timer(t) ->> 'reference'
-        FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = v_hash OFFSET 0) u (t)
-        WHERE (t).tenant_id = v_tenant AND (t).transaction_id = p_transaction_id AND (p_queue IS NULL OR (t).queue = p_queue) LIMIT c_max_jobs);
+    SELECT coalesce(array_agg(i.reference), '{}'), coalesce(array_agg(i.partition_id) FILTER (WHERE i.partition_id IS NOT NULL), '{}')
+    INTO v_found, v_done
+    FROM (SELECT * FROM queen._indexed_jobs(v_tenant, p_queue, p_transaction_id) LIMIT c_max_jobs) i;
     <<ways>>
     FOR v_way IN 1..3 LOOP
         CONTINUE WHEN v_way = 2 AND v_time IS NULL;
@@ -68,14 +67,34 @@ BEGIN
                 WHEN v_way = 1 THEN coalesce(queen._find_hashed((r.part).id, (r.part).log_start, p_transaction_id), queen._find_failed((r.part).id, p_transaction_id, NULL, '(,)'))
                 WHEN v_way = 3 THEN queen._scan_for_id(r.part, p_transaction_id, NULL, '(,)', (r.part).txns_start, 5000)
                 ELSE queen._scan_for_id(r.part, p_transaction_id, v_time, '(,)', (r.part).txns_start, 100) END;
+            v_is_partial := v_is_partial OR v_way = 3 AND v_at IS NULL AND (r.part).txns_start - (r.part).log_start > 5000;
             CONTINUE WHEN v_at IS NULL;
             v_done := v_done || (r.part).id;
             v_found := v_found || queen._encode_reference(r.queue, (r.part).name, p_transaction_id, nullif(v_at, -1), NULL);
         END LOOP;
         EXIT WHEN v_time IS NOT NULL AND v_found <> '{}';
     END LOOP;
-    RETURN json_build_object('references', v_found, 'partial', v_is_partial AND (v_time IS NULL OR v_found = '{}'));
+    v_is_partial := v_is_partial AND (v_time IS NULL OR v_found = '{}');
+    RETURN json_build_object('references', v_found, 'partial', v_is_partial,
+        'next', CASE WHEN v_is_partial THEN queen._page_cursor('places', 0, '', '') END);
 END $$;
 COMMENT ON FUNCTION queen.locate_jobs_v1(text, text, uuid) IS
 'Returns the references of up to 20 jobs that have an id, in all queues or in one. partial means that it could not examine '
-'every partition.';
+'every partition; locate_jobs_v2 then continues from next.';
+
+-- Returns the jobs with an id that are scheduled or in job_ids, in one or all queues. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._indexed_jobs(p_tenant_id uuid, p_queue text, p_id text) RETURNS TABLE (reference text, partition_id uuid)
+LANGUAGE sql STABLE AS $$
+    SELECT queen._listed_timer(t) ->> 'reference', NULL::uuid
+    FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0) OFFSET 0) u (t)
+    WHERE (t).tenant_id = p_tenant_id AND (t).transaction_id = p_id AND (p_queue IS NULL OR (t).queue = p_queue)
+    UNION ALL
+    SELECT queen._encode_reference(q.name, queen._partition_name(k.partition_id), p_id, k."offset", NULL), k.partition_id
+    FROM (
+        SELECT n.id, p_queue FROM queen._named_queue(p_tenant_id, p_queue) n
+        UNION ALL
+        SELECT x.id, x.name FROM queen.queues x WHERE p_queue IS NULL AND x.tenant_id = p_tenant_id AND x.deleted_at IS NULL
+    ) q (id, name)
+    CROSS JOIN LATERAL (SELECT * FROM queen.job_ids x WHERE x.hash = queen._id_hash(q.id, p_id) OFFSET 0) k
+    WHERE queen._has_job(k.partition_id, k."offset") AND queen._partition_name(k.partition_id) IS NOT NULL
+$$;

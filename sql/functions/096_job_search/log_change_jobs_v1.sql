@@ -20,7 +20,7 @@ CREATE OR REPLACE PROCEDURE queen.log_change_jobs_v1(
 )
 LANGUAGE plpgsql AS $$
 DECLARE
-    v_filter jsonb := queen.log_complete_job_filter_v1(p_action, p_filter);
+    v_filter jsonb := p_filter OPERATOR(pg_catalog.||) '{"strict": true}'::pg_catalog.jsonb;
     v_step json;
     r record;
     v_next text;

@@ -32,7 +32,8 @@ COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs of all queues with their tasks and the beginning of their payloads. p_filter can have queue, task, state '
 '(several with commas; retrying includes postponed, unless excludePostponed is true), '
 'error (a part of it), match (JSON that the payload contains), text (a part of the payload), from, '
-'to, consumerGroup, partition and kind (task, for only the jobs of tasks). '
+'to, consumerGroup, partition and kind (task, for only the jobs of tasks). With "strict": true, the states are those of '
+'the view jobs, and a condition on encrypted payloads is an error. '
 'Scheduled jobs come first, then unfinished and then finished ones, each in order of '
 'queue and partition. Pass the result''s next as p_after until it is null, even after a result without jobs.';
 
@@ -42,15 +43,17 @@ CREATE OR REPLACE FUNCTION queen._found_jobs(f queen._job_filter, p_queue text, 
 RETURNS TABLE (at bigint, job jsonb)
 LANGUAGE sql STABLE AS $$
     SELECT j.at, j.job::jsonb
+        || CASE WHEN f.returns_payloads THEN jsonb_build_object('payload', j.payload,
+            'headers', coalesce(j.headers, queen._job_headers(p_partition_id, p_group, p_state, j.at))) ELSE '{}' END
         || queen._payload_summary(p_queue, j.payload, (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
         || coalesce((
             SELECT '{"postponed": true}'::jsonb FROM queen._job_delivery(p_partition_id, p_group, j.at) c
             WHERE p_state = 'retrying' AND queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, f.as_of)), '{}')
     FROM (
-        SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload FROM queen.log_timers t
+        SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t
         WHERE p_state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
         UNION ALL
-        SELECT m.at, l.job, m.payload
+        SELECT m.at, l.job, m.payload, NULL
         FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, p_group, p_state, p_offsets) m,
             queen._listed_job(p_queue, p, m.at, p_group, f.as_of) l (job)
         WHERE p.id = p_partition_id AND p_state IS NOT NULL

@@ -44,7 +44,7 @@ BEGIN
         -- _states knows only offsets, so it includes those whose messages compaction has removed.
         IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0 AND queen._is_compacted(h.id)) THEN
             SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r.offsets
-            FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p WHERE queen._payload_matches(f, p.payload);
+            FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p WHERE queen._payload_matches(f, h.queue_id::text, p.payload);
         END IF;
         states := array_append(states, r.state);
         offsets := array_append(offsets, r.offsets);
@@ -73,6 +73,13 @@ BEGIN
               AND queen._is_postponed(m.due_at, m.leased_at, m.last_error_at, p_now))
         FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group);
 END $$;
+
+-- Counts the postponed jobs of a run that a filter has selected. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._count_postponed(f queen._job_filter, r queen._job_run) RETURNS bigint
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN r.state IS DISTINCT FROM 'retrying' OR NOT f.postponed THEN 0 WHEN f.postponed THEN r.jobs
+        ELSE queen._count_offsets(queen._postponed_offsets(r.partition_id, r.consumer_group, r.offsets, f.as_of)) END
+$$;
 
 -- Returns those jobs of one state whose last error, and whose end if they have one, match a filter. These are the values
 -- of _message_status, which would take too long for each of a million jobs.

@@ -58,10 +58,7 @@ BEGIN
         FROM unnest(p_runs) WITH ORDINALITY u
         LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true
         CROSS JOIN LATERAL (
-            SELECT n.partition, CASE WHEN NOT queen._is_default_or_spread(n.partition) THEN n.partition END AS key,
-                ('{normal,high,low}'::text[])[1 + CASE WHEN n.partition = 'Default' THEN queen._priority_base(t.headers)
-                    WHEN queen._is_default_or_spread(n.partition) AND n.partition ~ 'high|low' THEN queen._number_of(n.partition)
-                    ELSE 0 END / 3000] AS priority
+            SELECT n.partition, queen._job_key(n.partition) AS key, queen._job_priority(n.partition, t.headers) AS priority
             FROM (SELECT coalesce(t.partition, u.name)) n (partition) OFFSET 0) k
         LEFT JOIN LATERAL (
             SELECT x.at, coalesce(max(x.letter_id), max(x.id)) AS id, max(x.created_at) AS created_at

@@ -5,7 +5,7 @@
  * Bounds:    as _judged_tasks; the timers and schedules of the tenant's tasks.
  * Raises:    QN403 as _tenant.
  */
-CREATE OR REPLACE FUNCTION queen.log_list_task_status_v1() RETURNS SETOF queen._task_status
+CREATE OR REPLACE FUNCTION queen.log_list_task_status_v1() RETURNS SETOF queen._task_status_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 100
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE

@@ -4,7 +4,7 @@
  * Bounds:    the tenant's workers.
  * Raises:    QN403 as _tenant.
  */
-CREATE OR REPLACE FUNCTION queen.log_list_worker_status_v1() RETURNS SETOF queen._worker_status
+CREATE OR REPLACE FUNCTION queen.log_list_worker_status_v1() RETURNS SETOF queen._worker_status_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 100
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE

@@ -15,7 +15,9 @@ DECLARE
     r queen._job_columns;
 BEGIN
     -- Every reader may call this function, so the runs need not be those that it was given.
-    IF EXISTS (
+    IF NOT queen._is_list(p_runs) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_runs');
+    ELSIF EXISTS (
         SELECT FROM unnest(p_runs) u
         WHERE u.partition_id IS NOT NULL AND ((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) = v_queue_id) IS NOT TRUE
     ) THEN

@@ -10,7 +10,8 @@ CREATE FUNCTION pg_temp.call(p_function oid, p_at integer, p_odd text) RETURNS t
     CROSS JOIN LATERAL unnest(p.proargtypes::oid[]) WITH ORDINALITY a (type, n)
     JOIN pg_catalog.pg_type t ON t.oid = a.type
     CROSS JOIN LATERAL (
-        SELECT CASE p.proargnames[a.n] WHEN 'p_from' THEN '0' WHEN 'p_headers' THEN '"{}"' WHEN 'p_trace_ids' THEN c.uuid ELSE CASE CASE WHEN t.typcategory = 'A' THEN t.typelem ELSE t.oid END
+        SELECT CASE p.proargnames[a.n] WHEN 'p_from' THEN '0' WHEN 'p_headers' THEN '"{}"' WHEN 'p_trace_ids' THEN c.uuid
+            WHEN 'p_runs' THEN format('"%s"', json_populate_record(NULL::queen._job_run, '{}')) ELSE CASE CASE WHEN t.typcategory = 'A' THEN t.typelem ELSE t.oid END
             WHEN 'uuid'::regtype THEN c.uuid WHEN 'boolean'::regtype THEN 'f' WHEN 'timestamptz'::regtype THEN '2026-01-01'
             WHEN 'text'::regtype THEN 'completed' ELSE '1' END END AS value
         FROM (VALUES ('00000000-0000-0000-0000-00000000000a')) c (uuid)

@@ -152,7 +152,7 @@ BEGIN
     ASSERT (SELECT string_agg(concat_ws('.', c.relname, a.attname), ' ') IS NULL
         FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum >= 0
         WHERE c.relnamespace = 'queen'::regnamespace AND c.relname LIKE '%\_status' AND coalesce(col_description(c.oid, a.attnum), '') = ''), 'comments';
-    ASSERT (SELECT count(*) = 6 FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relname LIKE '%\_status' AND obj_description(c.oid, 'pg_class') <> ''), 'comments on views';
+    ASSERT (SELECT count(*) = 8 FROM pg_class c WHERE c.relnamespace = 'queen'::regnamespace AND c.relname LIKE '%\_status' AND obj_description(c.oid, 'pg_class') <> ''), 'comments on views';
     ASSERT NOT EXISTS (SELECT FROM queen.queue_status WHERE queue = 'foreign') AND NOT EXISTS (SELECT FROM queen.group_status WHERE queue = 'foreign')
         AND NOT EXISTS (SELECT FROM queen.partition_status WHERE queue = 'foreign') AND NOT EXISTS (SELECT FROM queen.retention_status WHERE queue = 'foreign');
 END $$;

@@ -2595,6 +2595,15 @@ type Job struct {
 // JobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
 type JobState string
 
+// JobCountStep defines model for JobCountStep.
+type JobCountStep struct {
+	// Counts The jobs in each state of StoredJob. A state without jobs can be absent.
+	Counts map[string]int64 `json:"counts"`
+
+	// Next Pass it as after, and add up the counts, until it is absent.
+	Next *string `json:"next,omitempty"`
+}
+
 // JobCounts defines model for JobCounts.
 type JobCounts struct {
 	Canceled   int64 `json:"canceled"`
@@ -2644,6 +2653,70 @@ type JobPage struct {
 	Next *string `json:"next,omitempty"`
 }
 
+// JobQuery defines model for JobQuery.
+type JobQuery struct {
+	// After The value of next from the previous response.
+	After *string `json:"after,omitempty"`
+
+	// ConsumerGroup Only this group. The default is the workers of a task, and on other queues each group that reads them.
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Error Only jobs whose last error contains this text, case-sensitively.
+	Error *string `json:"error,omitempty"`
+
+	// ExcludePostponed Leave out the postponed jobs, so that retrying selects only those that have failed.
+	ExcludePostponed *bool `json:"excludePostponed,omitempty"`
+
+	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+	From *string `json:"from,omitempty"`
+
+	// ID Find the jobs with this id. It needs queue, and allows no other filter than task.
+	ID *string `json:"id,omitempty"`
+
+	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+	Kind *string `json:"kind,omitempty"`
+
+	// Limit Jobs in a page. The default is 100.
+	//
+	// Example: 100
+	Limit *int32 `json:"limit,omitempty"`
+
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+	//
+	// Example: {"user":7}
+	Match *string `json:"match,omitempty"`
+
+	// Parameters JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+	//
+	// Example: {"exports":{"names":["account"],"bare":true}}
+	Parameters *string `json:"parameters,omitempty"`
+
+	// Partition Only partitions with this name.
+	Partition *string `json:"partition,omitempty"`
+
+	// Queue Only this queue.
+	//
+	// Example: emails
+	Queue *string `json:"queue,omitempty"`
+
+	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+	//
+	// Example: retrying
+	State *string `json:"state,omitempty"`
+
+	// Task Only this task: the name of its queue, or the dotted path of a Django task.
+	Task *string `json:"task,omitempty"`
+
+	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+	Text *string `json:"text,omitempty"`
+
+	// To Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+	To *string `json:"to,omitempty"`
+
+	// UniqueKey Like id, for the jobs that have or had this unique key.
+	UniqueKey *string `json:"uniqueKey,omitempty"`
+}
+
 // JobRules defines model for JobRules.
 type JobRules struct {
 	// ExpiresMs Cancels a job unless it starts within this time after it is due.
@@ -2675,6 +2748,59 @@ type JobSearchPage struct {
 
 	// Notes Sentences that tell why the filter may have missed jobs.
 	Notes *[]string `json:"notes,omitempty"`
+}
+
+// JobSelection defines model for JobSelection.
+type JobSelection struct {
+	// After The value of next from the previous response.
+	After *string `json:"after,omitempty"`
+
+	// ConsumerGroup Only this group. The default is the workers of a task, and on other queues each group that reads them.
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Error Only jobs whose last error contains this text, case-sensitively.
+	Error *string `json:"error,omitempty"`
+
+	// ExcludePostponed Leave out the postponed jobs, so that retrying selects only those that have failed.
+	ExcludePostponed *bool `json:"excludePostponed,omitempty"`
+
+	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+	From *string `json:"from,omitempty"`
+
+	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+	Kind *string `json:"kind,omitempty"`
+
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+	//
+	// Example: {"user":7}
+	Match *string `json:"match,omitempty"`
+
+	// Parameters JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+	//
+	// Example: {"exports":{"names":["account"],"bare":true}}
+	Parameters *string `json:"parameters,omitempty"`
+
+	// Partition Only partitions with this name.
+	Partition *string `json:"partition,omitempty"`
+
+	// Queue Only this queue.
+	//
+	// Example: emails
+	Queue *string `json:"queue,omitempty"`
+
+	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+	//
+	// Example: retrying
+	State *string `json:"state,omitempty"`
+
+	// Task Only this task: the name of its queue, or the dotted path of a Django task.
+	Task *string `json:"task,omitempty"`
+
+	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+	Text *string `json:"text,omitempty"`
+
+	// To Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+	To *string `json:"to,omitempty"`
 }
 
 // JobStateCount defines model for JobStateCount.
@@ -2777,6 +2903,9 @@ type JobStepRequest struct {
 	// Example: {"user":7}
 	Match *string `json:"match,omitempty"`
 
+	// Parameters As in POST /api/v1/jobs/query.
+	Parameters *string `json:"parameters,omitempty"`
+
 	// Partition Only partitions with this name.
 	Partition *string `json:"partition,omitempty"`
 
@@ -2789,6 +2918,9 @@ type JobStepRequest struct {
 	//
 	// Example: retrying
 	State *string `json:"state,omitempty"`
+
+	// Strict Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
+	Strict *bool `json:"strict,omitempty"`
 
 	// Task Only this task: the name of its queue, or the dotted path of a Django task.
 	Task *string `json:"task,omitempty"`
@@ -3349,6 +3481,9 @@ type ListedWorker struct {
 
 // LocatedJobs defines model for LocatedJobs.
 type LocatedJobs struct {
+	// Next With partial, pass it as after to search on. A job can be in several results.
+	Next *string `json:"next,omitempty"`
+
 	// Partial Whether some partitions were not examined, so that further jobs may have the id.
 	Partial *bool `json:"partial,omitempty"`
 
@@ -6556,6 +6691,67 @@ type StoredCounts struct {
 	Total int64 `json:"total"`
 }
 
+// StoredJob defines model for StoredJob.
+type StoredJob struct {
+	Attempts int32 `json:"attempts"`
+
+	// EnqueuedAt When it was enqueued, or later when its delay ended or it was redriven. Absent for a dead letter that has outlived its message.
+	EnqueuedAt *time.Time         `json:"enqueuedAt,omitempty"`
+	FinishedAt *time.Time         `json:"finishedAt,omitempty"`
+	Headers    *map[string]string `json:"headers,omitempty"`
+
+	// ID Example: welcome-7
+	ID string `json:"id"`
+
+	// Key Its partition key, if it has one.
+	Key *string `json:"key,omitempty"`
+
+	// LastError At most its first 1000 characters.
+	LastError *string `json:"lastError,omitempty"`
+
+	// PayloadError Why the payload is not available.
+	PayloadError *string `json:"payloadError,omitempty"`
+
+	// PayloadText The payload's JSON as a string, so that one which a client cannot parse does not fail the page.
+	//
+	// Example: {"user":7}
+	PayloadText *string `json:"payloadText,omitempty"`
+
+	// Priority high, normal or low.
+	//
+	// Example: normal
+	Priority string `json:"priority"`
+
+	// Queue Example: emails
+	Queue string `json:"queue"`
+
+	// Reference Identifies the job in later calls.
+	Reference string `json:"reference"`
+
+	// RunAt When its delay, back-off or postponement ends.
+	RunAt     *time.Time `json:"runAt,omitempty"`
+	StartedAt *time.Time `json:"startedAt,omitempty"`
+
+	// State scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed.
+	//
+	// Example: retrying
+	State string `json:"state"`
+
+	// Task The dotted path of a Django task, or else the name of the queue.
+	//
+	// Example: emails
+	Task   string  `json:"task"`
+	Worker *string `json:"worker,omitempty"`
+}
+
+// StoredJobPage defines model for StoredJobPage.
+type StoredJobPage struct {
+	Jobs []StoredJob `json:"jobs"`
+
+	// Next Pass it as after for the next page, even if this one is empty.
+	Next *string `json:"next,omitempty"`
+}
+
 // StoredMessage defines model for StoredMessage.
 type StoredMessage struct {
 	CreatedAt time.Time `json:"createdAt"`
@@ -8506,6 +8702,9 @@ type LocateJobsParams struct {
 
 	// Queue Only this queue.
 	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// After The value of next from a partial result.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
 }
 
 // SearchJobsParams defines parameters for SearchJobs.
@@ -9176,6 +9375,12 @@ type EnqueueJobsJSONRequestBody = EnqueueRequest
 
 // CancelJobsJSONRequestBody defines body for CancelJobs for application/json ContentType.
 type CancelJobsJSONRequestBody = JobStepRequest
+
+// CountMatchingJobsJSONRequestBody defines body for CountMatchingJobs for application/json ContentType.
+type CountMatchingJobsJSONRequestBody = JobSelection
+
+// QueryJobsJSONRequestBody defines body for QueryJobs for application/json ContentType.
+type QueryJobsJSONRequestBody = JobQuery
 
 // RedriveJobsJSONRequestBody defines body for RedriveJobs for application/json ContentType.
 type RedriveJobsJSONRequestBody = JobStepRequest
@@ -10150,12 +10355,48 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/cancel (the `CancelJobs` operationId).
 	CancelJobs(ctx context.Context, body CancelJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// CountMatchingJobsWithBody Count the jobs of tasks by state
+	//
+	// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+	CountMatchingJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// CountMatchingJobs Count the jobs of tasks by state
+	//
+	// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+	CountMatchingJobs(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// LocateJobs Find jobs by their id alone
 	//
-	// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+	// Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
 	//
 	// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
 	LocateJobs(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// QueryJobsWithBody List the jobs of tasks with their payloads
+	//
+	// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+	QueryJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// QueryJobs List the jobs of tasks with their payloads
+	//
+	// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+	QueryJobs(ctx context.Context, body QueryJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// RedriveJobsWithBody Redrive matching jobs
 	//
@@ -12369,13 +12610,89 @@ func (c *Client) CancelJobs(ctx context.Context, body CancelJobsJSONRequestBody,
 	return c.Client.Do(req)
 }
 
+// CountMatchingJobsWithBody Count the jobs of tasks by state
+//
+// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+func (c *Client) CountMatchingJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountMatchingJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// CountMatchingJobs Count the jobs of tasks by state
+//
+// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+func (c *Client) CountMatchingJobs(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewCountMatchingJobsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // LocateJobs Find jobs by their id alone
 //
-// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+// Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
 //
 // Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
 func (c *Client) LocateJobs(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewLocateJobsRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// QueryJobsWithBody List the jobs of tasks with their payloads
+//
+// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+func (c *Client) QueryJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewQueryJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// QueryJobs List the jobs of tasks with their payloads
+//
+// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+func (c *Client) QueryJobs(ctx context.Context, body QueryJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewQueryJobsRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -17773,6 +18090,46 @@ func NewCancelJobsRequestWithBody(server string, contentType string, body io.Rea
 	return req, nil
 }
 
+// NewCountMatchingJobsRequest calls the generic CountMatchingJobs builder with application/json body
+func NewCountMatchingJobsRequest(server string, body CountMatchingJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewCountMatchingJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewCountMatchingJobsRequestWithBody constructs an http.Request for the CountMatchingJobs method, with any body, and a specified content type
+func NewCountMatchingJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/count")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewLocateJobsRequest constructs an http.Request for the LocateJobs method
 func NewLocateJobsRequest(server string, params *LocateJobsParams) (*http.Request, error) {
 	var err error
@@ -17821,6 +18178,18 @@ func NewLocateJobsRequest(server string, params *LocateJobsParams) (*http.Reques
 
 		}
 
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -17831,6 +18200,46 @@ func NewLocateJobsRequest(server string, params *LocateJobsParams) (*http.Reques
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewQueryJobsRequest calls the generic QueryJobs builder with application/json body
+func NewQueryJobsRequest(server string, body QueryJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewQueryJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewQueryJobsRequestWithBody constructs an http.Request for the QueryJobs method, with any body, and a specified content type
+func NewQueryJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/query")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -24702,14 +25111,50 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/cancel (the `CancelJobs` operationId).
 	CancelJobsWithResponse(ctx context.Context, body CancelJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*CancelJobsReply, error)
 
+	// CountMatchingJobsWithBodyWithResponse Count the jobs of tasks by state
+	//
+	// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+	CountMatchingJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CountMatchingJobsReply, error)
+
+	// CountMatchingJobsWithResponse Count the jobs of tasks by state
+	//
+	// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+	CountMatchingJobsWithResponse(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*CountMatchingJobsReply, error)
+
 	// LocateJobsWithResponse Find jobs by their id alone
 	//
-	// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+	// Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with GET /api/v1/jobs/locate (the `LocateJobs` operationId).
 	LocateJobsWithResponse(ctx context.Context, params *LocateJobsParams, reqEditors ...RequestEditorFn) (*LocateJobsReply, error)
+
+	// QueryJobsWithBodyWithResponse List the jobs of tasks with their payloads
+	//
+	// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+	QueryJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*QueryJobsReply, error)
+
+	// QueryJobsWithResponse List the jobs of tasks with their payloads
+	//
+	// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+	QueryJobsWithResponse(ctx context.Context, body QueryJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*QueryJobsReply, error)
 
 	// RedriveJobsWithBodyWithResponse Redrive matching jobs
 	//
@@ -30699,6 +31144,124 @@ func (r CancelJobsReply) ContentType() string {
 	return ""
 }
 
+// CountMatchingJobsReply429Headers the declared response headers of an HTTP 429 response for CountMatchingJobs
+type CountMatchingJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// CountMatchingJobsReply503Headers the declared response headers of an HTTP 503 response for CountMatchingJobs
+type CountMatchingJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type CountMatchingJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JobCountStep
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *CountMatchingJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *CountMatchingJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r CountMatchingJobsReply) GetJSON200() *JobCountStep {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r CountMatchingJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r CountMatchingJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r CountMatchingJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r CountMatchingJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r CountMatchingJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r CountMatchingJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r CountMatchingJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r CountMatchingJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r CountMatchingJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r CountMatchingJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r CountMatchingJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r CountMatchingJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r CountMatchingJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // LocateJobsReply429Headers the declared response headers of an HTTP 429 response for LocateJobs
 type LocateJobsReply429Headers struct {
 	RetryAfter *int
@@ -30790,6 +31353,124 @@ func (r LocateJobsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r LocateJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// QueryJobsReply429Headers the declared response headers of an HTTP 429 response for QueryJobs
+type QueryJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// QueryJobsReply503Headers the declared response headers of an HTTP 503 response for QueryJobs
+type QueryJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type QueryJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *StoredJobPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *QueryJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *QueryJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r QueryJobsReply) GetJSON200() *StoredJobPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r QueryJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r QueryJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r QueryJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r QueryJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r QueryJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r QueryJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r QueryJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r QueryJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r QueryJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r QueryJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r QueryJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r QueryJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r QueryJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -42781,9 +43462,39 @@ func (c *ClientWithResponses) CancelJobsWithResponse(ctx context.Context, body C
 	return ParseCancelJobsReply(rsp)
 }
 
+// CountMatchingJobsWithBodyWithResponse Count the jobs of tasks by state
+//
+// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+func (c *ClientWithResponses) CountMatchingJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*CountMatchingJobsReply, error) {
+	rsp, err := c.CountMatchingJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCountMatchingJobsReply(rsp)
+}
+
+// CountMatchingJobsWithResponse Count the jobs of tasks by state
+//
+// The filter is that of POST /api/v1/jobs/query. A large count takes several requests, each with its own snapshot.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
+func (c *ClientWithResponses) CountMatchingJobsWithResponse(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*CountMatchingJobsReply, error) {
+	rsp, err := c.CountMatchingJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseCountMatchingJobsReply(rsp)
+}
+
 // LocateJobsWithResponse Find jobs by their id alone
 //
-// Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
+// Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs instead.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -42794,6 +43505,36 @@ func (c *ClientWithResponses) LocateJobsWithResponse(ctx context.Context, params
 		return nil, err
 	}
 	return ParseLocateJobsReply(rsp)
+}
+
+// QueryJobsWithBodyWithResponse List the jobs of tasks with their payloads
+//
+// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+func (c *ClientWithResponses) QueryJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*QueryJobsReply, error) {
+	rsp, err := c.QueryJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseQueryJobsReply(rsp)
+}
+
+// QueryJobsWithResponse List the jobs of tasks with their payloads
+//
+// The newest come first. The state retrying selects no postponed job, and a filter on encrypted payloads is an error. A page can be short or empty, so continue until next is absent. With id or uniqueKey, the newest such job is the first of one of the pages, and older ones can be missing.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/query (the `QueryJobs` operationId).
+func (c *ClientWithResponses) QueryJobsWithResponse(ctx context.Context, body QueryJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*QueryJobsReply, error) {
+	rsp, err := c.QueryJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseQueryJobsReply(rsp)
 }
 
 // RedriveJobsWithBodyWithResponse Redrive matching jobs
@@ -49347,6 +50088,118 @@ func ParseCancelJobsReply(rsp *http.Response) (*CancelJobsReply, error) {
 	return response, nil
 }
 
+// ParseCountMatchingJobsReply parses an HTTP response from a CountMatchingJobsWithResponse call
+func ParseCountMatchingJobsReply(rsp *http.Response) (*CountMatchingJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &CountMatchingJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JobCountStep
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers CountMatchingJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers CountMatchingJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseLocateJobsReply parses an HTTP response from a LocateJobsWithResponse call
 func ParseLocateJobsReply(rsp *http.Response) (*LocateJobsReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -49425,6 +50278,118 @@ func ParseLocateJobsReply(rsp *http.Response) (*LocateJobsReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers LocateJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseQueryJobsReply parses an HTTP response from a QueryJobsWithResponse call
+func ParseQueryJobsReply(rsp *http.Response) (*QueryJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &QueryJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest StoredJobPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers QueryJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers QueryJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

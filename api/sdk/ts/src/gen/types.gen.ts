@@ -1746,6 +1746,19 @@ export type Job = {
     worker: string | null;
 };
 
+export type JobCountStep = {
+    /**
+     * The jobs in each state of StoredJob. A state without jobs can be absent.
+     */
+    counts: {
+        [key: string]: number;
+    };
+    /**
+     * Pass it as after, and add up the counts, until it is absent.
+     */
+    next?: string;
+};
+
 export type JobCounts = {
     canceled: number;
     completed: number;
@@ -1801,6 +1814,77 @@ export type JobPage = {
     next?: string;
 };
 
+export type JobQuery = {
+    /**
+     * The value of next from the previous response.
+     */
+    after?: string;
+    /**
+     * Only this group. The default is the workers of a task, and on other queues each group that reads them.
+     */
+    consumerGroup?: string;
+    /**
+     * Only jobs whose last error contains this text, case-sensitively.
+     */
+    error?: string;
+    /**
+     * Leave out the postponed jobs, so that retrying selects only those that have failed.
+     */
+    excludePostponed?: boolean;
+    /**
+     * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+     */
+    from?: string;
+    /**
+     * Find the jobs with this id. It needs queue, and allows no other filter than task.
+     */
+    id?: string;
+    /**
+     * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+     */
+    kind?: string;
+    /**
+     * Jobs in a page. The default is 100.
+     */
+    limit?: number;
+    /**
+     * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+     */
+    match?: string;
+    /**
+     * JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+     */
+    parameters?: string;
+    /**
+     * Only partitions with this name.
+     */
+    partition?: string;
+    /**
+     * Only this queue.
+     */
+    queue?: string;
+    /**
+     * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+     */
+    state?: string;
+    /**
+     * Only this task: the name of its queue, or the dotted path of a Django task.
+     */
+    task?: string;
+    /**
+     * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+     */
+    text?: string;
+    /**
+     * Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+     */
+    to?: string;
+    /**
+     * Like id, for the jobs that have or had this unique key.
+     */
+    uniqueKey?: string;
+};
+
 export type JobRules = {
     /**
      * Cancels a job unless it starts within this time after it is due.
@@ -1834,6 +1918,65 @@ export type JobSearchPage = {
      * Sentences that tell why the filter may have missed jobs.
      */
     notes?: Array<string>;
+};
+
+export type JobSelection = {
+    /**
+     * The value of next from the previous response.
+     */
+    after?: string;
+    /**
+     * Only this group. The default is the workers of a task, and on other queues each group that reads them.
+     */
+    consumerGroup?: string;
+    /**
+     * Only jobs whose last error contains this text, case-sensitively.
+     */
+    error?: string;
+    /**
+     * Leave out the postponed jobs, so that retrying selects only those that have failed.
+     */
+    excludePostponed?: boolean;
+    /**
+     * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+     */
+    from?: string;
+    /**
+     * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+     */
+    kind?: string;
+    /**
+     * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+     */
+    match?: string;
+    /**
+     * JSON that describes the function of each task, so that match applies to arguments by name. names are its parameters, and defaults their default values. bare means that a call with only the first argument stores that as the payload, variadic that it accepts any keyword, and django that a job has args and kwargs.
+     */
+    parameters?: string;
+    /**
+     * Only partitions with this name.
+     */
+    partition?: string;
+    /**
+     * Only this queue.
+     */
+    queue?: string;
+    /**
+     * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+     */
+    state?: string;
+    /**
+     * Only this task: the name of its queue, or the dotted path of a Django task.
+     */
+    task?: string;
+    /**
+     * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+     */
+    text?: string;
+    /**
+     * Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+     */
+    to?: string;
 };
 
 export type JobStateCount = {
@@ -1939,6 +2082,10 @@ export type JobStepRequest = {
      */
     match?: string;
     /**
+     * As in POST /api/v1/jobs/query.
+     */
+    parameters?: string;
+    /**
      * Only partitions with this name.
      */
     partition?: string;
@@ -1950,6 +2097,10 @@ export type JobStepRequest = {
      * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
      */
     state?: string;
+    /**
+     * Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
+     */
+    strict?: boolean;
     /**
      * Only this task: the name of its queue, or the dotted path of a Django task.
      */
@@ -2543,6 +2694,10 @@ export type ListedWorker = {
 };
 
 export type LocatedJobs = {
+    /**
+     * With partial, pass it as after to search on. A job can be in several results.
+     */
+    next?: string;
     /**
      * Whether some partitions were not examined, so that further jobs may have the id.
      */
@@ -5438,6 +5593,66 @@ export type StoredCounts = {
      * Messages kept, consumed or not.
      */
     total: number;
+};
+
+export type StoredJob = {
+    attempts: number;
+    /**
+     * When it was enqueued, or later when its delay ended or it was redriven. Absent for a dead letter that has outlived its message.
+     */
+    enqueuedAt?: string;
+    finishedAt?: string;
+    headers?: {
+        [key: string]: string;
+    };
+    id: string;
+    /**
+     * Its partition key, if it has one.
+     */
+    key?: string;
+    /**
+     * At most its first 1000 characters.
+     */
+    lastError?: string;
+    /**
+     * Why the payload is not available.
+     */
+    payloadError?: string;
+    /**
+     * The payload's JSON as a string, so that one which a client cannot parse does not fail the page.
+     */
+    payloadText?: string;
+    /**
+     * high, normal or low.
+     */
+    priority: string;
+    queue: string;
+    /**
+     * Identifies the job in later calls.
+     */
+    reference: string;
+    /**
+     * When its delay, back-off or postponement ends.
+     */
+    runAt?: string;
+    startedAt?: string;
+    /**
+     * scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed.
+     */
+    state: string;
+    /**
+     * The dotted path of a Django task, or else the name of the queue.
+     */
+    task: string;
+    worker?: string;
+};
+
+export type StoredJobPage = {
+    jobs: Array<StoredJob>;
+    /**
+     * Pass it as after for the next page, even if this one is empty.
+     */
+    next?: string;
 };
 
 export type StoredMessage = {
@@ -9885,6 +10100,66 @@ export type CancelJobsResponses = {
 
 export type CancelJobsResponse = CancelJobsResponses[keyof CancelJobsResponses];
 
+export type CountMatchingJobsData = {
+    /**
+     * The filter and position.
+     */
+    body: JobSelection;
+    path?: never;
+    query?: never;
+    url: '/api/v1/jobs/count';
+};
+
+export type CountMatchingJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type CountMatchingJobsError = CountMatchingJobsErrors[keyof CountMatchingJobsErrors];
+
+export type CountMatchingJobsResponses = {
+    /**
+     * OK
+     */
+    200: JobCountStep;
+};
+
+export type CountMatchingJobsResponse = CountMatchingJobsResponses[keyof CountMatchingJobsResponses];
+
 export type LocateJobsData = {
     body?: never;
     path?: never;
@@ -9897,6 +10172,10 @@ export type LocateJobsData = {
          * Only this queue.
          */
         queue?: string;
+        /**
+         * The value of next from a partial result.
+         */
+        after?: string;
     };
     url: '/api/v1/jobs/locate';
 };
@@ -9938,6 +10217,66 @@ export type LocateJobsResponses = {
 };
 
 export type LocateJobsResponse = LocateJobsResponses[keyof LocateJobsResponses];
+
+export type QueryJobsData = {
+    /**
+     * The filter and position.
+     */
+    body: JobQuery;
+    path?: never;
+    query?: never;
+    url: '/api/v1/jobs/query';
+};
+
+export type QueryJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type QueryJobsError = QueryJobsErrors[keyof QueryJobsErrors];
+
+export type QueryJobsResponses = {
+    /**
+     * OK
+     */
+    200: StoredJobPage;
+};
+
+export type QueryJobsResponse = QueryJobsResponses[keyof QueryJobsResponses];
 
 export type RedriveJobsData = {
     /**

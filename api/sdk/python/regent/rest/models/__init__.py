@@ -118,11 +118,15 @@ _MODULES = {
     "HealthStatus": "health_status",
     "Identity": "identity",
     "Job": "job",
+    "JobCountStep": "job_count_step",
+    "JobCountStepCounts": "job_count_step_counts",
     "JobCounts": "job_counts",
     "JobDetails": "job_details",
     "JobPage": "job_page",
+    "JobQuery": "job_query",
     "JobRules": "job_rules",
     "JobSearchPage": "job_search_page",
+    "JobSelection": "job_selection",
     "JobState": "job_state",
     "JobStateCount": "job_state_count",
     "JobStep": "job_step",
@@ -331,6 +335,8 @@ _MODULES = {
     "StatusMessages": "status_messages",
     "StatusWorker": "status_worker",
     "StoredCounts": "stored_counts",
+    "StoredJob": "stored_job",
+    "StoredJobPage": "stored_job_page",
     "StoredMessage": "stored_message",
     "StreamAck": "stream_ack",
     "StreamAckResultType0": "stream_ack_result_type_0",
@@ -517,10 +523,14 @@ __all__ = (
     "Identity",
     "Job",
     "JobCounts",
+    "JobCountStep",
+    "JobCountStepCounts",
     "JobDetails",
     "JobPage",
+    "JobQuery",
     "JobRules",
     "JobSearchPage",
+    "JobSelection",
     "JobState",
     "JobStateCount",
     "JobStep",
@@ -729,6 +739,8 @@ __all__ = (
     "StatusMessages",
     "StatusWorker",
     "StoredCounts",
+    "StoredJob",
+    "StoredJobPage",
     "StoredMessage",
     "StreamAck",
     "StreamAckResultType0",
@@ -914,11 +926,15 @@ if TYPE_CHECKING:
     from .health_status import HealthStatus
     from .identity import Identity
     from .job import Job
+    from .job_count_step import JobCountStep
+    from .job_count_step_counts import JobCountStepCounts
     from .job_counts import JobCounts
     from .job_details import JobDetails
     from .job_page import JobPage
+    from .job_query import JobQuery
     from .job_rules import JobRules
     from .job_search_page import JobSearchPage
+    from .job_selection import JobSelection
     from .job_state import JobState
     from .job_state_count import JobStateCount
     from .job_step import JobStep
@@ -1127,6 +1143,8 @@ if TYPE_CHECKING:
     from .status_messages import StatusMessages
     from .status_worker import StatusWorker
     from .stored_counts import StoredCounts
+    from .stored_job import StoredJob
+    from .stored_job_page import StoredJobPage
     from .stored_message import StoredMessage
     from .stream_ack import StreamAck
     from .stream_ack_result_type_0 import StreamAckResultType0

@@ -44,6 +44,8 @@ class JobStepRequest:
             groups.
         exclude_postponed (bool | Unset): Leave out the postponed jobs, so that retrying selects only those that have
             failed.
+        parameters (str | Unset): As in POST /api/v1/jobs/query.
+        strict (bool | Unset): Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
     """
 
     after: str | Unset = UNSET
@@ -63,6 +65,8 @@ class JobStepRequest:
     to: str | Unset = UNSET
     kind: str | Unset = UNSET
     exclude_postponed: bool | Unset = UNSET
+    parameters: str | Unset = UNSET
+    strict: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -99,6 +103,10 @@ class JobStepRequest:
         kind = self.kind
 
         exclude_postponed = self.exclude_postponed
+
+        parameters = self.parameters
+
+        strict = self.strict
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -137,6 +145,10 @@ class JobStepRequest:
             field_dict["kind"] = kind
         if exclude_postponed is not UNSET:
             field_dict["excludePostponed"] = exclude_postponed
+        if parameters is not UNSET:
+            field_dict["parameters"] = parameters
+        if strict is not UNSET:
+            field_dict["strict"] = strict
 
         return field_dict
 
@@ -177,6 +189,10 @@ class JobStepRequest:
 
         exclude_postponed = d.pop("excludePostponed", UNSET)
 
+        parameters = d.pop("parameters", UNSET)
+
+        strict = d.pop("strict", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -195,6 +211,8 @@ class JobStepRequest:
             to=to,
             kind=kind,
             exclude_postponed=exclude_postponed,
+            parameters=parameters,
+            strict=strict,
         )
 
         job_step_request.additional_properties = d

@@ -20,16 +20,20 @@ class LocatedJobs:
     Attributes:
         references (list[str]): At most 20.
         partial (bool | Unset): Whether some partitions were not examined, so that further jobs may have the id.
+        next_ (str | Unset): With partial, pass it as after to search on. A job can be in several results.
     """
 
     references: list[str]
     partial: bool | Unset = UNSET
+    next_: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         references = self.references
 
         partial = self.partial
+
+        next_ = self.next_
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -40,6 +44,8 @@ class LocatedJobs:
         )
         if partial is not UNSET:
             field_dict["partial"] = partial
+        if next_ is not UNSET:
+            field_dict["next"] = next_
 
         return field_dict
 
@@ -50,9 +56,12 @@ class LocatedJobs:
 
         partial = d.pop("partial", UNSET)
 
+        next_ = d.pop("next", UNSET)
+
         located_jobs = cls(
             references=references,
             partial=partial,
+            next_=next_,
         )
 
         located_jobs.additional_properties = d

@@ -14,12 +14,15 @@ def _get_kwargs(
     *,
     transaction_id: str,
     queue: str | Unset = UNSET,
+    after: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["transactionId"] = transaction_id
 
     params["queue"] = queue
+
+    params["after"] = after
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -92,15 +95,18 @@ def sync_detailed(
     client: AuthenticatedClient,
     transaction_id: str,
     queue: str | Unset = UNSET,
+    after: str | Unset = UNSET,
 ) -> Response[Error | LocatedJobs]:
     """Find jobs by their id alone
 
-     Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the
-    queue and the partition should use GET /api/v1/jobs instead.
+     Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues
+    through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs
+    instead.
 
     Args:
         transaction_id (str): The id of the job, or that of the result of a Django task.
         queue (str | Unset): Only this queue.
+        after (str | Unset): The value of next from a partial result.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -113,6 +119,7 @@ def sync_detailed(
     kwargs = _get_kwargs(
         transaction_id=transaction_id,
         queue=queue,
+        after=after,
     )
 
     response = client.get_httpx_client().request(
@@ -127,15 +134,18 @@ def sync(
     client: AuthenticatedClient,
     transaction_id: str,
     queue: str | Unset = UNSET,
+    after: str | Unset = UNSET,
 ) -> Error | LocatedJobs | None:
     """Find jobs by their id alone
 
-     Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the
-    queue and the partition should use GET /api/v1/jobs instead.
+     Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues
+    through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs
+    instead.
 
     Args:
         transaction_id (str): The id of the job, or that of the result of a Django task.
         queue (str | Unset): Only this queue.
+        after (str | Unset): The value of next from a partial result.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -149,6 +159,7 @@ def sync(
         client=client,
         transaction_id=transaction_id,
         queue=queue,
+        after=after,
     ).parsed
 
 
@@ -157,15 +168,18 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     transaction_id: str,
     queue: str | Unset = UNSET,
+    after: str | Unset = UNSET,
 ) -> Response[Error | LocatedJobs]:
     """Find jobs by their id alone
 
-     Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the
-    queue and the partition should use GET /api/v1/jobs instead.
+     Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues
+    through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs
+    instead.
 
     Args:
         transaction_id (str): The id of the job, or that of the result of a Django task.
         queue (str | Unset): Only this queue.
+        after (str | Unset): The value of next from a partial result.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -178,6 +192,7 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         transaction_id=transaction_id,
         queue=queue,
+        after=after,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -190,15 +205,18 @@ async def asyncio(
     client: AuthenticatedClient,
     transaction_id: str,
     queue: str | Unset = UNSET,
+    after: str | Unset = UNSET,
 ) -> Error | LocatedJobs | None:
     """Find jobs by their id alone
 
-     Examines up to 10000 partitions of each queue, for at most five seconds. A program that knows the
-    queue and the partition should use GET /api/v1/jobs instead.
+     Examines up to 10000 partitions of each queue, for at most five seconds. With after, it continues
+    through all partitions. A program that knows the queue and the partition should use GET /api/v1/jobs
+    instead.
 
     Args:
         transaction_id (str): The id of the job, or that of the result of a Django task.
         queue (str | Unset): Only this queue.
+        after (str | Unset): The value of next from a partial result.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -213,5 +231,6 @@ async def asyncio(
             client=client,
             transaction_id=transaction_id,
             queue=queue,
+            after=after,
         )
     ).parsed

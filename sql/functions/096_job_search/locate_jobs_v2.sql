@@ -1,0 +1,100 @@
+-- Continues a search of locate_jobs_v1. Isolation, bounds and errors are those of _search_partitions.
+CREATE OR REPLACE FUNCTION queen.locate_jobs_v2(
+    p_transaction_id text, p_queue text DEFAULT NULL, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    r record;
+BEGIN
+    IF coalesce(p_transaction_id, '') = '' THEN
+        PERFORM queen._raise('QN400', 'transactionId must not be empty', 'transactionId');
+    END IF;
+    r := queen._search_partitions(queen._tenant(p_tenant_id), p_queue, p_transaction_id, NULL, p_after);
+    RETURN json_build_object('references', r.refs, 'partial', r.next IS NOT NULL, 'next', r.next);
+END $$;
+COMMENT ON FUNCTION queen.locate_jobs_v2(text, text, text, uuid) IS
+'Continues a partial search of locate_jobs_v1 through all partitions. Pass the result''s next as p_after until it is null. '
+'It leaves out the scheduled jobs, which locate_jobs_v1 has returned, and a job can be in several results.';
+
+/*
+ * Searches the next partitions of one or all queues for the messages that have an id, or else one of some unique keys. It
+ * returns a reference to the last of them in each window of offsets. A cursor has an offset, a queue and a partition.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    200,000 offsets or 20,000 partitions, and 20 references.
+ * Raises:    QN400 for an invalid cursor.
+ */
+CREATE OR REPLACE FUNCTION queen._search_partitions(
+    p_tenant_id uuid, p_queue text, p_id text, p_keys text[], p_after text, OUT refs text[], OUT next text
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c_window CONSTANT integer := 1000;
+    r_from record := queen._parse_page('places', '{places}', 1, p_after);
+    v_budget bigint := 200000;
+    q record;
+    r record;
+BEGIN
+    refs := '{}';
+    FOR q IN
+        SELECT x.id, x.name, CASE WHEN x.name = r_from.name THEN r_from.subname ELSE '' END AS first FROM queen.queues x
+        WHERE x.tenant_id = p_tenant_id AND x.deleted_at IS NULL AND x.name >= greatest(p_queue, r_from.name COLLATE "C", '') ORDER BY x.name
+    LOOP
+        EXIT WHEN q.name <> p_queue;
+        FOR r IN
+            SELECT p.name, w.low, least(b.last - w.low + 1, c_window) AS offsets, m.id, m.at
+            FROM queen.log_partitions p
+            CROSS JOIN LATERAL (
+                SELECT greatest(p.log_start, CASE WHEN p.name = q.first THEN r_from.rank END) AS first,
+                    -- The deduplication index has the later ids, but reading a few messages is faster than asking it.
+                    CASE WHEN p_id IS NOT NULL AND h.head_offset - p.log_start >= 100 THEN least(p.txns_start - 1, h.head_offset) ELSE h.head_offset END AS last,
+                    h.head_offset
+                FROM queen.partition_head h WHERE h.id = p.id OFFSET 0) b
+            CROSS JOIN LATERAL (SELECT generate_series(b.first, greatest(b.first, b.last), c_window)) w (low)
+            LEFT JOIN LATERAL (
+                SELECT * FROM queen._messages_with(p.id, p.log_start, p_id, p_keys, w.low, least(w.low + c_window - 1, b.last),
+                    w.low = b.first, w.low = b.first AND b.last < b.head_offset) x
+                ORDER BY x.at DESC LIMIT 1) m ON true
+            WHERE p.queue_id = q.id AND p.name >= q.first
+            ORDER BY p.name
+        LOOP
+            IF v_budget <= 0 OR cardinality(refs) >= 20 THEN
+                next := queen._page_cursor('places', r.low, q.name, r.name);
+                RETURN;
+            END IF;
+            v_budget := v_budget - greatest(r.offsets, 10);
+            IF r.at IS NOT NULL THEN
+                refs := refs || queen._encode_reference(q.name, r.name, r.id, nullif(r.at, -1), NULL);
+            END IF;
+        END LOOP;
+    END LOOP;
+END $$;
+
+-- The part of _search_partitions for one window. It also reads the partition's failures and its deduplication index on
+-- request. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._messages_with(
+    p_partition_id uuid, p_log_start bigint, p_id text, p_keys text[], p_low bigint, p_high bigint, p_failures boolean, p_index boolean
+) RETURNS TABLE (at bigint, id text)
+LANGUAGE sql STABLE AS $$
+    SELECT m.at, coalesce(p_id, queen._id_at(p_partition_id, p_log_start, m.at))
+    FROM queen._segments_between(p_partition_id, p_low, p_high) s
+    CROSS JOIN LATERAL (
+        SELECT i.at FROM queen._offsets_of_id(s.base_offset, s.end_offset, s.id_base, s.transaction_ids, s.offsets, p_id) i WHERE p_id IS NOT NULL
+        UNION ALL
+        SELECT coalesce(s.offsets[u.place], s.base_offset + u.place - 1) FROM unnest(s.headers) WITH ORDINALITY u (headers, place)
+        WHERE p_id IS NULL AND queen._unique_key(u.headers) = ANY (p_keys)) m
+    WHERE p_low <= p_high AND m.at BETWEEN p_low AND p_high
+    UNION ALL
+    SELECT h.at, p_id FROM (SELECT queen._find_hashed(p_partition_id, p_log_start, p_id) WHERE p_index OFFSET 0) h (at) WHERE h.at IS NOT NULL
+    UNION ALL
+    SELECT d."offset", d.transaction_id FROM queen.log_dlq d
+    WHERE p_failures AND p_id IS NOT NULL AND d.partition_id = p_partition_id
+      AND hashtextextended(d.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0)
+    UNION ALL
+    SELECT d."offset", d.transaction_id FROM queen.log_dlq d
+    WHERE p_failures AND p_id IS NULL AND d.partition_id = p_partition_id AND queen._unique_key(d.headers) = ANY (p_keys)
+    UNION ALL
+    SELECT r.origin_offset, p_id FROM queen.log_redrives r
+    WHERE p_failures AND p_id IS NOT NULL AND r.origin_partition_id = p_partition_id AND r.origin_hash = hashtextextended(p_id COLLATE "C", 0)
+$$;

@@ -1,0 +1,47 @@
+/*
+ * Counts the next jobs that match a strict filter, by the states of the view jobs.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    ten times the budget of search_jobs_v1, and as count_jobs_v1 with 10,000 partitions.
+ * Raises:    as search_jobs_v1.
+ */
+CREATE OR REPLACE FUNCTION queen.log_count_matching_jobs_v1(p_filter jsonb, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL)
+RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    c_finished CONSTANT text[] := '{dead_letter,canceled,completed}';
+    f queen._job_filter := queen._parse_query(p_tenant_id, p_filter);
+    r_from queen._job_run := (queen._parse_job_cursor('counts', p_after)).start;
+    v_totaled text[]; -- the states that count_jobs_v1 can count, which passes over partitions whose jobs have all completed
+    v_counts jsonb;
+    v_totals json;
+    v_next text;
+BEGIN
+    IF r_from.phase < 3 AND num_nonnulls(f.partition, f.consumer_group, f.error, f.from_at, f.to_at) = 0 AND NOT f.reads_payloads
+       AND EXISTS (SELECT FROM queen._named_queue(f.tenant_id, f.queue) q WHERE queen._task_group(q.id) IS NOT NULL) THEN
+        v_totaled := nullif(ARRAY(SELECT unnest(f.states) INTERSECT SELECT unnest(c_finished)), '{}');
+        f.states := ARRAY(SELECT unnest(f.states) EXCEPT SELECT unnest(c_finished));
+    END IF;
+    f.purpose := 'list';
+    f.budget := 500000;
+    f.max_jobs := 100000000;
+    SELECT coalesce(jsonb_object_agg(g.state, g.jobs - g.postponed) FILTER (WHERE g.state IS NOT NULL), '{}')
+        || jsonb_build_object('postponed', coalesce(sum(g.postponed), 0)), min(g.next)
+    INTO v_counts, v_next
+    FROM (
+        SELECT s.state, sum(s.jobs) AS jobs, sum(queen._count_postponed(f, s)) AS postponed,
+            min(queen._job_cursor('counts', s, NULL)) FILTER (WHERE s.state IS NULL) AS next
+        FROM queen._select_jobs(f, r_from) s GROUP BY s.state) g;
+    IF v_totaled IS NOT NULL AND v_next IS NULL THEN
+        v_totals := queen.count_jobs_v1(f.queue, NULL, p_tenant_id, 10000);
+        IF v_totals -> 'partial' IS NULL THEN
+            v_counts := v_counts || (SELECT jsonb_object_agg(s, v_totals -> s) FROM unnest(v_totaled) s);
+        ELSE
+            v_next := queen._job_cursor('counts', queen._job_position(3, '', NULL), NULL);
+        END IF;
+    END IF;
+    RETURN json_build_object('counts', v_counts, 'next', v_next);
+END $$;
+COMMENT ON FUNCTION queen.log_count_matching_jobs_v1(jsonb, text, uuid) IS
+'Counts the matching jobs of tasks for the clients. Add up the results, and pass next as p_after until it is null.';

@@ -1,0 +1,62 @@
+-- Returns a page of list_newest_jobs_v1 for a strict filter, with whole payloads. Isolation, bounds and errors are the same.
+CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
+    p_filter jsonb, p_limit integer DEFAULT 100, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_page json := queen._newest_jobs(queen._parse_query(p_tenant_id, p_filter), p_limit, p_after);
+BEGIN
+    RETURN json_build_object('next', v_page -> 'next',
+        'jobs', ARRAY(SELECT queen._whole_job(j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
+END $$;
+COMMENT ON FUNCTION queen.log_query_jobs_v1(jsonb, integer, text, uuid) IS
+'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads as strings.';
+
+CREATE OR REPLACE FUNCTION queen._parse_query(p_tenant_id uuid, p_filter jsonb) RETURNS queen._job_filter
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter || '{"strict": true}',
+        '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
+BEGIN
+    f.returns_payloads := true;
+    RETURN f;
+END $$;
+
+-- Gives an element of a list the names and states of the view jobs.
+CREATE OR REPLACE FUNCTION queen._whole_job(j jsonb) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN json_build_object('task', j -> 'task', 'queue', j -> 'queue', 'reference', j -> 'reference', 'id', j -> 'transactionId',
+        'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
+        'key', queen._job_key(j ->> 'partition'),
+        'priority', queen._job_priority(j ->> 'partition', CASE WHEN j ->> 'state' = 'scheduled' THEN j ->> 'headers' END),
+        'attempts', j -> 'attempts', 'lastError', j -> 'lastError', 'enqueuedAt', j -> 'createdAt', 'runAt', j -> 'runAt',
+        'startedAt', j -> 'startedAt', 'finishedAt', j -> 'finishedAt', 'worker', j -> 'worker',
+        'headers', (j ->> 'headers')::json, 'payloadText', j -> 'payload',
+        'payloadError', CASE WHEN j -> 'payload' = 'null' THEN 'the payload is lost'
+            WHEN j -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);
+END $$;
+
+-- Returns the key of the jobs in a partition, or NULL. This function and the next are inlined.
+CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
+$$;
+
+-- A timer has its priority in its headers, and a message in the name of its partition.
+CREATE OR REPLACE FUNCTION queen._job_priority(p_partition text, p_timer_headers text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT ('{normal,high,low}'::text[])[1 + CASE WHEN p_partition = 'Default' THEN queen._priority_base(p_timer_headers)
+        WHEN queen._is_default_or_spread(p_partition) AND p_partition ~ 'high|low' THEN queen._number_of(p_partition) ELSE 0 END / 3000]
+$$;
+
+-- Returns the stored headers of a job that is not scheduled.
+CREATE OR REPLACE FUNCTION queen._job_headers(p_partition_id uuid, p_group text, p_state text, p_offset bigint) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce(
+        (SELECT d.headers FROM queen.log_dlq d
+         WHERE p_state = 'dead_letter' AND d.partition_id = p_partition_id AND d."offset" = p_offset AND d.consumer_group = p_group LIMIT 1),
+        (SELECT s.headers[queen._frame_position(s, p_offset)] FROM queen._segment_at(p_partition_id, p_offset) s));
+END $$;

@@ -1,0 +1,122 @@
+-- The conditions of a filter on payloads.
+--
+-- A Python task does not always store its arguments by name. The member parameters of a filter therefore describes the
+-- functions of tasks, as in {"exports": {"names": ["account", "format"], "defaults": {"format": "csv"}, "bare": true}}, and
+-- match then applies to their arguments by name. bare means that a call with only the first argument stores its value as the
+-- payload, and variadic that the function accepts any keyword. A task of django.tasks is described under its dotted
+-- path with "django": true, and its names are the parameters that args fills.
+
+CREATE OR REPLACE FUNCTION queen._filters_payloads(f queen._job_filter) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT num_nonnulls(f.django_task, f.payload_text, f.payload_match) > 0
+$$;
+
+-- Returns the dotted path in the payload of a Django task, or NULL for any other payload.
+CREATE OR REPLACE FUNCTION queen._django_task(p_payload text) RETURNS text
+LANGUAGE plpgsql IMMUTABLE STRICT AS $$
+DECLARE
+    v_call jsonb := CASE WHEN strpos(p_payload, '"task"') > 0 THEN queen._as_jsonb(p_payload) END;
+BEGIN
+    RETURN CASE WHEN jsonb_typeof(v_call -> 'task') = 'string'
+        AND (jsonb_typeof(v_call -> 'args') = 'array' OR jsonb_typeof(v_call -> 'kwargs') = 'object') THEN left(v_call ->> 'task', 255) END;
+END $$;
+
+-- Reports whether a stored payload is encrypted. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_envelope(p_payload text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN strpos(p_payload, '"authTag"') > 0 THEN queen._are_envelopes(ARRAY[p_payload]) ELSE false END
+$$;
+
+-- Applies a filter to a payload in a queue, which is given by its name or id. An encrypted or lost payload matches no
+-- condition. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._payload_matches(f queen._job_filter, p_queue text, p_payload text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN NOT queen._filters_payloads(f) THEN true
+        WHEN f.is_strict AND queen._is_envelope(p_payload) THEN queen._refuse_encrypted(f, 'that of a job from before encryption was turned off')
+        WHEN p_payload IS NULL OR strpos(p_payload, f.payload_text) = 0 THEN false
+        WHEN f.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM f.django_task THEN false
+        WHEN f.payload_match IS NOT NULL AND CASE WHEN f.parameters IS NULL THEN queen._as_jsonb(p_payload) @> f.payload_match
+            ELSE queen._arguments_match(f.parameters, f.payload_match, p_queue, p_payload) END IS NOT TRUE THEN false
+        ELSE NOT queen._is_envelope(p_payload) END
+$$;
+
+-- Returns a queue whose payloads a filter would have to read although they are encrypted, or NULL. It scans the tenant's queues
+-- if the filter reads the payloads of all.
+CREATE OR REPLACE FUNCTION queen._encrypted_queue(f queen._job_filter) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF NOT queen._filters_payloads(f) THEN
+        RETURN NULL;
+    ELSIF f.queue IS NOT NULL THEN
+        RETURN (SELECT f.queue FROM queen._named_queue(f.tenant_id, f.queue) q WHERE q.encryption_enabled);
+    END IF;
+    RETURN (
+        SELECT min(q.name) FROM queen.queues q
+        WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled AND (q.records_completions OR NOT f.is_strict));
+END $$;
+
+-- Always raises QN400. It is IMMUTABLE so that _payload_matches can be inlined.
+CREATE OR REPLACE FUNCTION queen._refuse_encrypted(f queen._job_filter, p_example text) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_member text := CASE WHEN f.payload_match IS NOT NULL THEN 'match' WHEN f.payload_text IS NOT NULL THEN 'text' ELSE 'task' END;
+BEGIN
+    PERFORM queen._raise('QN400', format('%s cannot be applied, because the database cannot read encrypted payloads, such as %s',
+        v_member, p_example), v_member);
+    RETURN NULL;
+END $$;
+
+-- Validates the member parameters. The result also has each task under the id of its queue, because partitions know only that.
+CREATE OR REPLACE FUNCTION queen._parse_parameters(p_tenant_id uuid, p_parameters jsonb) RETURNS jsonb
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    IF (CASE WHEN jsonb_typeof(p_parameters) = 'object' THEN EXISTS (
+        SELECT FROM jsonb_each(p_parameters) e
+        WHERE jsonb_typeof(e.value -> 'names') IS DISTINCT FROM 'array' OR e.value @? 'strict $.names[*] ? (@.type() != "string")'
+           OR jsonb_typeof(e.value -> 'defaults') <> 'object'
+    ) ELSE true END) THEN
+        PERFORM queen._raise('QN400', 'parameters must have an object for each task, with an array of names and an object of defaults', 'parameters');
+    END IF;
+    RETURN p_parameters || coalesce((
+        SELECT jsonb_object_agg(q.id, e.value) FROM jsonb_each(p_parameters) e, queen._named_queue(p_tenant_id, e.key) q), '{}');
+END $$;
+
+-- Reports whether the arguments of a job contain p_match. The members of a first argument that can be bare count as arguments too.
+CREATE OR REPLACE FUNCTION queen._arguments_match(p_parameters jsonb, p_match jsonb, p_queue text, p_payload text) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_given jsonb := queen._as_jsonb(p_payload);
+    v_task jsonb := coalesce(p_parameters -> p_queue, p_parameters -> queen._django_task(p_payload));
+    v_first text := CASE WHEN v_task -> 'bare' = 'true' THEN v_task #>> '{names,0}' END;
+    v_defaults jsonb := coalesce(v_task -> 'defaults', '{}');
+BEGIN
+    IF v_task IS NULL OR v_given IS NULL THEN
+        RETURN v_given @> p_match;
+    ELSIF v_task -> 'django' = 'true' THEN
+        v_given := coalesce((
+            SELECT jsonb_object_agg(n.name, v_given -> 'args' -> (n.place::integer - 1))
+            FROM jsonb_array_elements_text(v_task -> 'names') WITH ORDINALITY n (name, place)
+            WHERE v_given -> 'args' -> (n.place::integer - 1) IS NOT NULL
+        ), '{}') || CASE WHEN jsonb_typeof(v_given -> 'kwargs') = 'object' THEN v_given -> 'kwargs' ELSE '{}' END;
+    ELSIF v_first IS NOT NULL AND NOT queen._is_call_by_name(v_given, v_task) THEN
+        v_given := jsonb_build_object(v_first, v_given);
+    ELSIF jsonb_typeof(v_given) <> 'object' THEN -- from SQL, or from before the function had a second parameter
+        v_given := CASE WHEN v_given <> 'null' AND v_task -> 'names' <> '[]' THEN jsonb_build_object(v_task #>> '{names,0}', v_given) ELSE '{}' END;
+    END IF;
+    v_given := v_defaults || v_given;
+    RETURN v_given @> p_match OR CASE WHEN jsonb_typeof(v_given -> v_first) = 'object' THEN (v_given -> v_first) || (v_given - v_first)
+        ELSE v_given -> v_first END @> p_match;
+END $$;
+
+-- Reports whether a payload of a task whose first argument can be bare has the form of any other call.
+CREATE OR REPLACE FUNCTION queen._is_call_by_name(p_payload jsonb, p_task jsonb) RETURNS boolean
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_first text := p_task #>> '{names,0}';
+BEGIN
+    IF jsonb_typeof(p_payload) <> 'object' THEN
+        RETURN false;
+    END IF;
+    RETURN CASE WHEN p_payload ? v_first THEN p_payload - v_first <> '{}' ELSE p_task -> 'defaults' ? v_first END IS TRUE
+        AND (p_task @> '{"variadic": true}' OR p_payload - ARRAY(SELECT jsonb_array_elements_text(p_task -> 'names')) = '{}');
+END $$;
