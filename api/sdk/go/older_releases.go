@@ -151,6 +151,15 @@ func explainMissingRoute(err error, feature string) error {
 	return err
 }
 
+// explainMissingQueries recognizes an older server, which takes the path of a query for that of a job, and refuses the
+// member strict of a change.
+func explainMissingQueries(err error) error {
+	if response, ok := errors.AsType[*Error](err); ok && (response.Status == http.StatusMethodNotAllowed || strings.HasPrefix(response.Text, "unknown field")) {
+		return unsupported("the server does not support queries of jobs; upgrade it")
+	}
+	return explainMissingRoute(err, "queries of jobs")
+}
+
 func explainMissingOutputs(err error) error {
 	if hasStatus(err, http.StatusNotFound) {
 		return unsupported("the server does not support outputs; upgrade it")

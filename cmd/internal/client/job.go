@@ -20,8 +20,9 @@ type JobClient interface {
 	// SearchJobs returns a page of the matching jobs, which can be empty although more follow. An older server or
 	// schema ignores newest.
 	SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (wire.JobSearchPage, error)
-	// LocateJobs returns the wire.LocatedJobs that have an id in a queue, or in any if that is empty.
-	LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error)
+	// LocateJobs returns the wire.LocatedJobs that have an id in a queue, or in any if that is empty. after continues
+	// a partial result.
+	LocateJobs(ctx context.Context, id, queue, after string) (json.RawMessage, error)
 	// JobStep performs one step of an action on all matching jobs.
 	JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (wire.JobStep, error)
 }

@@ -127,15 +127,20 @@ func (c *SQL) JobStep(ctx context.Context, action JobAction, r wire.JobStepReque
 }
 
 // LocateJobs implements Client.
-func (c *HTTP) LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error) {
+func (c *HTTP) LocateJobs(ctx context.Context, id, queue, after string) (json.RawMessage, error) {
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.ClientWithResponses.LocateJobs(ctx, &rest.LocateJobsParams{TransactionID: id, Queue: Optional(queue)})
+		return c.ClientWithResponses.LocateJobs(ctx, &rest.LocateJobsParams{TransactionID: id, Queue: Optional(queue), After: Optional(after)})
 	})
 	return body, explainOldJobRoutes(err)
 }
 
 // LocateJobs implements Client.
-func (c *SQL) LocateJobs(ctx context.Context, id, queue string) (json.RawMessage, error) {
+func (c *SQL) LocateJobs(ctx context.Context, id, queue, after string) (json.RawMessage, error) {
 	args := db.LocateJobsParams{TransactionID: cmp.Or(wire.DjangoTransactionID(queue, id), id), Queue: Optional(queue)}
-	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.LocateJobs(ctx, args) })
+	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
+		if after != "" {
+			return c.Queries.LocateJobsV2(ctx, db.LocateJobsV2Params{TransactionID: args.TransactionID, After: after, Queue: args.Queue})
+		}
+		return c.Queries.LocateJobs(ctx, args)
+	})
 }

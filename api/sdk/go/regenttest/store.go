@@ -47,6 +47,10 @@ type job struct {
 	offset  int64
 	due     time.Time
 	status  rest.Job
+	// enqueuedAt is renewed by a replacement and by a redrive.
+	enqueuedAt time.Time
+	// isPostponed means that its latest attempt has asked for a later time.
+	isPostponed bool
 	// place orders the jobs of a key: it is the time of the enqueue, or the end of the delay.
 	place time.Time
 	// request counts the enqueues, including those that have replaced a job.
@@ -218,6 +222,7 @@ func (j *job) schedule(c capture.Job, o regent.EnqueueOptions) {
 	j.Job, j.options, j.due = c, o, cmp.Or(o.At, time.Now().Add(o.Delay))
 	j.status.State, j.status.RunAt, j.status.ExpiresAt = rest.JobScheduled, new(j.due), nil
 	j.place, j.wasTimer, j.status.FinishedAt = time.Now(), false, nil
+	j.enqueuedAt = j.place
 	if j.due.After(j.place) {
 		j.place = j.due
 	}

@@ -14,7 +14,7 @@ import (
 // maxValueBytes is the server's limit for an output or a progress.
 const maxValueBytes = 64 << 10
 
-// RoundTrip answers the requests that the client makes about single jobs, and refuses all others.
+// RoundTrip answers the requests that the client makes about jobs, and refuses all others.
 func (s *store) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
 		defer r.Body.Close()
@@ -33,7 +33,14 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 	path := strings.TrimPrefix(r.URL.Path, "/api/v1/")
 	if job, found := strings.CutPrefix(path, "jobs/"); found {
 		reference, action, _ := strings.Cut(job, "/")
-		return http.StatusOK, s.control(reference, action)
+		if r.Method == http.MethodPost && (reference == "query" || reference == "count" || changedStates[reference] != nil) {
+			return s.answerQuery(reference, r)
+		}
+		status := s.control(reference, action)
+		if j := s.find(reference); j != nil && r.URL.Query().Has("explain") {
+			status.Details = &rest.JobDetails{Task: j.Task, Postponed: new(j.isPostponed)}
+		}
+		return http.StatusOK, status
 	}
 	if path == "outputs" || path == "progress" {
 		return s.setValue(r)

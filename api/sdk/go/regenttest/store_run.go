@@ -198,6 +198,7 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	j.isPostponed = ack != nil && ack.Error == nil
 	switch {
 	case ack == nil:
 		j.end(rest.JobCompleted)

@@ -111,7 +111,7 @@ func (p nodeProject) run(program string) string {
 func TestTypeScriptTasks(t *testing.T) {
 	requireTools(t, &node)
 	p := newNodeProject(t)
-	for _, name := range []string{"tasks", "enqueue", "failures", "capture"} {
+	for _, name := range []string{"tasks", "enqueue", "failures", "capture", "queries"} {
 		t.Run(name, func(t *testing.T) {
 			nodeProject{&fixture{T: t}, p.env}.run("../../build/integration/" + name + ".test")
 		})

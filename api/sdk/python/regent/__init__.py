@@ -41,7 +41,10 @@ from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
 from ._worker._task_failure import Failure
 from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
 from ._tasks._kinds import ArgumentTask, AsyncArgumentTask, AsyncTask, Task
+from ._tasks._filter import JobFilter
+from ._tasks._listed_job import AsyncListedJob, ListedJob
 from ._tasks._options import TaskOptions
+from ._tasks._query import AsyncJobs, JobChanges, JobCounts, Jobs, Scope
 from ._worker._threads import BlockingWorker
 from ._operations._timers import AsyncTimers, Timers
 from ._transaction import Transaction
@@ -64,6 +67,7 @@ __all__ = [
     "Job", "Priority", "job_reference", "within", "within_async",
     "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
     "Failure", "NoOutput", "ArgumentTask", "AsyncArgumentTask", "PreparedJob", "CurrentJob", "current_job",
+    "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges",
 ]
 
 
@@ -253,6 +257,16 @@ class Regent:
                 has it. It runs as a task with the default options, whose name is this one's followed by .on_failure.
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
+
+    def jobs(self, **filter: Unpack[JobFilter]) -> Jobs[Any, Any]:
+        """Do the same as Task.jobs for all tasks, including those of other programs. A change needs a filter.
+
+        For a task that this client has not defined, match applies to the stored payload, and a job has that as JSON.
+        """
+        return Jobs(self._scope(), filter)
+
+    def _scope(self) -> Scope:
+        return Scope(self, self._tasks)
 
     def work(
         self,

@@ -19,8 +19,10 @@ from ._registry import AsyncWorker, add_all
 from ._sql._within import AsyncDatabaseTransaction
 from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
+from ._tasks._filter import JobFilter
 from ._tasks._kinds import AsyncArgumentTask, AsyncTask
 from ._tasks._options import TaskOptions
+from ._tasks._query import AsyncJobs, Scope
 from ._tasks._task import BaseTask, define
 from ._transport import _clients
 from ._transport._requests import Requests
@@ -196,6 +198,10 @@ class AsyncRegent:
     def task(self, name: str, *, arguments: bool = False, **options: Unpack[TaskOptions]) -> Any:
         """Do the same as Regent.task. The function runs on the event loop if it is async, and otherwise in a thread."""
         return define((AsyncTask, AsyncArgumentTask), self, self._tasks, name, arguments, options)
+
+    def jobs(self, **filter: Unpack[JobFilter]) -> AsyncJobs[Any, Any]:
+        """Do the same as Regent.jobs."""
+        return AsyncJobs(Scope(self, self._tasks), filter)
 
     async def work(
         self,

@@ -22,7 +22,8 @@ import { Stream, type StreamOptions } from './stream.js';
 import type { RunOptions } from './supervisor/supervisor.js';
 import type { JobHandler } from './tasks/calls.js';
 import type { TaskOptions } from './tasks/options.js';
-import { defineTask, type AnyTask, type JsonTask, type Task } from './tasks/task.js';
+import { TaskJobs, type JobFilter } from './tasks/query.js';
+import { defineTask, registrationOf, type AnyTask, type JsonTask, type Task } from './tasks/task.js';
 import type { Concrete, Sendable } from './tasks/values.js';
 import { commit, type Transaction } from './transaction.js';
 import { batchCalls, singleCalls } from './worker/calls.js';
@@ -102,6 +103,15 @@ export class Regent {
     if (this.tasks.has(name) && process.env.NODE_ENV !== 'development') throw new Error(`this client already has a task ${JSON.stringify(name)}`);
     this.tasks.set(name, task);
     return task;
+  }
+
+  /** Is Task.jobs for all tasks, including those of other programs, whose jobs have their payloads as JSON. A change needs a filter. */
+  jobs(filter?: JobFilter): TaskJobs<unknown, unknown> {
+    const source = (queue: string) => {
+      const task = this.tasks.get(queue);
+      return task && registrationOf(task).source();
+    };
+    return new TaskJobs({ caller: this.caller, source }, filter);
   }
 
   /** Runs all tasks that this client has now, as Worker.run does. */

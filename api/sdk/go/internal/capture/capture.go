@@ -13,7 +13,7 @@ import (
 // LeaseID is that of every captured job. No database knows such a job, which completes when its handler returns.
 const LeaseID = "regent-captured-job"
 
-// Store is the transport of a client that has no server. It answers the requests about single jobs.
+// Store is the transport of a client that has no server. It answers the requests about jobs.
 type Store interface {
 	http.RoundTripper
 	// Connect receives the function that turns a regent.AnyTask into that task and its failure hook, if it has one.

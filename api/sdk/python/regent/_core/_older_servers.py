@@ -81,6 +81,16 @@ def route_of(feature: str) -> Iterator[None]:
         raise _unsupported(f"the server does not support {feature}; upgrade it") from None
 
 
+def send_job_query(request: Request) -> Steps[Any]:
+    """An older server takes the path of a query for that of a job, and refuses the member strict of a change."""
+    try:
+        return (yield request)
+    except RegentError as error:
+        if error.code == "no_such_route" or error.status == 405 or error.text.startswith("unknown field"):
+            raise _unsupported("the server does not support queries of jobs; upgrade it") from None
+        raise
+
+
 def send_output(request: Request) -> Steps[None]:
     try:
         yield request

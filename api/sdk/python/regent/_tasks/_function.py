@@ -133,9 +133,14 @@ class TaskFunction(abc.ABC):
             raise TypeError(f"the {what} of task {self._task!r} has an unsupported type: {error}") from error
 
 
+def is_callable(function: object) -> bool:
+    """Report whether a call runs the function, which is not so for a generator."""
+    return callable(function) and not (inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function))
+
+
 def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None) -> inspect.Signature:
     """With supplied, return what a caller sees: the parameters of the function and its wrappers, except those."""
-    if not callable(function) or inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
+    if not is_callable(function):
         raise TypeError(f"task {task!r} must be a plain or async function")
     signature = _signature(function, follow_wrapped=True)
     if supplied is None:

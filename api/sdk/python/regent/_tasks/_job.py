@@ -4,8 +4,8 @@ import asyncio
 import logging
 import math
 import time
-from collections.abc import Callable, Generator
-from dataclasses import dataclass
+from collections.abc import AsyncIterator, Callable, Generator, Iterator
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, Generic, Literal, Protocol, TypeVar, cast
 
@@ -26,11 +26,21 @@ from ._blocking_wait import BlockingWait
 from ._enqueue import Enqueued, NewJob
 from ._function import MISMATCH, TaskFunction
 from ._options import TaskSettings
+from ._watch import Watch
 
 R = TypeVar("R", covariant=True)
 
 State = Literal[
-    "scheduled", "pending", "running", "retrying", "canceling", "canceled", "completed", "dead_letter", "unknown"
+    "scheduled",
+    "pending",
+    "running",
+    "retrying",
+    "postponed",
+    "canceling",
+    "canceled",
+    "completed",
+    "dead_letter",
+    "unknown",
 ]
 
 _FIRST_POLL, _MAX_POLL = 0.02, 1
@@ -45,6 +55,7 @@ class JobStatus(Generic[R]):
     """What has become of a job."""
 
     state: State
+    """Only watch reports postponed; elsewhere such a job is retrying."""
     attempts: int | None
     last_error: str | None
     output: R | None
@@ -187,6 +198,23 @@ class _Handle(Generic[R]):
                 raise TimeoutError(f"{subject} has not finished after {timeout:g} s: {latest}")
             delay = min(max(1.5 * delay, _FIRST_POLL), _MAX_POLL, left)
 
+    def _look(self, watch: Watch) -> Steps[JobStatus[R] | None]:
+        """Return the status if it has changed and can be read."""
+        try:
+            status = yield from self._call(_jobs.status)
+            if status.state == "retrying":
+                if (is_postponed := (yield from self._is_postponed())) is None:
+                    return None
+                status = replace(status, state="postponed") if is_postponed else status
+        except (RegentError, httpx.TransportError) as error:
+            if not _http.transient(error):
+                raise
+            return None
+        return status if watch.is_news(status.state, status.attempts, status.progress, status.output_pending) else None
+
+    def _is_postponed(self) -> Steps[bool | None]:
+        return _jobs.is_postponed(self.reference, self._task._settings.group)
+
     def _describe(self, status: JobStatus[R]) -> str:
         text = f"its state is {status.state}"
         if status.output_pending:
@@ -254,6 +282,24 @@ class JobHandle(_Handle[R]):
                 loan.end_wait(lambda: not may_wait or canceled())
                 _django_slots.forget(loan)
 
+    def watch(self, timeout: float | None = None) -> Iterator[JobStatus[R]]:
+        """Yield the status now, and then whenever its state, attempts or progress change, until the job has ended.
+
+        It asks at least once a second, so it can miss a short state. The last status is completed, dead_letter,
+        canceled or unknown. After timeout seconds it raises TimeoutError.
+        """
+        watch = Watch(self._task.name, timeout, self._unseen_for)
+        while True:
+            if status := run(self._poller(), self._look(watch)):
+                yield status
+            if watch.is_over:
+                return
+            if (capture := capture_of(self._task.client)) and watch.end:
+                capture.finish(self.reference)
+                watch.end = 0
+            else:
+                time.sleep(watch.next_delay())
+
     def _poll(self, lent: bool) -> JobStatus[R]:
         """Read the status for wait. lent means that the caller has given up its slot and its connections."""
         return run(self._poller(), self._call(_jobs.status))
@@ -270,6 +316,19 @@ class AsyncJobHandle(_Handle[R]):
 
     async def retry(self) -> JobStatus[R]:
         return await run_async(self._task.client, self._call(_jobs.retry))
+
+    async def watch(self, timeout: float | None = None) -> AsyncIterator[JobStatus[R]]:
+        watch = Watch(self._task.name, timeout, self._unseen_for)
+        while True:
+            if status := await run_async(self._poller(), self._look(watch)):
+                yield status
+            if watch.is_over:
+                return
+            if (capture := capture_of(self._task.client)) and watch.end:
+                await capture.finish_async(self.reference)
+                watch.end = 0
+            else:
+                await asyncio.sleep(watch.next_delay())
 
     async def wait(self, timeout: float | None = None) -> R:
         if capture := capture_of(self._task.client):

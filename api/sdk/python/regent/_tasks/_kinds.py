@@ -8,13 +8,16 @@ from typing import Annotated, Any, Generic, ParamSpec, TypeVar, Unpack, overload
 from .._core._steps import drive, drive_async, members, run, run_async
 from .._sql import _first_use
 from ..rest.models.periodic_schedule import PeriodicSchedule
-from . import _enqueue, _schedule
+from . import _enqueue, _query, _schedule
 from ._arguments import ArgumentFunction
 from ._bulk import Bulk
 from ._enqueue import EnqueueOptions, NewJob
+from ._filter import JobFilter
 from ._job import AsyncJobHandle, JobHandle, capture_of
+from ._listed_job import AsyncListedJob, ListedJob
 from ._options import TaskOptions
 from ._payload import PayloadFunction
+from ._query import AsyncJobs, JobCounts, Jobs, Scope
 from ._schedule import ScheduleOptions
 from ._task import BaseTask, PreparedJob
 
@@ -92,6 +95,32 @@ class BlockingTask(BaseTask[V, R]):
     def job(self, reference: str) -> JobHandle[R]:
         """Return the job with a reference. It makes no request, and raises ValueError for that of another task."""
         return JobHandle(self._plain, self._own(reference))
+
+    def jobs(self, **filter: Unpack[JobFilter]) -> Jobs[V, R]:
+        """Return the task's stored jobs that match all given conditions, to list, count or change them.
+
+        Args:
+            state: One state or several. retrying means that a job has failed, and postponed that it has asked to wait.
+            match: Arguments by name, such as {"account": 7}, or members of a single argument. A dict or a list matches
+                those that contain it, and an argument that was left out has its default. On an encrypted task, the
+                query raises RegentError.
+            error: A part of the last error, which is case-sensitive.
+            key: The key from order_by, one_run_per or partition_by.
+        """
+        return Jobs(self._scope(), filter)
+
+    def counts(self) -> JobCounts:
+        """Return the number of the task's stored jobs in each state."""
+        return self.jobs().counts()
+
+    def find(self, *, id: str | int | None = None, unique_key: str | int | None = None) -> ListedJob[V, R] | None:
+        """Return the newest stored job with an id, or that has or had a unique key. Return None if there is none."""
+        scope = self._scope()
+        row = scope.run(_query.find(scope, id, unique_key))
+        return scope.listed(row) if row else None
+
+    def _scope(self) -> Scope:
+        return Scope(self.client, {self.name: self._plain}, self.name)
 
     def debounce(self, key: str | int, /, *args: Any, **kwargs: Any) -> JobHandle[R]:
         """Store a job with these arguments, or replace the one with this key that is not due yet.
@@ -199,6 +228,24 @@ class _Awaitable(BaseTask[V, R]):
     def job(self, reference: str) -> AsyncJobHandle[R]:
         """Do the same as Task.job."""
         return AsyncJobHandle(self._plain, self._own(reference))
+
+    def jobs(self, **filter: Unpack[JobFilter]) -> AsyncJobs[V, R]:
+        """Do the same as Task.jobs."""
+        return AsyncJobs(self._scope(), filter)
+
+    async def counts(self) -> JobCounts:
+        """Do the same as Task.counts."""
+        return await self.jobs().counts()
+
+    async def find(
+        self, *, id: str | int | None = None, unique_key: str | int | None = None
+    ) -> AsyncListedJob[V, R] | None:
+        """Do the same as Task.find."""
+        row = await run_async(self.client, _query.find(self._scope(), id, unique_key))
+        return AsyncListedJob(self._plain, row) if row else None
+
+    def _scope(self) -> Scope:
+        return Scope(self.client, {self.name: self._plain}, self.name)
 
     async def debounce(self, key: str | int, /, *args: Any, **kwargs: Any) -> AsyncJobHandle[R]:
         """Do the same as Task.debounce."""

@@ -1,6 +1,6 @@
 """The project's client. Its tasks use Django's connection, so only a worker and the console start its server."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
 from datetime import datetime
 from typing import Any, Generic, Literal, ParamSpec, Protocol, Self, TypeVar, Unpack, overload
 
@@ -13,7 +13,7 @@ from django.utils import timezone
 from .. import Regent
 from .._core._older_servers import require_reference
 from .._core._statement import sqlstate
-from .._core._steps import Steps, run
+from .._core._steps import Steps, drive, run
 from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
@@ -25,12 +25,15 @@ from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
 from .._tasks._job import JobHandle, JobStatus, capture_of
 from .._tasks._kinds import ArgumentTask, BlockingTask, Task
+from .._tasks._listed_job import ListedJob
 from .._tasks._options import TaskOptions
+from .._tasks._query import Row, Scope
 from .._tasks._schedule import ScheduleOptions
 from .._tasks._task import define
 from ..rest.models.job import Job
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.types import Unset
+from . import _queries
 from ._database import alias, direct_alias, execute, has_transaction, in_test_case, in_transaction
 
 P = ParamSpec("P")
@@ -45,13 +48,25 @@ class _Job(JobHandle[R]):
     _commit_hooks: object = None
 
     def wait(self, timeout: float | None = None) -> R:
+        self._require_commit()
+        return super().wait(timeout)
+
+    def watch(self, timeout: float | None = None) -> Iterator[JobStatus[R]]:
+        self._require_commit()
+        return super().watch(timeout)
+
+    def _require_commit(self) -> None:
         is_uncommitted = self._commit_hooks is connections[alias()].run_on_commit
         if is_uncommitted and self.status().state in ("scheduled", "pending", "retrying"):
             raise TransactionManagementError(
                 f"no worker can run the job of task {self._task.name!r}, because its transaction has not committed; "
                 "wait after the atomic block, or in a test call run_tasks first"
             )
-        return super().wait(timeout)
+
+    def _is_postponed(self) -> Steps[bool | None]:
+        if capture_of(self._task.client):
+            return (yield from super()._is_postponed())
+        return execute(_queries.is_postponed(self.reference, self._task._settings.group))
 
     def _poll(self, lent: bool) -> JobStatus[R]:
         # Without a slot, a task asks the worker's server, because the jobs that have slots may need every connection.
@@ -63,6 +78,22 @@ class _Job(JobHandle[R]):
             return execute(_statements.job(_FUNCTIONS[operation], reference, group))
 
         return super()._call(operation if capture_of(self._task.client) else in_database)
+
+
+class DjangoListedJob(ListedJob[V, R], _Job[R]):
+    """A ListedJob of Django's client."""
+
+
+class DjangoScope(Scope):
+    """Outside a transaction, each step of a change commits."""
+
+    def run(self, steps: Steps[R]) -> R:
+        if capture_of(self.client):
+            return super().run(steps)
+        return drive(steps, lambda request: _as_request(_queries.statement_of(request)))
+
+    def listed(self, row: Row) -> ListedJob[Any, Any]:
+        return DjangoListedJob(self.source(row), row)
 
 
 def remember_transaction(job: Any, result_id: str) -> None:
@@ -106,6 +137,9 @@ class _InDjango(BlockingTask[V, R]):
 
     def job(self, reference: str) -> JobHandle[R]:
         return _Job(self._plain, self._own(reference))
+
+    def _scope(self) -> Scope:
+        return DjangoScope(self.client, {self.name: self._plain}, self.name)
 
     def set_schedule(self, name: str, cron: str, **options: Unpack[ScheduleOptions]) -> PeriodicSchedule:
         """The default of timezone is TIME_ZONE."""
@@ -183,6 +217,8 @@ class _Client(Regent):
         self._transport.direct = Alias(direct) if (direct := direct_alias()) else None
         self._transport.environment.setdefault("REGENT_ROLE_TENANT", "true")  # where Django's connection enqueues
         self._transport.attach(self.rest)
+        # The app replaces it with a scope that also has the tasks of django.tasks.
+        self._project_scope: Callable[[], Scope] = lambda: DjangoScope(self, self._tasks)
 
     @overload  # type: ignore[override]  # mypy cannot compare the overloads of the decorators
     def task(self, name: str, *, arguments: Literal[False] = False, **options: Unpack[TaskOptions]) -> _Decorator: ...
@@ -190,6 +226,9 @@ class _Client(Regent):
     def task(self, name: str, *, arguments: Literal[True], **options: Unpack[TaskOptions]) -> _ArgumentDecorator: ...
     def task(self, name: str, *, arguments: bool = False, **options: Unpack[TaskOptions]) -> Any:
         return define((DjangoTask, DjangoArgumentTask), self, self._tasks, name, arguments, options)
+
+    def _scope(self) -> Scope:
+        return self._project_scope()
 
     def set_output(self, message: Message, value: Any, *, ttl: float | None = None) -> None:
         if capture_of(self) or not in_test_case():
@@ -212,7 +251,7 @@ class _Client(Regent):
 
 
 def _as_request(operation: _statements.Operation[R]) -> R:
-    """Run an operation in a test's transaction. As in a request, a refusal raises RegentError and aborts nothing."""
+    """Run an operation in the current transaction, if any. A refusal raises RegentError and aborts nothing."""
     try:
         with transaction.atomic(alias()):
             return execute(operation)

@@ -8,7 +8,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import autodiscover_modules
 
 from .._tasks._task import BaseTask
-from ._client import regent
+from ._client import DjangoScope, regent
 
 
 def backends() -> list[Any]:
@@ -40,3 +40,13 @@ def discover(queues: Sequence[str] = ()) -> list[BaseTask[Any, Any]]:
     if unknown := set(queues) - found.keys():
         raise ImproperlyConfigured(f"there is no queue {min(unknown)!r}, only {', '.join(sorted(found))}")
     return [t for name, t in found.items() if not queues or name in queues or getattr(t, "django_queue", "") in queues]
+
+
+def project_scope() -> DjangoScope:
+    """Return the scope of a query of all tasks."""
+    autodiscover_modules("tasks")
+    if not backends():
+        return DjangoScope(regent, regent._tasks)
+    from ._task_scope import TaskScope  # which needs django.tasks
+
+    return TaskScope({task.name: task for task in discover()})

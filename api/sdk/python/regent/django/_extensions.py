@@ -3,12 +3,17 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeVar, Unpack
 
+from .._tasks import _query
+from .._tasks._filter import JobFilter
 from .._tasks._job import JobHandle
+from .._tasks._listed_job import ListedJob
 from .._tasks._options import TaskOptions
 from .._tasks._schedule import ScheduleOptions, arguments_of
 from ..rest.models.periodic_schedule import PeriodicSchedule
+from . import _result_ids
 from ._backend import OPTIONS_ATTRIBUTE, Backend
 from ._queue_task import check_options
+from ._task_scope import TaskScope
 
 F = TypeVar("F")
 
@@ -53,8 +58,7 @@ def set_schedule(task: Any, name: str, cron: str, **options: Unpack[ScheduleOpti
 
     Tasks without options share their queue, and so the names of its schedules.
     """
-    if not isinstance(backend := task.get_backend(), Backend):
-        raise TypeError(f"the task uses {type(backend).__name__}, not regent.django.Backend")
+    backend = _backend_of(task)
     source = backend._source(task)
     call, job_options = backend._call(source, task, *arguments_of(options))
     call.enqueued_at = None  # so that setting the same schedule again changes nothing
@@ -70,3 +74,33 @@ def job_of(result: Any) -> JobHandle[Any]:
     if not isinstance(backend := result.task.get_backend(), Backend):
         raise TypeError(f"the result is from {type(backend).__name__}, not from regent.django.Backend")
     return backend._job_of(result)
+
+
+def jobs_of(task: Any, **filter: Unpack[JobFilter]) -> _query.Jobs[dict[str, Any], Any]:
+    """Do the same as Task.jobs for a task of django.tasks, in the queue to which it would enqueue.
+
+    match names its parameters, whether a call has passed them by position or by keyword. The payload of a listed job
+    has its arguments by name, and its id is the one that get_result takes.
+    """
+    return _query.Jobs(_scope_of(task), filter)
+
+
+def find_job(
+    task: Any, *, id: str | None = None, unique_key: str | int | None = None
+) -> ListedJob[dict[str, Any], Any] | None:
+    """Do the same as Task.find for a task of django.tasks. id is that of a result."""
+    scope = _scope_of(task)
+    parts = _result_ids.parse(scope.queue or "", id) if isinstance(id, str) else None
+    row = scope.run(_query.find(scope, parts[1] if parts else id, unique_key))
+    return scope.listed(row) if row else None
+
+
+def _scope_of(task: Any) -> TaskScope:
+    source = _backend_of(task)._source(task)
+    return TaskScope({source.name: source}, source.name, task.module_path)
+
+
+def _backend_of(task: Any) -> Backend:
+    if not isinstance(backend := task.get_backend(), Backend):
+        raise TypeError(f"the task uses {type(backend).__name__}, not regent.django.Backend")
+    return backend

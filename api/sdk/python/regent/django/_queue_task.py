@@ -69,7 +69,7 @@ class QueueTask(DjangoTask[Call, Record]):
 
     def _adapt_keys(self, options: dict[str, Any]) -> None:
         """Make the key functions take a Call."""
-        parameters = _parameters(self._owner, self._supplied)
+        parameters = parameters_of(self._owner, self._supplied)
         check_guess = django_key_check(self._owner.module_path, self._owner.func, parameters) if self._guesses else None
 
         def by_name(call: Call, needs_names: bool) -> dict[str, Any]:
@@ -94,7 +94,7 @@ class QueueTask(DjangoTask[Call, Record]):
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments
         try:
-            parameters = _parameters(self._owner, self._supplied)
+            parameters = parameters_of(self._owner, self._supplied)
             missing = parameters.required - parameters.by_name(args, kwargs).keys()
             if missing and not self._guesses:  # a decorator may supply it
                 raise TypeError(f"missing a required argument: {min(missing)!r}")
@@ -107,7 +107,7 @@ class QueueTask(DjangoTask[Call, Record]):
     def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
         task = find_task(value.task)
         try:
-            return task, _parameters(task, self._supplied).by_name(value.args, value.kwargs)
+            return task, parameters_of(task, self._supplied).by_name(value.args, value.kwargs)
         except TypeError:  # a decorator may add or remove arguments
             return task, {**dict(enumerate(value.args)), **value.kwargs}
 
@@ -155,7 +155,7 @@ def with_functions(options: dict[str, Any]) -> dict[str, Any]:
     return options | {name: functools.partial(call, name, path) for name, path in dotted_paths(options).items()}
 
 
-def _parameters(task: Any, supplied: list[str] | None) -> Parameters:
+def parameters_of(task: Any, supplied: list[str] | None) -> Parameters:
     signature = signature_of(task.module_path, task.func, supplied)
     first = 1 if getattr(task, "takes_context", False) else 0
     return Parameters(with_parameters(signature, list(signature.parameters.values())[first:]))

@@ -54,6 +54,7 @@ class CapturedJob:
         self._due: datetime = job.options.get("at") or now + timedelta(seconds=job.options.get("delay", 0))
         self.state = "scheduled" if self._due > now else "pending"
         self._place = max(self._due, now), next(_sequence)  # in the order of its key
+        self._enqueued_at, self._is_postponed = now, False
         self._is_debounced = bool(sent.get("debounceKey"))
         self._was_timer = False  # when it ended
         expires = None if job.expires is None else max(self._due, now) + timedelta(seconds=job.expires)
@@ -98,7 +99,15 @@ class CapturedJob:
             if state != "canceled" and other._is_waiting():
                 other.state, other._replaced_by = "completed", self
 
+    def _redrive(self) -> None:
+        """Make a dead letter a new pending job."""
+        self._due = self._enqueued_at = datetime.now(UTC)
+        self.state, self._place, self._expires_at = "pending", (self._due, next(_sequence)), None
+        self._attempts = self._failures = 0
+        self._members, self._skipped = {"lastError": None}, []
+
     def _start(self) -> Message:
+        self._is_postponed = False
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()
         limit = self._source._settings.retry_limit

@@ -21,9 +21,11 @@ from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._lease import Cancellation, error_text
 from ..rest.models.job import Job
+from . import _queries
 from ._captured_job import CapturedJob, unknown_status
 
 _ID_WINDOW = timedelta(hours=1)
+_QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
 _JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry)?")
 
 
@@ -162,7 +164,7 @@ class Memory:
             if job.state == "canceling":
                 job._end("canceled")
             elif isinstance(error, Postpone):
-                job.state, job._attempts = "retrying", job._attempts - 1
+                job.state, job._attempts, job._is_postponed = "retrying", job._attempts - 1, True
                 # Without a least delay, a job that always postpones itself would keep run from returning.
                 job._due = datetime.now(UTC) + max(timedelta(milliseconds=error.delay_ms), timedelta(seconds=1))
             else:
@@ -188,13 +190,15 @@ class Memory:
         job._members |= {"output": None} | encode_result(job._source._function, message, output)
 
     def respond(self, request: httpx.Request) -> httpx.Response:
-        """Answer the requests of job handles and of set_output."""
+        """Answer the requests of job handles, of queries and of set_output."""
         if request.url.path == "/api/v1/outputs":
             body = json.loads(request.content)
             if body["offset"] >= len(self.jobs) or (job := self.jobs[body["offset"]]) not in self.cancellations:
                 return httpx.Response(409, json={"error": "the job is not running", "code": "QN409"})
             job._members["output"] = body["output"]
             return httpx.Response(204)
+        if route := _QUERY_ROUTE.fullmatch(request.url.path):
+            return self._answer_query(route[1], json.loads(request.content))
         if not (route := _JOB_ROUTE.fullmatch(request.url.path)):
             raise RuntimeError(
                 f"a captured client has only tasks and their jobs, and cannot {request.method} {request.url.path}; "
@@ -202,10 +206,40 @@ class Memory:
             )
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
-        if route[2] == "/cancel" and found._is_waiting():
-            found._end("canceled")
-        elif route[2] == "/cancel" and found in self.cancellations:
-            found.state, self.cancellations[found].found = "canceling", True
-        elif route[2] == "/retry" and found.state == "retrying":
-            found._due = datetime.now(UTC)
-        return httpx.Response(200, json=found._status())
+        self._change((route[2] or "/")[1:], found)
+        details = {"details": {"postponed": found._is_postponed}} if "explain" in request.url.params else {}
+        return httpx.Response(200, json=found._status() | details)
+
+    def _answer_query(self, action: str, request: dict[str, Any]) -> httpx.Response:
+        found = _queries.select(self.jobs, request)
+        if action == "query":
+            return httpx.Response(200, json={"jobs": [row for _, row in found]})
+        if action == "count":
+            return httpx.Response(200, json={"counts": collections.Counter(row["state"] for _, row in found)})
+        if refusal := _queries.refusal(action, request):
+            return httpx.Response(400, json={"error": refusal, "code": "QN400"})
+        states = ("retrying",) if action == "retry" and "state" not in request else _queries.CHANGED_STATES[action]
+        jobs = [job for job, row in reversed(found) if row["state"] in states and not job._replaced_by]
+        changed = sum(self._change(action, job) for job in jobs)
+        kept = len(jobs) - changed if action == "redrive" else 0
+        step = {"matched": len(jobs), "changed": changed, "canceling": sum(j.state == "canceling" for j in jobs)}
+        reason = "an unfinished job has its unique key" if kept else None
+        return httpx.Response(200, json=step | {"kept": kept, "reason": reason})
+
+    def _change(self, action: str, job: CapturedJob) -> bool:
+        """Cancel, retry or redrive a job, and report whether that applies to it."""
+        if action == "cancel" and job._is_waiting():
+            job._end("canceled")
+        elif action == "cancel" and job in self.cancellations:
+            job.state, self.cancellations[job].found = "canceling", True
+        elif action == "retry" and job.state == "retrying":
+            job._due = datetime.now(UTC)
+        elif action == "redrive" and not self._holder(job):
+            job._redrive()
+            self._keys[job._source.name, job._key] = job
+            with contextlib.suppress(ValueError):
+                self._by_priority[job._priority].remove(job)
+            self._by_priority[job._priority].append(job)
+        else:
+            return False
+        return True

@@ -125,6 +125,12 @@ export function explainMissingRoute(error: unknown, feature: string): never {
   throw error instanceof RegentError && error.code === 'no_such_route' ? unsupported(`the server does not support ${feature}; upgrade it`) : error;
 }
 
+/** An older server takes the path of a query for that of a job, and refuses the member strict of a change. */
+export function explainMissingQueries(error: unknown): never {
+  const isOlder = error instanceof RegentError && (error.code === 'no_such_route' || error.status === 405 || error.message.includes('unknown field'));
+  throw isOlder ? unsupported('the server does not support queries of jobs; upgrade it') : error;
+}
+
 export function explainMissingOutputs(error: unknown): never {
   throw hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
 }

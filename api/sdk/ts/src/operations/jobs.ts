@@ -33,12 +33,12 @@ export function queueOf(text: string): string {
 }
 
 /** Calls one of the routes that return a job. All are safe to repeat. */
-export async function callJob(caller: Caller, action: 'status' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
+export async function callJob(caller: Caller, action: 'status' | 'explain' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
   const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };
   try {
     if (action === 'cancel') return await caller.read((client) => cancelJob({ client, ...request }));
     if (action === 'retry') return await caller.read((client) => retryJob({ client, ...request }));
-    return await caller.read((client) => getJob({ client, ...request }));
+    return await caller.read((client) => getJob({ client, ...request, query: { ...request.query, explain: action === 'explain' || undefined } }));
   } catch (error) {
     return explainMissingRoute(error, 'the status, cancellation and retry of jobs');
   }

@@ -41,7 +41,8 @@ export interface StoredJob {
   unseenForMs: number;
 }
 
-export type JobAction = 'status' | 'cancel' | 'retry';
+/** explain is status with the details. */
+export type JobAction = 'status' | 'explain' | 'cancel' | 'retry';
 
 /** Where the jobs of one task go: to the database, or to a test's capture. */
 export interface JobStore {

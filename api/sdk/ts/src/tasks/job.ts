@@ -7,6 +7,7 @@ import { currentLoan, type Loan } from '../worker/slots.js';
 import type { JobAction, JobStore } from './job-store.js';
 
 const FIRST_POLL_MS = 20;
+const FIRST_WATCH_MS = 100;
 const MAX_POLL_MS = 1000;
 
 /** What has become of a job whose handler returns R. */
@@ -39,7 +40,10 @@ export interface JobStatus<R> {
   expired?: boolean;
 }
 
-/** The options of TaskJob.wait. */
+/** A status from TaskJob.watch, in which retrying means that the job has failed. */
+export type WatchedStatus<R> = Omit<JobStatus<R>, 'state'> & { state: Job['state'] | 'postponed' };
+
+/** The options of TaskJob.wait and watch. */
 export interface WaitOptions {
   /** By default there is no limit. */
   timeoutMs?: number;
@@ -66,7 +70,7 @@ export class NoOutput extends Error {
   override name = 'NoOutput';
 }
 
-/** Thrown by TaskJob.wait after timeoutMs. The job goes on. */
+/** Thrown by TaskJob.wait and watch after timeoutMs. The job goes on. */
 export class WaitTimeout extends Error {
   override name = 'WaitTimeout';
 }
@@ -158,8 +162,48 @@ export class TaskJob<R> {
     return result.finally(() => loan?.endWait());
   }
 
+  /**
+   * Yields the status now, and then whenever its state, attempts or progress have changed, until the job has ended. It asks at
+   * least once a second, so it can miss a short state. The last status is completed, dead_letter, canceled or unknown.
+   */
+  async *watch({ timeoutMs = Infinity, signal }: WaitOptions = {}): AsyncGenerator<WatchedStatus<R>, void, undefined> {
+    const began = performance.now();
+    const end = began + toNumber('timeoutMs', timeoutMs, { least: 0 });
+    let latest: string | undefined;
+    for (let delayMs = FIRST_WATCH_MS; ; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
+      signal?.throwIfAborted();
+      const limits = { timeoutMs: Math.max(end - performance.now(), MAX_POLL_MS), signal };
+      const status = await bounded(limits, (ended) => this.look(latest === undefined, ended));
+      const isExpected = status?.state === 'unknown' && performance.now() < began + this.#unseenForMs;
+      const seen = JSON.stringify([status?.state, status?.attempts, status?.progress]);
+      if (status && !status.outputPending && !isExpected && seen !== latest) {
+        [latest, delayMs] = [seen, FIRST_WATCH_MS];
+        yield status;
+        if (['completed', 'dead_letter', 'canceled', 'unknown'].includes(status.state)) return;
+      }
+      signal?.throwIfAborted();
+      if (performance.now() >= end) throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms`);
+      await sleep(Math.min(delayMs, end - performance.now()), signal);
+    }
+  }
+
+  /** Reads a status for watch, unless the server is away. Under capture, only the action status runs the job. */
+  private async look(isFirst: boolean, waiting: AbortSignal): Promise<WatchedStatus<R> | undefined> {
+    try {
+      let job = await this.#store.call(isFirst ? 'explain' : 'status', this.reference, waiting);
+      if (job.state === 'retrying' && !isFirst) job = await this.#store.call('explain', this.reference, waiting);
+      return { ...this.toStatus(job), ...(job.details?.postponed && job.state === 'retrying' && { state: 'postponed' as const }) };
+    } catch (error) {
+      if (!transient(error)) throw error;
+      return undefined;
+    }
+  }
+
   private async call(action: JobAction, waiting?: AbortSignal): Promise<JobStatus<R>> {
-    const job = await this.#store.call(action, this.reference, waiting);
+    return this.toStatus(await this.#store.call(action, this.reference, waiting));
+  }
+
+  private toStatus(job: Partial<Job> & Pick<Job, 'state'>): JobStatus<R> {
     const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, outputPending, progress, expiresAt, expired } = job;
     if (state !== 'unknown') this.#unseenForMs = 0;
     return {

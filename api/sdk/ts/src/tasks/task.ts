@@ -10,8 +10,10 @@ import { taskCalls, type JobHandler } from './calls.js';
 import { Enqueuer, type DebounceOptions, type EnqueueOptions } from './enqueue.js';
 import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
 import type { TaskJob } from './job.js';
+import type { JobSource, ListedTaskJob } from './listed-job.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { toTaskSettings, type TaskOptions } from './options.js';
+import { findJob, TaskJobs, type FindOptions, type JobFilter, type JobStateCounts } from './query.js';
 import { setTaskSchedule, type TaskScheduleOptions } from './schedule.js';
 import { message } from './unleased-message.js';
 import { NO_PAYLOAD, type Json } from './values.js';
@@ -37,6 +39,12 @@ export interface Task<T, R, Input = T> {
   readonly setSchedule: (name: string, cron: string, payload: Input, options?: TaskScheduleOptions) => Promise<PeriodicSchedule>;
   /** Returns the job with a reference. It makes no request. */
   readonly job: (reference: string) => TaskJob<R>;
+  /** Returns the task's stored jobs that match a filter, to list them with for await, or to count or change them. */
+  jobs(filter?: JobFilter<Input>): TaskJobs<T, R>;
+  /** Returns the number of the task's stored jobs in each state. */
+  counts(): Promise<JobStateCounts>;
+  /** Returns the newest stored job with an id, or that has or had a unique key. */
+  find(options: FindOptions): Promise<ListedTaskJob<T, R> | undefined>;
 }
 
 /** A task whose jobs have the output that R becomes as JSON. A direct call still returns R. */
@@ -50,6 +58,7 @@ export interface TaskRegistration extends Registration {
   hook?: AnyTask;
   /** With these, a test runs a job without a worker. decode returns the payload that the handler receives. */
   decode(data: unknown, headers?: MessageHeaders): Promise<unknown>;
+  source(this: void): JobSource;
   handler(this: void, payload: unknown, message: TaskMessage<unknown>): unknown;
 }
 
@@ -75,7 +84,9 @@ export function defineTask<T, R, Input>(
   const calls = { ...handle, retryOn, failures: { rolloutMs, hasHook: onFailure !== undefined } };
   const hook = onFailure && defineTask(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError }, hookHandler(onFailure, schema));
   const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));
-  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, handler };
+  const source = (): JobSource => ({ store: enqueuer.store, decode });
+  const scope = { caller, queue, source };
+  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, source, handler };
   // Only its source tells a handler whose parameter has a default from one that has no parameter.
   const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
   const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, parameters, hasDefault });
@@ -88,6 +99,9 @@ export function defineTask<T, R, Input>(
     setSchedule: async (name: string, cron: string, payload: Input, options?: TaskScheduleOptions) =>
       setTaskSchedule(caller, enqueuer, name, cron, unprepared(payload), options),
     job: (reference: string) => enqueuer.job(reference),
+    jobs: (filter?: JobFilter<Input>) => new TaskJobs<T, R>(scope, filter as JobFilter | undefined),
+    counts: () => new TaskJobs(scope).counts(),
+    find: (options: FindOptions) => findJob<T, R>(scope, options),
   });
 }
 

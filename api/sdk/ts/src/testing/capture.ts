@@ -3,6 +3,7 @@ import type { Regent } from '../index.js';
 import type { EnqueueOptions } from '../tasks/job-store.js';
 import { requireKnown } from '../tasks/options.js';
 import { registrationOf, type AnyTask } from '../tasks/task.js';
+import { answerQuery } from './memory-queries.js';
 import { byPlace, MemoryStore, type MemoryJob } from './memory-store.js';
 import { divert, type Redirection } from './redirect.js';
 
@@ -43,8 +44,11 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
       return stores.get(task)!;
     };
     const refusal = { error: 'the client is captured, so only its tasks work; use redirect for a test with a server', code: 'captured' };
-    const fetch = () => Promise.resolve(Response.json(refusal, { status: 412 }));
-    this.#redirection = divert(regent, { baseUrl: 'http://localhost', fetch }, { captured: (queue) => storeOf(regent['tasks'].get(queue)!) });
+    const fetch: typeof globalThis.fetch = async (input, init) =>
+      (await answerQuery(this.#jobs, new Request(input, init))) ?? Response.json(refusal, { status: 412 });
+    // The task of a hook is not among those of the client.
+    const captured = (queue: string) => storeOf(regent['tasks'].get(queue) ?? [...stores.keys()].find((task) => task.name === queue)!);
+    this.#redirection = divert(regent, { baseUrl: 'http://localhost', fetch }, { captured });
   }
 
   /** Returns the jobs of a task in the order in which they were enqueued, whether or not they have run. A duplicate is not among them. */

@@ -35,10 +35,13 @@ export class MemoryJob {
   readonly id: string;
   readonly reference: string;
   readonly rank: number;
-  readonly expiresAt: number;
+  expiresAt: number;
+  enqueuedAt = Date.now();
   /** The time of its enqueue, or the end of its delay. */
-  readonly placedAt: number;
-  readonly sequence = sequence++;
+  placedAt: number;
+  sequence = sequence++;
+  /** Its latest attempt has asked for a later time. */
+  isPostponed = false;
   dueAt: number;
   /** It has ended before it was due, which leaves its id free. */
   wasTimer = false;
@@ -82,6 +85,10 @@ export class MemoryJob {
     return this.isWaiting && !this.isScheduled;
   }
 
+  get runAt(): string | null {
+    return ['scheduled', 'retrying'].includes(this.stateAt(Date.now())) ? new Date(this.dueAt).toISOString() : null;
+  }
+
   get isDebounced(): boolean {
     return this.encoded.members.debounceKey !== undefined;
   }
@@ -99,6 +106,12 @@ export class MemoryJob {
       status.state = 'pending';
     }
     return status.state;
+  }
+
+  /** Makes a dead letter a new pending job. */
+  redrive(): void {
+    this.enqueuedAt = this.placedAt = this.dueAt = Date.now();
+    [this.status, this.sequence, this.expiresAt] = [{ state: 'pending', attempts: 0 }, sequence++, Infinity];
   }
 
   end(status: Status): void {
@@ -135,20 +148,34 @@ export class MemoryStore implements JobStore {
   async call(action: JobAction, text: string, waiting?: AbortSignal): Promise<Status> {
     const job = this.byReference.get(text);
     if (!job) return { state: 'unknown' };
-    if (waiting) {
+    if (waiting && action === 'status') {
       await new Promise<unknown>((resolve) => {
         waiting.addEventListener('abort', resolve);
         void this.finish(job, waiting).then(resolve).then(() => waiting.removeEventListener('abort', resolve));
       });
     }
-    if (action === 'retry' && job.status.state === 'retrying') job.dueAt = Date.now();
-    if (action === 'cancel' && job.isWaiting) job.end({ state: 'canceled' });
-    if (action === 'cancel' && job.controller) {
+    this.change(action, job);
+    return { ...structuredClone(job.status), runAt: job.runAt, details: { task: this.task.name, postponed: job.isPostponed } };
+  }
+
+  /** Cancels, retries or redrives a job, and reports whether that applies to it. */
+  change(action: JobAction | 'redrive', job: MemoryJob): boolean {
+    const [state, key] = [job.stateAt(Date.now()), uniqueKeyOf(job.encoded)];
+    if (action === 'retry' && state === 'retrying') {
+      job.dueAt = Date.now();
+    } else if (action === 'cancel' && job.isWaiting) {
+      job.end({ state: 'canceled' });
+    } else if (action === 'cancel' && job.controller) {
       job.status.state = 'canceling';
       job.controller.abort(new JobCanceled());
+    } else if (action === 'redrive' && !this.holder(key, job)) {
+      job.redrive();
+      if (key) this.byUniqueKey.set(key, job);
+    } else {
+      return false;
     }
-    const runAt = ['scheduled', 'retrying'].includes(job.stateAt(Date.now())) ? new Date(job.dueAt).toISOString() : null;
-    return { ...structuredClone(job.status), runAt };
+    job.stateAt(Date.now());
+    return true;
   }
 
   /** Makes one attempt at a job, as if its time had come. It reports whether the job has completed, and throws its handler's error. */
@@ -171,6 +198,7 @@ export class MemoryStore implements JobStore {
       job.end({ state: 'completed', ...storable(await this.handle(job, controller)) });
       return true;
     } catch (error) {
+      job.isPostponed = error instanceof Postpone;
       if (status.state === 'canceling') job.end({ state: 'canceled' });
       else if (!(error instanceof Postpone)) await this.fail(job, error);
       else [status.state, status.attempts, job.dueAt] = ['retrying', status.attempts! - 1, Date.now() + error.delayMs];
@@ -191,8 +219,8 @@ export class MemoryStore implements JobStore {
 
   /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. */
   private add(encoded: EncodedJob, payload: unknown): StoredJob {
-    const { transactionId, debounceKey, partition, unique, uniqueKey, delayMs, deliverAt } = encoded.members;
-    const key = uniqueKey ? `key ${uniqueKey}` : unique ? canonical(encoded.text) : undefined;
+    const { transactionId, debounceKey, partition, delayMs, deliverAt } = encoded.members;
+    const key = uniqueKeyOf(encoded);
     const isTimer = (delayMs ?? deliverAt) !== undefined;
     const wanted = new MemoryJob(this, encoded, payload, this.all.length);
     const name = JSON.stringify([partition, transactionId, debounceKey]);
@@ -290,6 +318,10 @@ export class MemoryStore implements JobStore {
     }
     throw error;
   }
+}
+
+function uniqueKeyOf({ text, members: { unique, uniqueKey } }: EncodedJob): string | undefined {
+  return uniqueKey ? `key ${uniqueKey}` : unique ? canonical(text) : undefined;
 }
 
 function rankOf(headers?: Record<string, string>): number {

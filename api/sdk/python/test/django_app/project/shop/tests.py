@@ -27,7 +27,7 @@ from django.utils import timezone
 
 from regent import DeadLetter, NoOutput, RegentError
 from regent._django_support._django_database import connection_string
-from regent.django import Backend, enqueue_many, job_of, options, regent, set_schedule
+from regent.django import Backend, enqueue_many, find_job, job_of, jobs_of, options, regent, set_schedule
 from regent.django._calls import declared
 from regent.django.testing import run_tasks
 from regent.testing import capture
@@ -474,6 +474,33 @@ class TypedTasks(TestCase):
 
 
 class QueriedJobs(TestCase):
+    def check_queries(self) -> None:
+        note.enqueue("a"), note.enqueue(text="a"), note.enqueue("b"), chain.enqueue("a")
+        booked = tasks.book.enqueue("a customer with a long name", amount=5)
+        bill.enqueue(Invoice("a", 5))
+        self.assertEqual([job.payload for job in jobs_of(note, match={"text": "a"})], [{"text": "a"}] * 2)
+        self.assertEqual((jobs_of(note).counts().pending, bill.counts().pending), (3, 1))
+        self.assertEqual([job.payload for job in bill.jobs(match={"customer": "a"})], [Invoice("a", 5)])
+        self.assertEqual([job.id for job in jobs_of(tasks.book, key="a customer with a long name")], [booked.id])
+        self.assertEqual(find_job(tasks.book, id=booked.id).arguments["amount"], 5)
+        self.assertIsNone(find_job(note, id=next(iter(jobs_of(chain))).id))
+        self.assertCountEqual([job.task for job in regent.jobs(match={"amount": 5})], ["shop.tasks.book", "invoices"])
+        self.assertRaisesRegex(TypeError, "txt", jobs_of, note, match={"txt": "a"})
+        self.assertRaisesRegex(RegentError, "needs a filter", regent.jobs().cancel)
+        self.assertEqual(regent.jobs(match={"text": "a"}).cancel().changed, 3)
+        self.assertEqual([job.payload for job in jobs_of(note, state="pending")], [{"text": "b"}])
+        self.assertEqual(note.get_result(next(iter(jobs_of(note, state="canceled"))).id).status, "FAILED")
+
+    def test_queries_see_the_transaction(self) -> None:
+        self.check_queries()
+        special.enqueue("postpone")
+        run_tasks()
+        self.assertEqual(next(next(iter(jobs_of(special))).watch()).state, "postponed")
+
+    def test_queries_under_capture(self) -> None:
+        with capture(regent):
+            self.check_queries()
+
     @isolate_apps("shop")
     def test_a_model_reads_the_view(self) -> None:
         class Job(models.Model):

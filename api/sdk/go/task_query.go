@@ -1,0 +1,233 @@
+package regent
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"net/http"
+	"slices"
+	"strings"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// JobPostponed is the state of a job whose handler has asked for a later time. Queries and [Job.Watch] report it, and for
+// them rest.JobRetrying means that a job has failed. [Job.Status] calls both retrying.
+const JobPostponed rest.JobState = "postponed"
+
+var listedStates = []rest.JobState{
+	rest.JobScheduled, rest.JobPending, rest.JobRunning, rest.JobRetrying, JobPostponed, rest.JobDeadLetter, rest.JobCanceled, rest.JobCompleted,
+}
+
+// JobFilter holds the conditions of a query, all of which a job must meet. An empty field is no condition.
+type JobFilter struct {
+	// States are some of scheduled, pending, running, retrying, postponed, dead_letter, canceled and completed.
+	States []rest.JobState
+	// Match selects the payloads that contain its JSON, such as map[string]any{"account": 7}. The zero fields of a struct
+	// are conditions too. On an encrypted task, the query fails.
+	Match any
+	// Error is a part of the last error, and is case-sensitive.
+	Error string
+	// Key is the key from OrderBy, OneRunPer or PartitionBy.
+	Key string
+}
+
+// JobCounts has the number of stored jobs in each state.
+type JobCounts struct {
+	Scheduled, Pending, Running, Retrying, Postponed, DeadLetter, Canceled, Completed int64
+}
+
+// JobChanges tells what [Jobs.Cancel], [Jobs.Retry] or [Jobs.Redrive] has done, also before an error.
+type JobChanges struct {
+	Matched int64
+	// Changed leaves out the jobs that were due already, had finished meanwhile, or are kept.
+	Changed int64
+	// Canceling counts the canceled jobs that a worker still has.
+	Canceling int64
+	// Kept counts the dead letters that could not be redriven, and Reason tells why the first of them is kept.
+	Kept   int64
+	Reason string
+}
+
+// Jobs stands for the stored jobs that match a filter. Each method asks the server again, and goes on to the end.
+type Jobs[P, R any] struct {
+	client       *Client
+	queue, group string // empty for all tasks
+	filter       JobFilter
+}
+
+// filterRequest has the members of the requests of queries.
+type filterRequest struct {
+	Queue     string `json:"queue,omitempty"`
+	Task      string `json:"task,omitempty"`
+	State     string `json:"state,omitempty"`
+	Match     string `json:"match,omitempty"`
+	Error     string `json:"error,omitempty"`
+	Partition string `json:"partition,omitempty"`
+	ID        string `json:"id,omitempty"`
+	UniqueKey string `json:"uniqueKey,omitempty"`
+	Strict    bool   `json:"strict,omitempty"`
+	After     string `json:"after,omitempty"`
+}
+
+// jobResponse has the members of their responses.
+type jobResponse struct {
+	JobChanges
+	Jobs   []rest.StoredJob
+	Counts map[rest.JobState]int64
+	Next   string
+}
+
+// Jobs returns the task's jobs that match a filter, to list, count or change them. It makes no request.
+func (t *Task[P, R]) Jobs(c *Client, f JobFilter) *Jobs[P, R] {
+	return &Jobs[P, R]{c, t.name, t.group, f}
+}
+
+// Jobs is [Task.Jobs] for all tasks, including those of other programs. A change needs a filter.
+func (c *Client) Jobs(f JobFilter) *Jobs[json.RawMessage, json.RawMessage] {
+	return &Jobs[json.RawMessage, json.RawMessage]{client: c, filter: f}
+}
+
+// Counts returns the number of the task's stored jobs in each state.
+func (t *Task[P, R]) Counts(ctx context.Context, c *Client) (JobCounts, error) {
+	return t.Jobs(c, JobFilter{}).Counts(ctx)
+}
+
+// Find returns the task's newest stored job with an ID, or nil if there is none.
+func (t *Task[P, R]) Find(ctx context.Context, c *Client, id string) (*ListedJob[P, R], error) {
+	if id == "" {
+		return nil, errors.New("the ID must not be empty")
+	}
+	return t.Jobs(c, JobFilter{}).find(ctx, filterRequest{ID: id})
+}
+
+// FindUnique is [Task.Find] for the jobs that have or had a unique key.
+func (t *Task[P, R]) FindUnique(ctx context.Context, c *Client, key string) (*ListedJob[P, R], error) {
+	if key == "" {
+		return nil, errors.New("the unique key must not be empty")
+	}
+	return t.Jobs(c, JobFilter{}).find(ctx, filterRequest{UniqueKey: key})
+}
+
+func (j *Jobs[P, R]) find(ctx context.Context, r filterRequest) (newest *ListedJob[P, R], _ error) {
+	for page, err := range j.responses(ctx, (*rest.ClientWithResponses).QueryJobsWithBody, r) {
+		if err != nil {
+			return nil, err
+		}
+		if len(page.Jobs) > 0 && (newest == nil || orZero(page.Jobs[0].EnqueuedAt).After(newest.EnqueuedAt)) {
+			newest = j.listed(page.Jobs[0])
+		}
+	}
+	return newest, nil
+}
+
+// All yields the jobs, the newest first. It reads them 100 at a time. An error ends the sequence.
+func (j *Jobs[P, R]) All(ctx context.Context) iter.Seq2[*ListedJob[P, R], error] {
+	return func(yield func(*ListedJob[P, R], error) bool) {
+		for page, err := range j.responses(ctx, (*rest.ClientWithResponses).QueryJobsWithBody, filterRequest{}) {
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for _, row := range page.Jobs {
+				if !yield(j.listed(row), nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// Count returns the number of jobs.
+func (j *Jobs[P, R]) Count(ctx context.Context) (int64, error) {
+	n, err := j.Counts(ctx)
+	return n.Scheduled + n.Pending + n.Running + n.Retrying + n.Postponed + n.DeadLetter + n.Canceled + n.Completed, err
+}
+
+// Counts returns the number of jobs in each state.
+func (j *Jobs[P, R]) Counts(ctx context.Context) (n JobCounts, _ error) {
+	totals := []*int64{&n.Scheduled, &n.Pending, &n.Running, &n.Retrying, &n.Postponed, &n.DeadLetter, &n.Canceled, &n.Completed}
+	for step, err := range j.responses(ctx, (*rest.ClientWithResponses).CountMatchingJobsWithBody, filterRequest{}) {
+		if err != nil {
+			return JobCounts{}, err
+		}
+		for i, state := range listedStates {
+			*totals[i] += step.Counts[state]
+		}
+	}
+	return n, nil
+}
+
+// Cancel cancels the unfinished jobs. Like Retry and Redrive, it leaves those alone that are enqueued meanwhile.
+func (j *Jobs[P, R]) Cancel(ctx context.Context) (JobChanges, error) {
+	return j.change(ctx, (*rest.ClientWithResponses).CancelJobsWithBody)
+}
+
+// Retry ends the back-offs of the retrying jobs. It ends postponements only if the filter has the state postponed.
+func (j *Jobs[P, R]) Retry(ctx context.Context) (JobChanges, error) {
+	return j.change(ctx, (*rest.ClientWithResponses).RetryJobsWithBody)
+}
+
+// Redrive runs the dead letters again.
+func (j *Jobs[P, R]) Redrive(ctx context.Context) (JobChanges, error) {
+	return j.change(ctx, (*rest.ClientWithResponses).RedriveJobsWithBody)
+}
+
+func (j *Jobs[P, R]) change(ctx context.Context, route queryRoute) (n JobChanges, _ error) {
+	for step, err := range j.responses(ctx, route, filterRequest{Strict: true}) {
+		if err != nil {
+			return n, err
+		}
+		n = JobChanges{n.Matched + step.Matched, n.Changed + step.Changed, n.Canceling + step.Canceling, n.Kept + step.Kept, cmp.Or(n.Reason, step.Reason)}
+	}
+	return n, nil
+}
+
+// queryRoute is a bodyRoute as a method expression.
+type queryRoute func(*rest.ClientWithResponses, context.Context, string, io.Reader, ...rest.RequestEditorFn) (*http.Response, error)
+
+// responses adds the filter to a request, and repeats it to the end. The caller must stop at an error.
+func (j *Jobs[P, R]) responses(ctx context.Context, route queryRoute, r filterRequest) iter.Seq2[jobResponse, error] {
+	send := func(ctx context.Context, contentType string, body io.Reader, editors ...rest.RequestEditorFn) (*http.Response, error) {
+		return route(j.client.ClientWithResponses, ctx, contentType, body, editors...)
+	}
+	return func(yield func(jobResponse, error) bool) {
+		if err := j.addFilter(&r); err != nil {
+			yield(jobResponse{}, err)
+			return
+		}
+		for {
+			response, err := post[jobResponse](ctx, j.client, transient, send, r)
+			if !yield(response, explainMissingQueries(err)) || response.Next == "" {
+				return
+			}
+			r.After = response.Next
+		}
+	}
+}
+
+func (j *Jobs[P, R]) addFilter(r *filterRequest) error {
+	if j.client == nil {
+		return errors.New("a query of jobs needs a client")
+	}
+	states := make([]string, len(j.filter.States))
+	for i, state := range j.filter.States {
+		if !slices.Contains(listedStates, state) {
+			return fmt.Errorf("a state must be one of %v, not %q", listedStates, state)
+		}
+		states[i] = string(state)
+	}
+	r.Queue, r.Task, r.State, r.Error, r.Partition = j.queue, j.queue, strings.Join(states, ","), j.filter.Error, j.filter.Key
+	if j.filter.Match != nil {
+		match, err := encodeValue(j.filter.Match)
+		if err != nil {
+			return fmt.Errorf("encode Match: %w", err)
+		}
+		r.Match = string(match)
+	}
+	return nil
+}

@@ -1,0 +1,205 @@
+"""Lists, counts, finds and changes the jobs of tasks."""
+
+import collections
+import json
+from collections.abc import AsyncIterator, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Generic, TypeVar
+
+from .._core._older_servers import send_job_query
+from .._core._steps import Caller, Request, Steps, members, run, run_async
+from ._enqueue import check_key
+from ._filter import STATES, JobFilter, Signature, filter_members
+from ._listed_job import AsyncListedJob, ListedJob
+from ._payload import PayloadFunction
+from ._task import BaseTask
+
+V = TypeVar("V", covariant=True)
+R = TypeVar("R", covariant=True)
+T = TypeVar("T")
+
+Row = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class JobCounts:
+    """The number of stored jobs in each state. retrying has those that have failed, and no postponed ones."""
+
+    scheduled: int = 0
+    pending: int = 0
+    running: int = 0
+    retrying: int = 0
+    postponed: int = 0
+    dead_letter: int = 0
+    canceled: int = 0
+    completed: int = 0
+
+
+@dataclass(frozen=True)
+class JobChanges:
+    """What cancel, retry or redrive has done."""
+
+    matched: int = 0
+    changed: int = 0
+    """The others were due already, had finished meanwhile, or are kept."""
+    canceling: int = 0
+    """The canceled jobs that a worker still has."""
+    kept: int = 0
+    """The dead letters that could not be redriven."""
+    reason: str | None = None
+    """Why the first of those is kept."""
+
+
+class Scope:
+    """The jobs that a query can see: those of one task, or else of all."""
+
+    def __init__(self, client: Caller, tasks: Mapping[str, BaseTask[Any, Any]], queue: str | None = None):
+        """tasks has those that the client knows, by their queues."""
+        self.client, self.tasks, self.queue, self.task = client, tasks, queue, queue
+
+    def request(self, filter: JobFilter) -> Row:
+        """Return the members that select the jobs."""
+        request = members(queue=self.queue, task=self.task) | filter_members(filter)
+        if "match" in filter:
+            signatures = self.signatures()
+            if self.task:
+                signatures[self.task].check(self.task, filter["match"])
+            request["parameters"] = json.dumps({name: signature.members() for name, signature in signatures.items()})
+        return request
+
+    def signatures(self) -> dict[str, Signature]:
+        return {name: signature_of(task) for name, task in self.tasks.items()}
+
+    def run(self, steps: Steps[T]) -> T:
+        return run(self.client, steps)
+
+    def listed(self, row: Row) -> ListedJob[Any, Any]:
+        return ListedJob(self.source(row), row)
+
+    def source(self, row: Row) -> BaseTask[Any, Any]:
+        """Return the task of a job. That of another program takes any payload, and leaves its group to the server."""
+        if task := self.tasks.get(row["queue"]):
+            return task
+        other = BaseTask[Any, Any](self.client, row["queue"], lambda payload: None, {})
+        other._settings.group = ""
+        return other
+
+
+def signature_of(task: BaseTask[Any, Any]) -> Signature:
+    function: Any = task._function
+    is_bare = isinstance(function, PayloadFunction) and function._first is not None
+    return Signature(
+        function._parameters, list(function._parameters.named), function._payload_type[0] if is_bare else None
+    )
+
+
+def _post(route: str, body: Row, after: str | None) -> Steps[Row]:
+    return send_job_query(Request(f"/api/v1/jobs/{route}", body | members(after=after), repeatable=True))
+
+
+def _responses(route: str, body: Row) -> Steps[list[Row]]:
+    """Repeat a request to the end."""
+    responses = [(yield from _post(route, body, None))]
+    while after := responses[-1].get("next"):
+        responses.append((yield from _post(route, body, after)))
+    return responses
+
+
+def _counts(request: Row) -> Steps[JobCounts]:
+    totals = collections.Counter[str]()
+    for step in (yield from _responses("count", request)):
+        totals.update(step["counts"])
+    return JobCounts(*(totals[state] for state in STATES))
+
+
+def _change(action: str, request: Row) -> Steps[JobChanges]:
+    steps = yield from _responses(action, request | {"strict": True})
+    matched, changed, canceling, kept = (sum(s[n] for s in steps) for n in ("matched", "changed", "canceling", "kept"))
+    return JobChanges(matched, changed, canceling, kept, next((s["reason"] for s in steps if s.get("reason")), None))
+
+
+def find(scope: Scope, id: str | int | None, unique_key: str | int | None) -> Steps[Row | None]:
+    """Return the newest job with the id or the unique key."""
+    if (id is None) == (unique_key is None):
+        raise TypeError("find needs either id or unique_key")
+    sought = {"uniqueKey": check_key("unique_key", unique_key)} if id is None else {"id": check_key("id", id)}
+    pages = yield from _responses("query", scope.request({}) | sought)
+    return max((row for page in pages for row in page["jobs"][:1]), key=_enqueue_time, default=None)
+
+
+def _enqueue_time(row: Row) -> float:
+    return datetime.fromisoformat(row["enqueuedAt"]).timestamp() if row.get("enqueuedAt") else 0
+
+
+class _Query:
+    def __init__(self, scope: Scope, filter: JobFilter):
+        self._scope, self._request = scope, scope.request(filter)
+
+
+class Jobs(_Query, Generic[V, R]):
+    """The jobs that match a filter; see Task.jobs. Each use asks again, and goes on to the end."""
+
+    def __iter__(self) -> Iterator[ListedJob[V, R]]:
+        """Yield the jobs, the newest first. They are read 100 at a time."""
+        after = None
+        while True:
+            page = self._scope.run(_post("query", self._request, after))
+            yield from map(self._scope.listed, page["jobs"])
+            if not (after := page.get("next")):
+                return
+
+    def __bool__(self) -> bool:
+        """Report whether any job matches."""
+        return next(iter(self), None) is not None
+
+    def count(self) -> int:
+        """Return the number of jobs."""
+        return sum(vars(self.counts()).values())
+
+    def counts(self) -> JobCounts:
+        """Return the number of jobs in each state."""
+        return self._scope.run(_counts(self._request))
+
+    def cancel(self) -> JobChanges:
+        """Cancel the unfinished jobs. Like retry and redrive, it leaves those alone that are enqueued meanwhile."""
+        return self._scope.run(_change("cancel", self._request))
+
+    def retry(self) -> JobChanges:
+        """End the back-offs of the retrying jobs. It ends postponements only if the filter has the state postponed."""
+        return self._scope.run(_change("retry", self._request))
+
+    def redrive(self) -> JobChanges:
+        """Run the dead letters again."""
+        return self._scope.run(_change("redrive", self._request))
+
+
+class AsyncJobs(_Query, Generic[V, R]):
+    """The Jobs of an AsyncRegent, for async for."""
+
+    async def __aiter__(self) -> AsyncIterator[AsyncListedJob[V, R]]:
+        after = None
+        while True:
+            page = await run_async(self._scope.client, _post("query", self._request, after))
+            for row in page["jobs"]:
+                yield AsyncListedJob(self._scope.source(row), row)
+            if not (after := page.get("next")):
+                return
+
+    def __bool__(self) -> bool:
+        raise TypeError("to learn whether any job matches, use await jobs.count()")
+
+    async def count(self) -> int:
+        return sum(vars(await self.counts()).values())
+
+    async def counts(self) -> JobCounts:
+        return await run_async(self._scope.client, _counts(self._request))
+
+    async def cancel(self) -> JobChanges:
+        return await run_async(self._scope.client, _change("cancel", self._request))
+
+    async def retry(self) -> JobChanges:
+        return await run_async(self._scope.client, _change("retry", self._request))
+
+    async def redrive(self) -> JobChanges:
+        return await run_async(self._scope.client, _change("redrive", self._request))

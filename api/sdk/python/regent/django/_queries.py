@@ -1,0 +1,36 @@
+"""Makes the requests of queries as statements on Django's connection, so that they see its transaction."""
+
+import json
+from typing import Any
+
+from .._core._statement import query
+from .._core._steps import Request
+from .._sql._statements import Operation
+
+_ARGUMENTS = "FROM json_to_record(CAST($1 AS text)::json) AS i (filter text, after text, id text, keys text[])"
+_CALLS = {
+    "query": "log_query_jobs_v1(i.filter::jsonb, 100, i.after, NULL)",
+    "find": "log_find_jobs_v1(i.filter::jsonb, i.id, i.keys, i.after, NULL)",
+    "count": "log_count_matching_jobs_v1(i.filter::jsonb, i.after, NULL)",
+    "cancel": "cancel_jobs_step_v1(i.filter::jsonb, i.after)",
+    "retry": "retry_jobs_step_v1(i.filter::jsonb, i.after)",
+    "redrive": "redrive_jobs_step_v1(i.filter::jsonb, i.after)",
+}
+
+_POSTPONED = """
+SELECT coalesce((SELECT queen.describe_job_v1(i.reference, i.consumers) ->> 'postponed'
+                 FROM queen.get_job_v2(i.reference, i.consumers) AS j WHERE j.state = 'retrying'), 'null')
+FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text)"""
+
+
+def statement_of(request: Request) -> Operation[Any]:
+    assert isinstance(request.body, dict)
+    filter, route = dict(request.body), request.path.rpartition("/")[2]
+    after, id, key = (filter.pop(name, None) for name in ("after", "id", "uniqueKey"))
+    filter |= {name: json.loads(filter[name]) for name in filter.keys() & {"match", "parameters"}}
+    sql = f"SELECT queen.{_CALLS['find' if id or key else route]}::text {_ARGUMENTS}"
+    return query(sql, filter=json.dumps(filter), after=after, id=id, keys=[key] if key else None)
+
+
+def is_postponed(reference: str, group: str) -> Operation[bool | None]:
+    return query(_POSTPONED, reference=reference, consumers=group or None)

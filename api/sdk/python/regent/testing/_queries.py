@@ -1,0 +1,93 @@
+"""Applies the filter of a query to the jobs in memory, as the stored functions in 096_job_search do."""
+
+import json
+from typing import Any
+
+from .._tasks._arguments import ARGUMENTS_HEADER
+from ._captured_job import CapturedJob
+
+Row = dict[str, Any]
+
+CHANGED_STATES = {
+    "cancel": ("scheduled", "pending", "running", "retrying", "postponed"),
+    "retry": ("retrying", "postponed"),
+    "redrive": ("dead_letter",),
+}
+
+
+def refusal(action: str, request: Row) -> str | None:
+    """Return why the server would refuse a change."""
+    if wrong := [s for s in request.get("state", "").split(",") if s and s not in CHANGED_STATES[action]]:
+        return f"state must be {' or '.join(CHANGED_STATES[action])}, not {json.dumps(wrong[0])}"
+    if not request.keys() & {"task", "state", "error", "partition"} and request.get("match", "{}") == "{}":
+        return "a change of the jobs of all tasks needs a filter, such as task or state"
+    return None
+
+
+def select(jobs: list[CapturedJob], request: Row) -> list[tuple[CapturedJob, Row]]:
+    """Return the matching jobs with their rows, the newest first. A canceled timer leaves no stored job."""
+    rows = [(job, _row(job)) for job in sorted(jobs, key=lambda job: job._place[1], reverse=True)]
+    return [(job, row) for job, row in rows if not job._was_timer and _matches(job, row, request)]
+
+
+def _row(job: CapturedJob) -> Row:
+    status, data = job._status(), json.loads(job._text)
+    state = status["state"].replace("canceling", "running")
+    if state == "scheduled" and not job._is_scheduled():
+        state = "pending"
+    return {name: status.get(name) for name in ("attempts", "lastError", "runAt", "startedAt", "finishedAt")} | {
+        "task": data["task"] if hasattr(job._source, "django_queue") else job._source.name,
+        "queue": job._source.name,
+        "reference": job.reference,
+        "state": "postponed" if state == "retrying" and job._is_postponed else state,
+        "id": job._id,
+        "key": None if job._partition == "Default" else job._partition,
+        "priority": job._priority,
+        "enqueuedAt": job._enqueued_at.isoformat(),
+        "headers": job._headers,
+        "payloadText": job._text.decode(),
+    }
+
+
+def _matches(job: CapturedJob, row: Row, request: Row) -> bool:
+    actual = row | {"partition": job._partition, "uniqueKey": job._key}
+    if any(request[name] != actual[name] for name in request.keys() & {"queue", "id", "partition", "uniqueKey"}):
+        return False
+    if request.get("task", row["task"]) not in (row["task"], row["queue"]):
+        return False
+    if "state" in request and row["state"] not in request["state"].split(","):
+        return False
+    if "error" in request and request["error"] not in (row["lastError"] or ""):
+        return False
+    if (match := json.loads(request.get("match", "{}"))) == {}:
+        return True
+    signature = json.loads(request["parameters"]).get(row["task"])
+    return any(_contains(value, match, is_top=True) for value in _readings(job, signature))
+
+
+def _readings(job: CapturedJob, signature: Row | None) -> list[Any]:
+    """Return the values to which a match applies."""
+    data = json.loads(job._text)
+    if signature is None:
+        return [data]
+    first = signature["names"][0] if signature.get("bare") else None
+    if signature.get("django"):
+        data = dict(zip(signature["names"], data["args"], strict=False)) | data["kwargs"]
+    elif ARGUMENTS_HEADER not in job._headers:
+        data = {first: data}
+    named = signature["defaults"] | data
+    if first not in named:
+        return [named]
+    others = {name: value for name, value in named.items() if name != first}
+    return [named, named[first] | others if isinstance(named[first], dict) else named[first]]
+
+
+def _contains(value: Any, part: Any, is_top: bool = False) -> bool:
+    """Follow the operator @> of jsonb."""
+    if isinstance(part, dict):
+        return isinstance(value, dict) and all(n in value and _contains(value[n], p) for n, p in part.items())
+    if isinstance(part, list):
+        return isinstance(value, list) and all(any(_contains(v, p) for v in value) for p in part)
+    if is_top and isinstance(value, list):
+        return _contains(value, [part])
+    return isinstance(value, bool) == isinstance(part, bool) and bool(value == part)

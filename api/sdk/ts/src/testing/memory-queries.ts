@@ -1,0 +1,70 @@
+// Answers the requests of queries from the captured jobs, as the stored functions in 096_job_search do.
+import type { JobQuery, StoredJob } from '../gen/types.gen.js';
+import type { MemoryJob } from './memory-store.js';
+
+const CHANGED_STATES = {
+  cancel: ['scheduled', 'pending', 'running', 'retrying', 'postponed'],
+  retry: ['retrying', 'postponed'],
+  redrive: ['dead_letter'],
+};
+
+/** Returns the response, or nothing if the request is not that of a query. */
+export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<Response | undefined> {
+  const action = /\/api\/v1\/jobs\/(query|count|cancel|retry|redrive)$/.exec(request.url)?.[1];
+  if (!action) return undefined;
+  const query = (await request.json()) as JobQuery;
+  // A canceled timer leaves no stored job.
+  const found = [...jobs].sort((a, b) => b.sequence - a.sequence).filter((job) => matches(job, query) && !job.wasTimer);
+  if (action === 'query') return Response.json({ jobs: found.map(rowOf) });
+  if (action !== 'count') return change(action as keyof typeof CHANGED_STATES, found.reverse(), query);
+  const counts: Record<string, number> = {};
+  for (const state of found.map(stateOf)) counts[state] = (counts[state] ?? 0) + 1;
+  return Response.json({ counts });
+}
+
+function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match = '{}' }: JobQuery): Response {
+  const refuse = (text: string) => Response.json({ error: text, code: 'QN400' }, { status: 400 });
+  const wrong = state?.split(',').find((each) => !CHANGED_STATES[action].includes(each));
+  if (wrong) return refuse(`state must be ${CHANGED_STATES[action].join(' or ')}, not ${JSON.stringify(wrong)}`);
+  if (!(task ?? state ?? error ?? partition) && match === '{}') return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
+  const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
+  const jobs = found.filter((job) => states.includes(stateOf(job)));
+  const changed = jobs.filter((job) => job.store.change(action, job)).length;
+  const canceling = jobs.filter((job) => job.status.state === 'canceling').length;
+  const kept = action === 'redrive' ? jobs.length - changed : 0;
+  return Response.json({ matched: jobs.length, changed, canceling, kept, reason: kept ? 'an unfinished job has its unique key' : undefined });
+}
+
+function stateOf(job: MemoryJob): string {
+  const state = job.stateAt(Date.now());
+  return state === 'canceling' ? 'running' : state === 'retrying' && job.isPostponed ? 'postponed' : state;
+}
+
+function rowOf(job: MemoryJob): StoredJob {
+  const { store: { task }, status: { attempts, lastError, startedAt, finishedAt }, encoded: { text, members } } = job;
+  return {
+    task: task.name, queue: task.name, reference: job.reference, state: stateOf(job), id: job.id, key: members.partition,
+    priority: ['high', 'normal', 'low'][job.rank + 1], attempts: attempts ?? 0, lastError: lastError ?? undefined,
+    enqueuedAt: new Date(job.enqueuedAt).toISOString(), runAt: job.runAt ?? undefined, startedAt, finishedAt, headers: members.headers, payloadText: text,
+  };
+}
+
+function matches(job: MemoryJob, query: JobQuery): boolean {
+  const { text, members } = job.encoded;
+  const actual = { queue: job.store.task.name, id: job.id, partition: members.partition, uniqueKey: members.uniqueKey };
+  if ((['queue', 'id', 'partition', 'uniqueKey'] as const).some((name) => query[name] !== undefined && query[name] !== actual[name])) return false;
+  const state = stateOf(job);
+  if (query.state && !query.state.split(',').includes(state)) return false;
+  if (query.error && !job.status.lastError?.includes(query.error)) return false;
+  if (!query.match || query.match === '{}') return true;
+  const [value, part] = [JSON.parse(text) as unknown, JSON.parse(query.match) as unknown];
+  return contains(value, Array.isArray(value) && typeof part !== 'object' ? [part] : part);
+}
+
+/** Follows the operator @> of jsonb below the top level. */
+function contains(value: unknown, part: unknown): boolean {
+  if (Array.isArray(part)) return Array.isArray(value) && part.every((each) => value.some((element) => contains(element, each)));
+  if (typeof part !== 'object' || part === null) return value === part;
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
+  return Object.entries(part).every(([name, member]) => Object.hasOwn(value, name) && contains((value as Record<string, unknown>)[name], member));
+}
