@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"encoding/json"
 	"fmt"
 	"html"
 	"io"
@@ -54,6 +55,8 @@ func (s *site) run(ctx context.Context, p probe, measure timer) error {
 		return measure(func() error { return s.runCommand(ctx, strings.Fields(target)) })
 	case "query":
 		return measure(func() error { return s.query(ctx, target) })
+	case "post", "post-all":
+		return measure(func() error { return s.post(ctx, target, p.kind == "post-all") })
 	case "events":
 		return measure(func() error { return s.publishFew(ctx) })
 	case "jobs":
@@ -66,6 +69,21 @@ func (s *site) run(ctx context.Context, p probe, measure timer) error {
 
 func (s *site) get(ctx context.Context, path string, into io.Writer) error {
 	return s.request(ctx, http.MethodGet, path, "", into)
+}
+
+// post sends the JSON object that follows the path in target. With toEnd, it continues as the clients' queries do.
+func (s *site) post(ctx context.Context, target string, toEnd bool) error {
+	path, first, _ := strings.Cut(target, " ")
+	for body := first; ; {
+		var text bytes.Buffer
+		var response struct{ Next string }
+		if err := s.request(ctx, http.MethodPost, path, body, &text); err != nil {
+			return err
+		} else if err := json.Unmarshal(text.Bytes(), &response); err != nil || !toEnd || response.Next == "" {
+			return err
+		}
+		body = fmt.Sprintf(`{"after": %q, %s`, response.Next, first[1:])
+	}
 }
 
 func (s *site) request(ctx context.Context, method, path, body string, into io.Writer) error {
