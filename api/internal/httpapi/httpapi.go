@@ -1,6 +1,8 @@
 // Package httpapi defines the HTTP routes, their middleware and the OpenAPI document. Each resource
 // has a handler type with only the components it needs. Handlers validate input and format
 // responses; the stored functions make all other decisions.
+//
+// Every route has inputRules, which warn of input that it does not use, or refuse the request if ignoring that could do harm.
 package httpapi
 
 import (

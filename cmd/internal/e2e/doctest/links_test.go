@@ -59,9 +59,9 @@ func (a anchors) check(t *testing.T, from, target, anchor string) {
 
 // TestLinks checks the manual, or every page of the unpacked release archive that REGENT_TEST_ARCHIVE names.
 func TestLinks(t *testing.T) {
-	others, err := filepath.Glob(root + "api/sdk/*/README.md")
+	others, err := filepath.Glob(root + "*/*/*/README.md")
 	require.NoError(t, err)
-	paths := append(append(pages(t), others...), root+"api/sdk/README.md", root+"testdata/compat/README.md")
+	paths := append(append(pages(t), others...), root+"api/sdk/README.md", root+"sql/README.md", root+"testdata/compat/README.md")
 	if archive := os.Getenv("REGENT_TEST_ARCHIVE"); archive != "" {
 		paths = markdownFiles(t, archive)
 		require.Greater(t, len(paths), len(pages(t)))
