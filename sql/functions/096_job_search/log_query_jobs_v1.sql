@@ -27,7 +27,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._whole_job(j jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN json_build_object('task', j -> 'task', 'queue', j -> 'queue', 'reference', j -> 'reference', 'id', j -> 'transactionId',
+    RETURN json_build_object('task', j -> 'task', 'queue', j -> 'queue', 'reference', j -> 'reference',
+        'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
         'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
         'key', queen._job_key(j ->> 'partition'),
         'priority', queen._job_priority(j ->> 'partition', CASE WHEN j ->> 'state' = 'scheduled' THEN j ->> 'headers' END),
@@ -38,7 +39,14 @@ BEGIN
             WHEN j -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);
 END $$;
 
--- Returns the key of the jobs in a partition, or NULL. This function and the next are inlined.
+-- Returns the id with which a job was enqueued, although a redrive gives its message a new one. This function and the next two
+-- are inlined, so p_headers is evaluated only for a redriven job.
+CREATE OR REPLACE FUNCTION queen._original_id(p_id text, p_headers text) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(CASE WHEN starts_with(p_id, 'dlq:') THEN p_headers::json ->> 'regent-original-transaction-id' END, p_id)
+$$;
+
+-- Returns the key of the jobs in a partition, or NULL.
 CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END

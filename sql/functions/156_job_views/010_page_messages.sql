@@ -43,18 +43,19 @@ EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
     RETURN NULL;
 END $$;
 
--- Returns the ids, keys, priorities, times of enqueueing and references of a page, as _listed_job and _listed_timer have them.
+-- Returns the ids, keys, priorities, times of enqueueing and references of a page, as log_query_jobs_v1 has them.
 CREATE OR REPLACE FUNCTION queen._page_messages(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS queen._job_columns
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_columns;
 BEGIN
-    SELECT array_agg(j.id), array_agg(j.key), array_agg(j.priority), array_agg(j.created_at),
+    SELECT array_agg(queen._original_id(j.id, queen._job_headers(j.partition_id, j.consumer_group, j.state, j.at))),
+        array_agg(j.key), array_agg(j.priority), array_agg(j.created_at),
         array_agg(queen._encode_reference(p_runs[1].queue, j.partition, j.id, j.at, j.deliver_at))
     INTO r.ids, r.keys, r.priorities, r.enqueued_at, r.refs
     FROM (
         SELECT m.at, coalesce(t.transaction_id, m.id) AS id, coalesce(t.updated_at, m.created_at) AS created_at, k.*,
-            least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at
+            least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z') AS deliver_at, u.partition_id, u.consumer_group, u.state
         FROM unnest(p_runs) WITH ORDINALITY u
         LEFT JOIN LATERAL queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t ON true
         CROSS JOIN LATERAL (

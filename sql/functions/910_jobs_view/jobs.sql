@@ -59,7 +59,7 @@ COMMENT ON COLUMN queen.jobs.state IS
 'scheduled, pending, running (also while it is being canceled), retrying (after a failure), postponed, dead_letter, '
 'canceled (also if it has expired) or completed.';
 COMMENT ON COLUMN queen.jobs.payload IS 'The arguments. Null if they are encrypted, have more than 16 MiB, or cannot be held by jsonb.';
-COMMENT ON COLUMN queen.jobs.id IS 'The id that the job was enqueued with, or a generated one.';
+COMMENT ON COLUMN queen.jobs.id IS 'The id that the job was enqueued with, or a generated one. A redrive keeps it.';
 COMMENT ON COLUMN queen.jobs.key IS 'The partition key, as from order_by, partition_by or one_run_per; null if there is none.';
 COMMENT ON COLUMN queen.jobs.priority IS 'high, normal or low.';
 COMMENT ON COLUMN queen.jobs.attempts IS 'How often the job has been started. A redrive begins again at 0.';

@@ -32,6 +32,7 @@ BEGIN
     PERFORM queen.redrive_jobs_step_v1('{"task": "a"}'), pg_temp.pass('2 days');
     PERFORM pg_temp.is(pg_temp.viewed('a'), 'pending completed retrying pending running running pending pending pending canceled canceled', 'later');
     PERFORM pg_temp.is(pg_temp.viewed('a', $e$nullif(priority, 'normal')$e$), '- - - - - - high low - - -', 'priorities after the delay');
+    PERFORM pg_temp.is((SELECT j.id FROM queen.jobs j WHERE j.payload = '3'), (SELECT (queen._parse_reference(e.reference)).transaction_id FROM enqueued e WHERE e.n = 3), 'redriven');
     PERFORM pg_temp.check_view('a');
 END $$;
 

@@ -7,7 +7,8 @@ BEGIN
     FOR r IN
         SELECT to_jsonb(v) - '{payload,enqueued_at,key,priority}'::text[] AS got, jsonb_build_object('task', l ->> 'task', 'queue', p_task,
             'state', CASE WHEN l ? 'postponed' THEN 'postponed' ELSE replace(l ->> 'state', 'canceling', 'running') END,
-            'id', l ->> 'transactionId', 'reference', l ->> 'reference', 'attempts', j.attempts, 'last_error', j.last_error, 'run_at', j.run_at,
+            'id', CASE WHEN l ->> 'transactionId' LIKE 'dlq:%' AND v.id NOT LIKE 'dlq:%' THEN v.id ELSE l ->> 'transactionId' END,
+            'reference', l ->> 'reference', 'attempts', j.attempts, 'last_error', j.last_error, 'run_at', j.run_at,
             'started_at', j.started_at, 'finished_at', j.finished_at, 'worker', j.worker,
             'output', CASE WHEN j.state = 'completed' THEN j.output END) AS want,
             (v.payload, queen._utc_ms(v.enqueued_at)) IS NOT DISTINCT FROM ((l ->> 'payloadPreview')::jsonb, l ->> 'createdAt') AS same_message

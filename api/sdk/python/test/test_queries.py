@@ -128,6 +128,19 @@ class Queries(Case):
         self.assertIsNone(job.find(unique_key="b"))
         self.assertRaisesRegex(TypeError, "either", job.find)
 
+    def test_a_redriven_job_keeps_its_id(self) -> None:
+        @self.regent.task(self.name)
+        def job(number: int) -> None:
+            raise DeadLetter("no use")
+
+        job.enqueue(1, id="order-17")
+        for _ in range(2):
+            self.settle(job, dead_letter=1)
+            self.assertEqual([found.id for found in job.jobs()], ["order-17"])
+            job.jobs().redrive()
+            [listed], found = job.jobs(), some(job.find(id="order-17"))
+            self.assertEqual((listed.id, found.id, found.state), ("order-17", "order-17", "pending"))
+
     def test_all_pages_are_read(self) -> None:
         job = self.regent.task(self.name)(lambda number: None)
         job.enqueue_many(range(1100))
