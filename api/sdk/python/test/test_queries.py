@@ -141,6 +141,13 @@ class Queries(Case):
             [listed], found = job.jobs(), some(job.find(id="order-17"))
             self.assertEqual((listed.id, found.id, found.state), ("order-17", "order-17", "pending"))
 
+    def test_a_default_that_jsonb_cannot_hold_fails_no_match(self) -> None:
+        @self.regent.task(self.name)
+        def split(owner: str, separator: str = "\0", escape: str = "\\u0000") -> None: ...
+
+        split.enqueue(self.name)
+        self.assertEqual(self.regent.jobs(match={"owner": self.name, "escape": "\\u0000"}).count(), 1)
+
     def test_all_pages_are_read(self) -> None:
         job = self.regent.task(self.name)(lambda number: None)
         job.enqueue_many(range(1100))

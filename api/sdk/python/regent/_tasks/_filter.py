@@ -64,7 +64,9 @@ class Signature:
         defaults = {}
         for name, default in self.parameters.with_defaults({}).items():
             with contextlib.suppress(TypeError, ValueError):  # no match can have such a value
-                defaults[name] = json.loads(encode_typed(default))
+                text = encode_typed(default)
+                if rb"\u0000" not in text.replace(rb"\\", b""):  # which jsonb refuses
+                    defaults[name] = json.loads(text)
         flags = {"bare": self.bare_type is not None, "variadic": bool(self.parameters.others), "django": self.is_django}
         return {"names": self.names, "defaults": defaults} | {name: True for name, is_set in flags.items() if is_set}
 
