@@ -81,7 +81,8 @@ func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, fu
 
 	for text, refused := range map[string]interface {
 		Cancel(context.Context) (regent.JobChanges, error)
-	}{"failed": jobs("failed"), "completed": jobs(rest.JobCompleted), "needs a filter": c.Jobs(regent.JobFilter{Match: map[string]int{}})} {
+	}{"failed": jobs("failed"), "completed": jobs(rest.JobCompleted), "needs a filter": c.Jobs(regent.JobFilter{}),
+		"match must not be empty": c.Jobs(regent.JobFilter{Match: map[string]int{}})} {
 		_, err := refused.Cancel(ctx)
 		require.ErrorContains(t, err, text)
 	}

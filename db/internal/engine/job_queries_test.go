@@ -87,7 +87,7 @@ func TestJobProcedures(t *testing.T) {
 	require.Equal(t, "0 0 0", s.run(`CALL queen.cancel_jobs_v1('{"task": "mial"}')`))
 	require.Contains(t, strings.Join(s.notices, "\n"), `No queue has the name "mial"`)
 	s.refused(`CALL queen.cancel_jobs_v1('{}')`, "needs a filter")
-	s.refused(`CALL queen.cancel_jobs_v1('{"match": {}}')`, "needs a filter")
+	s.refused(`CALL queen.cancel_jobs_v1('{"task": "mail", "match": {}}')`, "match must not be empty")
 	s.refused(`CALL queen.cancel_jobs_v1(NULL)`, "must be a JSON object")
 	s.refused(`CALL queen.cancel_jobs_v1('{"task": "mail", "match": null}')`, "match must not be empty")
 	s.refused(`CALL queen.cancel_jobs_v1('{"task": "mail", "state": "failed"}')`, "state must be")
@@ -96,7 +96,7 @@ func TestJobProcedures(t *testing.T) {
 	require.Equal(t, "pending retrying pending dead_letter pending", states())
 
 	s.run(`SELECT queen.enqueue_many_v1('mail', array_agg(json_build_object('spring', i % 5 > 0))) FROM generate_series(1, 1500) i`)
-	require.Equal(t, "0 0 0", s.run(`CALL queen.cancel_jobs_v1('{"task": "mail", "match": {}}', p_before => now() - interval '1 hour')`))
+	require.Equal(t, "0 0 0", s.run(`CALL queen.cancel_jobs_v1('{"task": "mail"}', p_before => now() - interval '1 hour')`))
 	require.Equal(t, "1200 1200 0", s.run(`CALL queen.cancel_jobs_v1('{"task": "mail", "match": {"spring": true}}')`))
 	require.Equal(t, []string{"so far: 1000 matched, 1000 changed"}, s.notices)
 	require.Equal(t, "2", s.run(`SELECT count(DISTINCT xmin::text) FROM queen.log_cancellations`), "each step has committed")

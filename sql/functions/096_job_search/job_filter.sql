@@ -40,7 +40,10 @@ BEGIN
     f.partition := p_filter ->> 'partition';
     f.error := p_filter ->> 'error';
     f.payload_text := p_filter ->> 'text';
-    f.payload_match := CASE WHEN f.is_strict THEN nullif(p_filter -> 'match', '{}') ELSE p_filter -> 'match' END;
+    f.payload_match := p_filter -> 'match';
+    IF f.is_strict AND f.payload_match = '{}' THEN -- as from an empty form, it would select all jobs
+        PERFORM queen._raise('QN400', 'match must not be empty', 'match');
+    END IF;
     f.parameters := queen._parse_parameters(p_tenant_id, p_filter -> 'parameters');
     f.from_at := queen._filter_time(p_filter, 'from');
     f.to_at := queen._filter_time(p_filter, 'to');

@@ -54,7 +54,7 @@ BEGIN
         ('{"task": "bare", "match": {"account": 7}}', 'b4 b5'),
         ('{"task": "bare", "match": {"order": {"account": 8}}}', 'b6'),
         ('{"task": "bare", "match": 5}', 'b1 b2 b3t'),
-        ('{"task": "bare", "match": {}}', 'b1 b2 b3t b4 b5 b6'),
+        ('{"task": "bare"}', 'b1 b2 b3t b4 b5 b6'),
         ('{"task": "shop.ship", "queue": "default", "match": {"count": 1}}', 'd3t'),
         ('{"task": "shop.ship", "queue": "default", "match": {"count": 5}}', 'd2'),
         ('{"task": "unused", "queue": "unused"}', '')) c (filter, want);
@@ -69,6 +69,7 @@ BEGIN
         ('{"task": "other", "match": 5}', 'QN400 match match cannot be applied'),
         ('{"task": "shop.ship"}', 'QN400 task task cannot be applied'),
         ('{"task": "bare", "parameters": {"bare": {"names": [1]}}}', 'QN400 parameters'),
+        ('{"task": "bare", "match": {}}', 'QN400 match match must not be empty'),
         ('{"task": "bare", "parameters": []}', 'QN400 parameters'),
         ('{"task": "bare", "state": "failed"}', 'QN400 state')) c (filter, want),
         unnest('{log_query_jobs_v1,log_count_matching_jobs_v1,cancel_jobs_step_v1}'::text[]) f;

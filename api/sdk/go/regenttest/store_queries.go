@@ -26,10 +26,8 @@ func (s *store) answerQuery(action string, r *http.Request) (status int, body an
 	if err := json.NewDecoder(r.Body).Decode(&q); err != nil {
 		return refusal(http.StatusBadRequest, "QN400", err.Error())
 	}
-	if q.Match == "null" {
+	if q.Match == "null" || q.Match == "{}" {
 		return refusal(http.StatusBadRequest, "QN400", "match must not be empty")
-	} else if q.Match == "{}" {
-		q.Match = ""
 	}
 	// A canceled timer leaves no stored job.
 	found := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return !q.matches(j) || j.wasTimer })

@@ -107,7 +107,8 @@ class Queries(Case):
             (bare, {"status": "pending"}, "status"),
             (bare, {"error": ""}, "error"),
             (self.regent, {}, "needs a filter"),
-            (self.regent, {"match": {}}, "needs a filter"),
+            (bare, {"match": {}}, "match must not be empty"),
+            (named, {"match": {"page": "1"}}, "'page' as str"),
         ):
             with self.subTest(filter), self.assertRaisesRegex((TypeError, ValueError, RegentError), text):
                 task.jobs(**filter).cancel()

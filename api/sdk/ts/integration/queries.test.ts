@@ -70,7 +70,7 @@ for (const isCaptured of [false, true]) {
       assert.deepEqual(await payloads(first.jobs({ match: { tags: ['x'] } })), [{ owner: name, tags: ['x', 'y'], at: new Date(at) }]);
       const wrong: [unknown, RegExp][] = [
         [{ match: { owner: undefined } }, /owner/], [{ match: undefined }, /match/], [{ state: 'failed' }, /failed/], [{ state: [] }, /state/],
-        [{ state: 'completed' }, /completed/], [{ status: 'pending' }, /status/], [{ key: '' }, /key/], [{}, /needs a filter/], [{ match: {} }, /needs a filter/],
+        [{ state: 'completed' }, /completed/], [{ status: 'pending' }, /status/], [{ key: '' }, /key/], [{}, /needs a filter/], [{ match: {} }, /match must not be empty/],
       ];
       for (const [filter, text] of wrong) await assert.rejects(async () => regent.jobs(filter as JobFilter).cancel(), text);
       assert.equal((await regent.jobs({ match: { owner: name } }).cancel()).changed, 2);

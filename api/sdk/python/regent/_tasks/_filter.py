@@ -40,6 +40,8 @@ def filter_members(filter: JobFilter) -> dict[str, Any]:
         members["state"] = ",".join(states)
     if "match" in filter:
         members["match"] = json.dumps(json.loads(encode_typed(filter["match"])))
+        if members["match"] == "{}":
+            raise ValueError("match must not be empty; leave it out to select all jobs")
     if "error" in filter:
         if not (isinstance(filter["error"], str) and filter["error"]):
             raise TypeError(f"error must be a part of the last error's text, not {filter['error']!r}")
@@ -72,6 +74,12 @@ class Signature:
 
     def check(self, task: str, match: object) -> None:
         """Raise TypeError if no job of the task can match."""
+        values = match if isinstance(match, Mapping) else {}
+        for name, parameter in self.parameters.named.items():
+            declared = getattr(parameter.annotation, "__name__", parameter.annotation)  # or text, if it is postponed
+            given = type(values.get(name)).__name__
+            if (declared, given) in (("int", "str"), ("str", "int")):  # as with a number from a URL
+                raise TypeError(f"match has {name!r} as {given}, but task {task!r} takes it as {declared}")
         if not isinstance(match, Mapping):
             if self.bare_type is None and not dataclasses.is_dataclass(match):
                 raise TypeError(

@@ -18,9 +18,9 @@ class _Listed(_Handle[R], Generic[V, R]):
     """The name of its task."""
     state: ListedState
     payload: V | None
-    """What the function receives. For a task with arguments, a dict of them by name. None after a payload_error."""
+    """The stored value: a single argument itself, or else a dict of them by name. None after a payload_error."""
     arguments: dict[str, Any]
-    """The arguments that were given, by name. It is empty after a payload_error."""
+    """The arguments that were given, always by name. It is empty after a payload_error."""
     payload_error: str | None
     """Why the payload cannot be decoded."""
     payload_text: str | None

@@ -19,7 +19,7 @@ def refusal(action: str, request: Row) -> str | None:
     """Return why the server would refuse a change."""
     if wrong := [s for s in request.get("state", "").split(",") if s and s not in CHANGED_STATES[action]]:
         return f"state must be {' or '.join(CHANGED_STATES[action])}, not {json.dumps(wrong[0])}"
-    if not request.keys() & {"task", "state", "error", "partition"} and request.get("match", "{}") == "{}":
+    if not request.keys() & {"task", "state", "error", "partition", "match"}:
         return "a change of the jobs of all tasks needs a filter, such as task or state"
     return None
 
@@ -59,8 +59,9 @@ def _matches(job: CapturedJob, row: Row, request: Row) -> bool:
         return False
     if "error" in request and request["error"] not in (row["lastError"] or ""):
         return False
-    if (match := json.loads(request.get("match", "{}"))) == {}:
+    if "match" not in request:
         return True
+    match = json.loads(request["match"])
     signature = json.loads(request["parameters"]).get(row["task"])
     return any(_contains(value, match, is_top=True) for value in _readings(job, signature))
 

@@ -166,6 +166,7 @@ function encodeMatch(match: unknown): string {
     if (member === undefined) throw new TypeError(`match holds undefined in ${JSON.stringify(name)}`);
     return typeof member === 'bigint' ? null : member;
   });
+  if (text === '{}') throw new RangeError('match must not be empty; leave it out to select all jobs');
   return text;
 }
 

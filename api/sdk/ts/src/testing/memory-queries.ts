@@ -22,11 +22,11 @@ export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<
   return Response.json({ counts });
 }
 
-function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match = '{}' }: JobQuery): Response {
+function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match }: JobQuery): Response {
   const refuse = (text: string) => Response.json({ error: text, code: 'QN400' }, { status: 400 });
   const wrong = state?.split(',').find((each) => !CHANGED_STATES[action].includes(each));
   if (wrong) return refuse(`state must be ${CHANGED_STATES[action].join(' or ')}, not ${JSON.stringify(wrong)}`);
-  if (!(task ?? state ?? error ?? partition) && match === '{}') return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
+  if (!(task ?? state ?? error ?? partition ?? match)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
   const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
   const jobs = found.filter((job) => states.includes(stateOf(job)));
   const changed = jobs.filter((job) => job.store.change(action, job)).length;
@@ -56,7 +56,7 @@ function matches(job: MemoryJob, query: JobQuery): boolean {
   const state = stateOf(job);
   if (query.state && !query.state.split(',').includes(state)) return false;
   if (query.error && !job.status.lastError?.includes(query.error)) return false;
-  if (!query.match || query.match === '{}') return true;
+  if (!query.match) return true;
   const [value, part] = [JSON.parse(text) as unknown, JSON.parse(query.match) as unknown];
   return contains(value, Array.isArray(value) && typeof part !== 'object' ? [part] : part);
 }
