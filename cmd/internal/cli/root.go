@@ -60,8 +60,9 @@ func execute(ctx context.Context, root *cobra.Command, args []string, in io.Read
 func newRootCmd() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "regent",
-		Short: "A message log inside PostgreSQL",
-		Long: `Regent is a message log inside PostgreSQL, with a REST API.
+		Short: "Background jobs and a message log inside PostgreSQL",
+		Long: `Regent is a job queue and a message log inside PostgreSQL. Applications use it
+through client libraries, SQL, HTTP or Kafka's protocol.
 
 Start it with "regent dev" (runs a private PostgreSQL) or "regent serve" (uses
 an existing database).
