@@ -274,8 +274,10 @@ func (f *fixture) deadLetters() []string {
 func (f *fixture) expireLeases() { f.expireLeasesWhere("true") }
 
 // expireLeasesWhere expires the leases whose id, called lease, meets a condition, and tells the server.
-func (f *fixture) expireLeasesWhere(condition string) {
-	f.update(`WITH ordered AS (
+func (f *fixture) expireLeasesWhere(condition string) { f.update(leaseExpiry(condition)) }
+
+func leaseExpiry(condition string) string {
+	return `WITH ordered AS (
 			UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 second'
 			WHERE (SELECT ` + condition + ` FROM (SELECT worker_id AS lease) l WHERE lease IS NOT NULL) RETURNING partition_id, consumer_group
 		), unordered AS (
@@ -285,7 +287,7 @@ func (f *fixture) expireLeasesWhere(condition string) {
 			UPDATE queen.log_consumers SET next_due = '2000-01-01' WHERE (partition_id, consumer_group) IN (TABLE unordered)
 		)
 		SELECT queen._record_lease_changes(array_agg(partition_id), array_agg(consumer_group))
-		FROM (TABLE ordered UNION TABLE unordered) l HAVING count(*) > 0`)
+		FROM (TABLE ordered UNION TABLE unordered) l HAVING count(*) > 0`
 }
 
 // databaseURL returns the DSN as a URL, the only form that all drivers accept.

@@ -59,7 +59,28 @@ const skipTime = `
 		WHERE lease_id IS NULL AND due_at > now() AND due_at < 'infinity';
 	SELECT queen._end_backoff(partition_id, consumer_group, committed + 1, retry_at) FROM queen.log_consumers WHERE retry_at > now()`
 
+// loseLeaseOnce defines a function for the hidden code of a handler. Its first call expires all leases, as if the worker
+// had stalled, so the job is delivered again while that handler goes on.
+var loseLeaseOnce = `
+	CREATE SEQUENCE lease_losses;
+	CREATE FUNCTION lose_lease_once() RETURNS void LANGUAGE plpgsql SET lock_timeout = '20ms' AS $$
+	BEGIN
+		IF nextval('lease_losses') > 1 THEN
+			RETURN;
+		END IF;
+		LOOP
+			BEGIN
+				EXECUTE $sql$` + leaseExpiry("true") + `$sql$;
+				RETURN;
+			EXCEPTION WHEN lock_not_available OR deadlock_detected THEN -- starts again, as fixture.update does
+			END;
+		END LOOP;
+	END $$`
+
 func (f *fixture) runExample(e *example, command []string) {
+	if e.has(`lose_lease_once\(`) {
+		f.exec(loseLeaseOnce)
+	}
 	if e.setUp != "" {
 		f.exec(e.setUp)
 	}
