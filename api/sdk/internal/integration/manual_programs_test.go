@@ -215,7 +215,7 @@ func goSource(e *example) string {
 		}
 		for offset, code := range goStatements(b.code) {
 			located := fmt.Sprintf("\n//line /%s.md:%d\n%s\n", e.page, b.line+strings.Count(b.code[:offset], "\n"), code)
-			for _, m := range regexp.MustCompile(`(?m)^(?:var |\t)?(\w+) +:?= regent\.NewTask`).FindAllStringSubmatch(code, -1) {
+			for _, m := range regexp.MustCompile(`(?m)^(?:var |\t)?(\w+) +:?= (?:regent\.N|n)ewTask`).FindAllStringSubmatch(code, -1) {
 				if !strings.HasPrefix(code, "func ") && !strings.HasSuffix(code, ", nil)") {
 					tasks += m[1] + ", "
 				}
