@@ -36,7 +36,8 @@ def share_terminal(process: subprocess.Popen[bytes]) -> None:
     """Resume a worker process that was suspended for using the terminal, as a prompt for a password does.
 
     Its group stays in the foreground only briefly, because Ctrl-C must reach the command. A read that has begun by then
-    continues, and any later use suspends the group again.
+    continues, and any later use suspends the group again. If the command is in the background and no shell can resume
+    it, the process stays suspended, and is killed after twice the lease time like any other that cannot run.
     """
     with contextlib.suppress(OSError):  # the process or the terminal is gone
         changed, status = os.waitpid(process.pid, os.WNOHANG | os.WUNTRACED)

@@ -31,6 +31,7 @@ _MAX_PAUSE = 60
 # Processes that only wait for their threads have a higher limit, of this many for each wanted one.
 _MAX_PROCESSES_FACTOR = 10
 # The seconds in which a process must load the application: at first, and at least once another has done so.
+# From then on the limit is four times the slowest start, and it doubles whenever a process exceeds it.
 _FIRST_START_TIMEOUT, _MIN_START_TIMEOUT = 60, 15
 
 _log = logging.getLogger("regent")

@@ -4,6 +4,9 @@ A task is idle at first, and from a pop that has waited in vain until it receive
 request has the tasks that are idle when it is sent, and is never interrupted for another. A task therefore keeps
 popping until a request has it, and one that gets a job at least once in each wait never depends on a request.
 
+The server also names a task that may have no job for this worker: on all workers when a retry is due, sometimes after a
+lease is renewed, and whenever its rate limit has no tokens. The task then pops for itself until it is idle again.
+
 After any failure, as on a server without the route, the tasks pop again. Their pops report and retry the errors.
 """
 
