@@ -22,8 +22,12 @@ class TaskScope(DjangoScope):
 
     def request(self, filter: JobFilter) -> Row:
         request = super().request(filter)
-        if self.task and "partition" in request:
-            request["partition"] = _result_ids.short_partition(request["partition"])
+        if (key := request.get("partition")) and (stored := _result_ids.short_partition(key)) != key:
+            keyed = [t.name for t in self.tasks.values() if isinstance(t, QueueTask) and t._settings._key_option]
+            if self.task:
+                request["partition"] = stored
+            elif keyed:
+                raise ValueError(f"task {min(keyed)!r} stores this key as a hash, so query each task, as with jobs_of")
         return request
 
     def signatures(self) -> dict[str, Signature]:

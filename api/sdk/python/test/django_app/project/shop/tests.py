@@ -487,6 +487,8 @@ class QueriedJobs(TestCase):
         self.assertCountEqual([job.task for job in regent.jobs(match={"amount": 5})], ["shop.tasks.book", "invoices"])
         self.assertRaisesRegex(TypeError, "txt", jobs_of, note, match={"txt": "a"})
         self.assertRaisesRegex(RegentError, "needs a filter", regent.jobs().cancel)
+        self.assertRaisesRegex(ValueError, "jobs_of", regent.jobs, key="a customer with a long name")
+        self.assertEqual([job.task for job in regent.jobs(key="a")], ["invoices"])
         self.assertEqual(regent.jobs(match={"text": "a"}).cancel().changed, 3)
         self.assertEqual([job.payload for job in jobs_of(note, state="pending")], [{"text": "b"}])
         self.assertEqual(note.get_result(next(iter(jobs_of(note, state="canceled"))).id).status, "FAILED")
