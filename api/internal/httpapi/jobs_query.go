@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -136,7 +137,10 @@ func decryptJob(cipher encryption.Cipher, job *wire.StoredJob) {
 		job.PayloadText = ""
 		return
 	}
-	job.PayloadText, job.PayloadError, job.Task = text, "", cmp.Or(djangoTask(text), job.Task)
+	job.PayloadText, job.PayloadError = text, ""
+	if !strings.HasSuffix(job.Queue, ".on_failure") { // a hook's job has the payload of the failed one
+		job.Task = cmp.Or(djangoTask(text), job.Task)
+	}
 }
 
 func (h *jobQueryHandler) count(ctx context.Context, in *jobCountInput) (*typedReply[wire.JobCountStep], error) {

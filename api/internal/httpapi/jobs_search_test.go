@@ -78,6 +78,11 @@ func TestQueriesOfAnEncryptedTask(t *testing.T) {
 		require.Len(t, jobs, 1, body)
 		require.Equal(t, []string{payload, ""}, []string{jobs[0].PayloadText, jobs[0].PayloadError}, body)
 	}
+	for queue, task := range map[string]string{"shared": "shop.mail", "shared.on_failure": "shared.on_failure"} {
+		ts.SetEncryption(queue, true)
+		require.Equal(t, http.StatusCreated, ts.Post("/api/v1/push", `{"items":[{"queue":"`+queue+`","payload":{"task":"shop.mail","args":[]}}]}`).Status)
+		require.Equal(t, task, apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", `{"queue":"`+queue+`"}`)).Jobs[0].Task)
+	}
 	keyless := apitest.NewServerOn(t, ts.DB)
 	job := apitest.DecodeOK[wire.StoredJobPage](t, keyless.Post("/api/v1/jobs/query", `{"queue":"q"}`)).Jobs[0]
 	require.Empty(t, job.PayloadText)

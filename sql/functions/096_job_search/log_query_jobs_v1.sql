@@ -27,8 +27,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._whole_job(j jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN json_build_object('task', j -> 'task', 'queue', j -> 'queue', 'reference', j -> 'reference',
-        'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
+    RETURN json_build_object('task', j -> CASE WHEN queen._is_hook(j ->> 'queue') THEN 'queue' ELSE 'task' END, 'queue', j -> 'queue',
+        'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
         'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
         'key', queen._job_key(j ->> 'partition'),
         'priority', queen._job_priority(j ->> 'partition', CASE WHEN j ->> 'state' = 'scheduled' THEN j ->> 'headers' END),

@@ -37,7 +37,7 @@ DECLARE
         "named": {"names": ["order", "force"], "defaults": {"force": false}},
         "shop.ship": {"names": ["order", "count"], "defaults": {"count": 1}, "django": true}}}';
 BEGIN
-    PERFORM queen.define_job_queue_v1(q, '{}') FROM unnest('{bare,named,default,other}'::text[]) q;
+    PERFORM queen.define_job_queue_v1(q, '{}') FROM unnest('{bare,named,default,default.on_failure,other}'::text[]) q;
     PERFORM queen.enqueue_many_v1(j.queue, ARRAY[j.payload::json], jsonb_build_object('transactionId', j.id) || CASE WHEN j.id LIKE '%t' THEN '{"delayMs": 60000}'::jsonb ELSE '{}' END)
     FROM (VALUES
         ('bare', 'b1', '5'), ('bare', 'b2', '{"order": 5, "force": true}'), ('bare', 'b3t', '5'), ('bare', 'b4', '{"account": 7}'),
@@ -45,6 +45,7 @@ BEGIN
         ('named', 'n1', '{"order": 5}'), ('named', 'n2', '{"order": 6, "force": true}'),
         ('default', 'd1', '{"task": "shop.ship", "args": [5, 6], "kwargs": {}}'), ('default', 'd2', '{"task": "shop.ship", "args": [6, 5]}'),
         ('default', 'd3t', '{"task": "shop.ship", "kwargs": {"order": 5}}'), ('default', 'd4', '{"task": "shop.other", "args": [5]}'),
+        ('default.on_failure', 'h1', '{"task": "shop.other", "args": [5]}'), ('default.on_failure', 'h2t', '{"task": "shop.other", "args": [5]}'),
         ('other', 'o1', '{"order": 5}'), ('other', 'o2', '5')) j (queue, id, payload);
     PERFORM queen.push_v1('events', '{"order": 5}');
     PERFORM pg_temp.is(pg_temp.queried(c_parameters || c.filter::jsonb), c.want, c.filter) FROM (VALUES
@@ -57,6 +58,8 @@ BEGIN
         ('{"task": "bare", "match": {}}', 'b1 b2 b3t b4 b5 b6'),
         ('{"task": "shop.ship", "queue": "default", "match": {"count": 1}}', 'd3t'),
         ('{"task": "shop.ship", "queue": "default", "match": {"count": 5}}', 'd2'),
+        ('{"task": "shop.other"}', 'd4'),
+        ('{"task": "default.on_failure"}', 'h1 h2t'),
         ('{"task": "unused", "queue": "unused"}', '')) c (filter, want);
 
     -- A filter that cannot be applied is an error, also after encryption has been turned off.

@@ -88,6 +88,11 @@ BEGIN
     PERFORM queen.enqueue_many_v1('later', ARRAY['{"task": "shop.mail", "args": [2]}']::json[], '{"delayMs": 60000}');
     PERFORM pg_temp.is(pg_temp.viewed('shop.mail', 'queue'), 'default later', 'by name'), pg_temp.is(pg_temp.viewed('default', 'payload'), '3', 'no name');
     PERFORM pg_temp.check_view('default'), pg_temp.check_view('later');
+    -- The job of a failure hook has the payload of the failed one, but belongs to the hook.
+    PERFORM queen.define_job_queue_v1('default.on_failure', '{}');
+    PERFORM queen.enqueue_many_v1('default.on_failure', array_fill('{"task": "shop.mail", "args": [1]}'::json, '{2}'), '[{}, {"delayMs": 60000}]');
+    PERFORM pg_temp.is(pg_temp.viewed('shop.mail', 'queue'), 'default later', 'no hook');
+    PERFORM pg_temp.is(queen.log_query_jobs_v1('{"queue": "default.on_failure"}') #>> '{jobs,0,task}', 'default.on_failure', 'the task of a hook');
     PERFORM queen.delete_queue_v1('default');
     PERFORM pg_temp.is(pg_temp.viewed('shop.mail', 'queue'), 'later', 'a deleted task');
 END $$;
