@@ -67,6 +67,14 @@ func TestJobsOfAnEncryptedQueueAreShownOnlyWithTheKey(t *testing.T) {
 	}
 }
 
+func TestAUniqueKeyFromBeforeEncryptionIsFound(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))
+	enqueueJobs(ts, `{"payload":1,"uniqueKey":"customer-7"}`)
+	ts.SetEncryption("q", true)
+	require.Len(t, apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", `{"queue":"q","uniqueKey":"customer-7"}`)).Jobs, 1)
+}
+
 func TestQueriesOfAnEncryptedTask(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))

@@ -88,6 +88,7 @@ BEGIN
         PERFORM pg_temp.enqueue(q, 1, '[{"partition": "a", "transactionId": "x", "uniqueKey": "k"}, {"partition": "b", "transactionId": "y", "uniqueKey": "l"}]');
         PERFORM pg_temp.take(q), pg_temp.end_job(q, 1), pg_temp.end_job(q, 2, 'dlq'), pg_sleep(0.002);
         PERFORM pg_temp.enqueue(q, 3, '[{"partition": "c", "transactionId": "x"}, {"partition": "d", "transactionId": "z", "uniqueKey": "m", "delayMs": 60000}]');
+        PERFORM pg_temp.is(queen.log_count_matching_jobs_v1(jsonb_build_object('task', q, 'partition', 'a'))::jsonb -> 'counts', '{"completed": 1, "postponed": 0}', q);
         FOR i IN 1..2 LOOP
             PERFORM pg_temp.is((pg_temp.sought(q, c.id, c.key)).job, c.want, concat_ws(' ', q, i, c.id, c.key)) FROM (VALUES
                 ('x', NULL, '3 pending'), ('y', NULL, '2 dead_letter'), ('z', NULL, '4 scheduled'), ('none', NULL, NULL),

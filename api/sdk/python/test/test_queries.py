@@ -57,6 +57,7 @@ class Queries(Case):
         self.assertEqual(payloads(state="retrying"), ["fail"])
         self.assertEqual(payloads(state=["postponed", "completed"]), ["wait", "ok"])
         self.assertEqual((payloads(error="refused"), payloads(key="ok")), (["fail"], ["ok"]))
+        self.assertEqual((job.jobs(error="refused").count(), job.jobs(key="ok").count()), (1, 1))
         [failed] = job.jobs(state="retrying")
         self.assertEqual((failed.task, failed.key, failed.attempts), (self.name, "fail", 1))
         self.assertIn("refused", some(failed.last_error))
@@ -193,6 +194,15 @@ class Server(Case):
         self.assertEqual(
             (found.task, found.payload, found.cancel().state), (self.name, {"owner": self.name}, "canceled")
         )
+
+    def test_find_compares_the_pages_of_a_long_search(self) -> None:
+        @self.regent.task(self.name, order_by=lambda number: number % 30, unique=lambda _: "same")
+        def job(number: int) -> None: ...
+
+        for number in *range(30), 55:  # a page has 20 keys, in order of name
+            job.enqueue(number).cancel()
+        self.database.execute("DELETE FROM queen.unique_keys WHERE queue = %s", [self.name])  # as maintenance does
+        self.assertEqual(some(job.find(unique_key="same")).payload, 55)
 
     def test_watch_reports_each_change(self) -> None:
         seen = threading.Semaphore(0)
