@@ -67,6 +67,14 @@ func TestJobsOfAnEncryptedQueueAreShownOnlyWithTheKey(t *testing.T) {
 	}
 }
 
+func TestAUniqueKeyFromBeforeEncryptionIsFound(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))
+	enqueueJobs(ts, `{"payload":1,"uniqueKey":"customer-7"}`)
+	ts.SetEncryption("q", true)
+	require.Len(t, apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", `{"queue":"q","uniqueKey":"customer-7"}`)).Jobs, 1)
+}
+
 func TestQueriesOfAnEncryptedTask(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))
@@ -77,6 +85,11 @@ func TestQueriesOfAnEncryptedTask(t *testing.T) {
 		jobs := apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", body)).Jobs
 		require.Len(t, jobs, 1, body)
 		require.Equal(t, []string{payload, ""}, []string{jobs[0].PayloadText, jobs[0].PayloadError}, body)
+	}
+	for queue, task := range map[string]string{"shared": "shop.mail", "shared.on_failure": "shared.on_failure"} {
+		ts.SetEncryption(queue, true)
+		require.Equal(t, http.StatusCreated, ts.Post("/api/v1/push", `{"items":[{"queue":"`+queue+`","payload":{"task":"shop.mail","args":[]}}]}`).Status)
+		require.Equal(t, task, apitest.DecodeOK[wire.StoredJobPage](t, ts.Post("/api/v1/jobs/query", `{"queue":"`+queue+`"}`)).Jobs[0].Task)
 	}
 	keyless := apitest.NewServerOn(t, ts.DB)
 	job := apitest.DecodeOK[wire.StoredJobPage](t, keyless.Post("/api/v1/jobs/query", `{"queue":"q"}`)).Jobs[0]
