@@ -12343,7 +12343,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: A message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once.
+  description: A job queue and message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once.
   license:
     name: Apache-2.0
   title: Regent
