@@ -89,11 +89,13 @@ LANGUAGE sql STABLE AS $$
     SELECT h.at, p_id FROM (SELECT queen._find_hashed(p_partition_id, p_log_start, p_id) WHERE p_index OFFSET 0) h (at) WHERE h.at IS NOT NULL
     UNION ALL
     SELECT d."offset", d.transaction_id FROM queen.log_dlq d
-    WHERE p_failures AND p_id IS NOT NULL AND d.partition_id = p_partition_id
-      AND hashtextextended(d.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0)
+    WHERE p_failures AND d.partition_id = p_partition_id AND CASE WHEN p_id IS NULL THEN queen._unique_key(d.headers) = ANY (p_keys)
+        ELSE p_id COLLATE "C" IN (d.transaction_id, queen._original_id(d.transaction_id, d.headers)) END
     UNION ALL
-    SELECT d."offset", d.transaction_id FROM queen.log_dlq d
-    WHERE p_failures AND p_id IS NULL AND d.partition_id = p_partition_id AND queen._unique_key(d.headers) = ANY (p_keys)
+    -- After a redrive by another group, no job of the task leads to the new message.
+    SELECT r."offset", m.id FROM queen.log_redrives r, queen._id_at(p_partition_id, p_log_start, r."offset") m (id)
+    WHERE p_failures AND p_id IS NOT NULL AND r.partition_id = p_partition_id
+      AND queen._original_id(m.id, queen._job_headers(p_partition_id, NULL, NULL, r."offset")) = p_id COLLATE "C"
     UNION ALL
     SELECT r.origin_offset, p_id FROM queen.log_redrives r
     WHERE p_failures AND p_id IS NOT NULL AND r.origin_partition_id = p_partition_id AND r.origin_hash = hashtextextended(p_id COLLATE "C", 0)
