@@ -16,7 +16,7 @@ func TestReadmeListsEveryTopic(t *testing.T) {
 	require.NoError(t, err)
 	text, err := os.ReadFile("README.md")
 	require.NoError(t, err)
-	require.Equal(t, topics, matchedNames(regexp.MustCompile("(?m)^\\| `(\\d\\w+)` \\|"), string(text)))
+	require.Equal(t, topics, matchedNames(regexp.MustCompile("(?m)^\\| \\[?`(\\d\\w+)`"), string(text)))
 }
 
 // TestSQL runs the files that match tests/[0-9]*/*.sql. Any other file must be a helper that one of them includes.
