@@ -134,13 +134,13 @@ func TestNoFunctionTakesMuchMemoryForLittleJSON(t *testing.T) {
 	schemas := map[string][]string{"p_definition": {"QueueDefinition"}, "p_options": {"ConfigureOptions", "NewJob"},
 		"p_controls": {"GroupControlsRequest"}, "p_filter": {"JobStepRequest"}}
 	rows, _ := ts.DB.Pool.Query(t.Context(), `
-		SELECT p.proname, p.proargnames[1:p.pronargs], p.proargnames[a.n], a.type::regtype::text
+		SELECT CASE p.prokind WHEN 'p' THEN 'CALL' ELSE 'SELECT FROM' END, p.proname, p.proargnames[1:p.pronargs], p.proargnames[a.n], a.type::regtype::text
 		FROM pg_proc p, unnest(p.proargtypes) WITH ORDINALITY a (type, n)
-		WHERE p.pronamespace = 'queen'::regnamespace AND p.proname !~ '^(log)?_' AND a.type::regtype::text ~ '^json' ORDER BY 1, a.n`)
+		WHERE p.pronamespace = 'queen'::regnamespace AND p.proname !~ '^(log)?_' AND a.type::regtype::text ~ '^json' ORDER BY 2, a.n`)
 	type parameter struct {
-		Function   string
-		All        []string
-		Name, Type string
+		Command, Function string
+		All               []string
+		Name, Type        string
 	}
 	parameters, err := pgx.CollectRows(rows, pgx.RowToStructByPos[parameter])
 	require.NoError(t, err)
@@ -161,7 +161,7 @@ func TestNoFunctionTakesMuchMemoryForLittleJSON(t *testing.T) {
 			all = append(all, places(ts, ts.OpenAPI.Components.Schemas.Map()[name], nil)...)
 		}
 		for _, at := range all {
-			_, err := ts.Pool.Pgx().Exec(t.Context(), "SELECT FROM queen."+p.Function+"("+strings.Join(arguments, ", ")+")", at.with(expanding))
+			_, err := ts.Pool.Pgx().Exec(t.Context(), p.Command+" queen."+p.Function+"("+strings.Join(arguments, ", ")+")", at.with(expanding))
 			assert.NotContains(t, fmt.Sprint(err), "SQLSTATE 42", p.Function)
 			limit.check(p.Function + " " + p.Name + " " + at.with("?"))
 		}
