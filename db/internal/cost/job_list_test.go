@@ -70,7 +70,8 @@ func TestSearchAmongManyKeysIsLinear(t *testing.T) {
 			FROM generate_series(i * 500 %% %[2]d, i * 500 %% %[2]d + 499) k;
 			COMMIT;
 		END LOOP; END $$`, keys*rounds/500-1, keys),
-		`SELECT queen.log_settle_heads_step_v1(100000, p_now => now() + interval '1 h')`,
+		// How many heads the pushes leave unsettled depends on their speed, and each costs a further lookup.
+		`DO $$ BEGIN WHILE NOT (SELECT done FROM queen.log_settle_heads_step_v1(p_now => now() + interval '1 h')) LOOP END LOOP; END $$`,
 	} {
 		_, err := conn.Exec(t.Context(), statement)
 		require.NoError(t, err, statement)

@@ -9,7 +9,7 @@ import sys
 from ._core import _middleware, _outcome, _types, _waiting
 from ._operations import _kv, _push
 from ._sql import _outbox, _statements
-from ._tasks import _arguments, _enqueue, _job
+from ._tasks import _arguments, _enqueue, _job, _query
 from ._worker import _task_failure
 
 _MODULES = {
@@ -23,6 +23,7 @@ _MODULES = {
     "regent._task_arguments": _arguments,
     "regent._task_failure": _task_failure,
     "regent._task_job": _job,
+    "regent._task_query": _query,
     "regent._types": _types,
     "regent._waiting": _waiting,
 }

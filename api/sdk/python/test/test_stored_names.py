@@ -19,6 +19,7 @@ RELEASED = {
     "regent._task_arguments": "_ByName",
     "regent._task_failure": "Failure Refused Undecodable",
     "regent._task_job": "JobStatus",
+    "regent._task_query": "JobChanges JobCounts",
     "regent._types": "DeadLetter Item LeaseLost Message RegentError RolledBack",
     "regent._waiting": "Interrupted",
 }

@@ -61,7 +61,8 @@ export async function types(regent: Regent): Promise<unknown[]> {
   const tree: Tree = await (await trees.enqueue({ name: '', children: [] })).wait();
   const annotated: Task<Tree, Tree> = trees;
   const generic = async <T, R>(payload: T, handle: (payload: T) => R): Promise<R> => (await regent.task('d', {}, handle).enqueue(payload)).wait();
-  return [output, at, direct, text, tree, annotated, generic];
+  const narrowed: Task<'a', void> = regent.task('h', {}, (_: string) => {});
+  return [output, at, direct, text, tree, annotated, generic, narrowed];
 }
 
 class Point {

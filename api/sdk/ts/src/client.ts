@@ -23,8 +23,8 @@ import type { RunOptions } from './supervisor/supervisor.js';
 import type { JobHandler } from './tasks/calls.js';
 import type { TaskOptions } from './tasks/options.js';
 import { TaskJobs, type JobFilter } from './tasks/query.js';
-import { defineTask, registrationOf, type AnyTask, type JsonTask, type Task } from './tasks/task.js';
-import type { Concrete, Sendable } from './tasks/values.js';
+import { defineTask, registrationOf, type AnyTask, type JsonTask, type Task, type TaskQueries } from './tasks/task.js';
+import type { Concrete, Json, Sendable } from './tasks/values.js';
 import { commit, type Transaction } from './transaction.js';
 import { batchCalls, singleCalls } from './worker/calls.js';
 import type { BatchHandler, ConsumeHandler, WorkerOptions } from './worker/consumer.js';
@@ -95,9 +95,9 @@ export class Regent {
    */
   task<T = void, R = void, Input = Sendable<T>>(
     name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R> & Concrete<T> & Concrete<R>,
-  ): JsonTask<T, R, Input>;
+  ): JsonTask<T, R, Input> & TaskQueries<T, Json<R>, Input>;
   /** In a generic function, the types cannot follow what JSON changes. */
-  task<T = void, R = void, Input = T>(name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>): Task<T, R, Input>;
+  task<T = void, R = void, Input = T>(name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>): Task<T, R, Input> & TaskQueries<T, R, Input>;
   task<T, R, Input>(name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>): Task<T, unknown, Input> {
     const task = defineTask(this.caller, name, options, handler);
     if (this.tasks.has(name) && process.env.NODE_ENV !== 'development') throw new Error(`this client already has a task ${JSON.stringify(name)}`);

@@ -31,7 +31,7 @@ export type { HandleOptions, Worker } from './registry.js';
 export type { SchemaOptions, StandardSchema } from './core/schema.js';
 export { StopForced, type RunOptions } from './supervisor/supervisor.js';
 export type { Stream, StreamOptions } from './stream.js';
-export type { AnyTask, JsonTask, Task } from './tasks/task.js';
+export type { AnyTask, JsonTask, Task, TaskQueries } from './tasks/task.js';
 export type { JobHandler, TaskHandler } from './tasks/calls.js';
 export type { Failure } from './worker/task-failure.js';
 export { JobFailed, NoOutput, WaitTimeout, type JobStatus, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';

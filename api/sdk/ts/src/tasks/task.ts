@@ -39,6 +39,10 @@ export interface Task<T, R, Input = T> {
   readonly setSchedule: (name: string, cron: string, payload: Input, options?: TaskScheduleOptions) => Promise<PeriodicSchedule>;
   /** Returns the job with a reference. It makes no request. */
   readonly job: (reference: string) => TaskJob<R>;
+}
+
+/** The queries of a task. Regent.task returns both types; Task lacks these methods so that it also fits a task that accepts more payloads. */
+export interface TaskQueries<T, R, Input = T> {
   /** Returns the task's stored jobs that match a filter, to list them with for await, or to count or change them. */
   jobs(filter?: JobFilter<Input>): TaskJobs<T, R>;
   /** Returns the number of the task's stored jobs in each state. */
@@ -70,7 +74,7 @@ const ignore = async () => {};
 /** Checks a definition and returns its task. */
 export function defineTask<T, R, Input>(
   caller: Caller, name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>,
-): Task<T, R, Input> {
+): Task<T, R, Input> & TaskQueries<T, R, Input> {
   if (typeof name !== 'string' || name === '') throw new TypeError('the name of a task must be a string that is not empty');
   const queue = toText('name', name);
   const parameters = requireFunction(handler).length;
