@@ -61,7 +61,7 @@ export async function types(regent: Regent): Promise<unknown[]> {
   const tree: Tree = await (await trees.enqueue({ name: '', children: [] })).wait();
   const annotated: Task<Tree, Tree> = trees;
   const generic = async <T, R>(payload: T, handle: (payload: T) => R): Promise<R> => (await regent.task('d', {}, handle).enqueue(payload)).wait();
-  const narrowed: Task<'a', void> = regent.task('h', {}, (_: string) => {});
+  const narrowed: Task<'a', number> = regent.task('h', {}, (name: string) => name.length);
   return [output, at, direct, text, tree, annotated, generic, narrowed];
 }
 
