@@ -42,6 +42,10 @@ type JobDetails struct {
 	Postponed   bool       `json:"postponed,omitempty" doc:"Whether it is retrying because its handler has asked for a later time, and not because it has failed."`
 	FailedAt    *time.Time `json:"failedAt,omitempty" doc:"The time of the last error of an unfinished job."`
 	Stack       string     `json:"stack,omitempty" doc:"The stack trace of the last failure of an unfinished job or a dead letter."`
+
+	HasJournal bool         `json:"hasJournal,omitempty" doc:"Whether its journal has any entry, including a signal."`
+	Awaiting   *JobAwaiting `json:"awaiting,omitempty" doc:"What an unfinished job with steps waits for."`
+	Parent     string       `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
 }
 
 // Waits reports whether a job is still to run, but does not run now.

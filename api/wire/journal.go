@@ -1,0 +1,146 @@
+package wire
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// JournalEntry is a step, wait, signal or spawn of a job. Its kind, name and number identify it.
+type JournalEntry struct {
+	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others." example:"step"`
+	Name      string          `json:"name" example:"charge"`
+	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
+	State     string          `json:"state" doc:"One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
+	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed."`
+	Error     *string         `json:"error,omitempty" doc:"The error of a failed step."`
+	CreatedAt time.Time       `json:"createdAt" doc:"When a step or signal was recorded, or when a wait or spawn began."`
+	EndedAt   *time.Time      `json:"endedAt,omitempty" doc:"When the end of a wait or spawn was recorded."`
+	Until     *time.Time      `json:"until,omitempty" doc:"When a sleep ends, or a wait times out."`
+	Children  *ChildCounts    `json:"children,omitempty" doc:"Only for a spawn, and only when the journal is read by the job's reference."`
+}
+
+// ChildCounts counts the children of a spawn.
+type ChildCounts struct {
+	Task       string `json:"task" doc:"The name of their queue." example:"pages"`
+	Total      int64  `json:"total"`
+	Completed  int64  `json:"completed"`
+	Failed     int64  `json:"failed" doc:"Dead letters, and children that were canceled, have expired or have been deleted."`
+	Unfinished int64  `json:"unfinished"`
+}
+
+// JournalPage is a page of a job's journal.
+type JournalPage struct {
+	Entries []JournalEntry `json:"entries" nullable:"false" doc:"In the order in which they were created."`
+	Next    string         `json:"next,omitempty" doc:"Pass it as after for the next page."`
+}
+
+// Child is the outcome of one child of a job.
+type Child struct {
+	Index      int32           `json:"index" doc:"Counts from 0 the children of the spawn, in the order in which they were enqueued."`
+	Reference  string          `json:"reference" doc:"Identifies the child in other calls."`
+	State      string          `json:"state" doc:"One of unfinished, completed, dead_letter, canceled and unknown, which means that it was deleted before it ended." example:"completed"`
+	Output     json.RawMessage `json:"output,omitempty" doc:"The output of a completed child, or null if it has returned none."`
+	OutputLost bool            `json:"outputLost,omitempty" doc:"The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs."`
+	Error      *string         `json:"error,omitempty" doc:"The beginning of the last error of a child that has failed, or the reason why its output is lost."`
+}
+
+// ChildPage is a page of the children of a spawn.
+type ChildPage struct {
+	Children []Child `json:"children" nullable:"false" doc:"In the order in which they were enqueued."`
+	Next     string  `json:"next,omitempty" doc:"Pass it as after for the next page."`
+}
+
+// SignalRequest sends a signal to a job.
+type SignalRequest struct {
+	_     struct{}        `additionalProperties:"false"`
+	Name  string          `json:"name" minLength:"1" maxLength:"255" example:"approved"`
+	Value json.RawMessage `json:"value,omitempty" doc:"Any JSON value of at most 1 MiB; by default null."`
+}
+
+// SignalResponse tells whether a signal is the first of its name.
+type SignalResponse struct {
+	Duplicate bool `json:"duplicate" doc:"Whether the job already had a signal with this name, which it keeps."`
+}
+
+// JobLease names a job that a worker holds.
+type JobLease struct {
+	PartitionID   string  `json:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
+	Offset        int64   `json:"offset" minimum:"0" doc:"The value from the popped message."`
+	LeaseID       string  `json:"leaseId" doc:"The value from the popped message."`
+	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"Group that received the message." example:"billing"`
+}
+
+// OpenJournalRequest asks for the entries that a job replays.
+type OpenJournalRequest struct {
+	JobLease
+	Step *string `json:"step,omitempty" nullable:"true" doc:"Returns only the step with this name."`
+}
+
+// OpenJournalResponse has the entries that a job replays.
+type OpenJournalResponse struct {
+	JournalID string         `json:"journalId" doc:"A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace."`
+	Entries   []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened."`
+	Canceled  bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+}
+
+// RecordResultRequest records the result of a step.
+type RecordResultRequest struct {
+	JobLease
+	Name  string          `json:"name" example:"charge"`
+	Value json.RawMessage `json:"value,omitempty" doc:"Any JSON value of at most 1 MiB; by default null."`
+	Error *string         `json:"error,omitempty" nullable:"true" doc:"Records that the step has failed for good, in place of a value."`
+}
+
+// RecordResultResponse tells which result of a step counts.
+type RecordResultResponse struct {
+	Earlier  *JournalEntry `json:"earlier,omitempty" doc:"The entry that the step already had. It counts in place of this request."`
+	Canceled bool          `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+}
+
+// SpawnRequest enqueues a chunk of a job's children.
+type SpawnRequest struct {
+	JobLease
+	Name     string            `json:"name" example:"pages"`
+	Queue    string            `json:"queue" minLength:"1" maxLength:"255" doc:"The queue of the children's task, which the caller has already defined." example:"pages"`
+	Position int32             `json:"position" minimum:"0" doc:"The number of items that this lease has sent in its earlier chunks."`
+	Last     bool              `json:"last,omitempty" doc:"Whether this chunk ends the spawn. It may be empty."`
+	Jobs     []NewJob          `json:"jobs" nullable:"false" maxItems:"1000" doc:"Leave out generated ids, because the request is safe to repeat without them."`
+	Items    []json.RawMessage `json:"items,omitempty" doc:"For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."`
+}
+
+// SpawnResponse tells a worker whether to continue.
+type SpawnResponse struct {
+	Canceled bool `json:"canceled,omitempty" doc:"Whether the parent has been canceled."`
+}
+
+// AwaitRequest begins a wait, or asks how it has ended.
+type AwaitRequest struct {
+	JobLease
+	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait"`
+	Name      string     `json:"name" doc:"The name of the sleep, signal or spawn." example:"approved"`
+	Number    int32      `json:"number,omitempty" minimum:"0" doc:"How often the job's function has already waited for this signal or these children."`
+	TimeoutMs *int64     `json:"timeoutMs,omitempty" nullable:"true" minimum:"0" doc:"The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts."`
+	Until     *time.Time `json:"until,omitempty" nullable:"true" doc:"Instead of timeoutMs."`
+}
+
+// AwaitResponse has the result of a wait, or else the time for which the worker postpones the job.
+type AwaitResponse struct {
+	Entry      JournalEntry `json:"entry"`
+	PostponeMs int64        `json:"postponeMs,omitempty" doc:"Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end."`
+	Canceled   bool         `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+}
+
+// ReopenRequest names a wait whose failure the job's function has not handled.
+type ReopenRequest struct {
+	JobLease
+	Kind   string `json:"kind" enum:"signal_wait,child_wait"`
+	Name   string `json:"name" example:"approved"`
+	Number int32  `json:"number,omitempty" minimum:"0"`
+}
+
+// JobAwaiting is the wait that a job has begun and not yet seen end.
+type JobAwaiting struct {
+	Kind  string     `json:"kind" doc:"One of sleep, signal_wait and child_wait." example:"signal_wait"`
+	Name  string     `json:"name" example:"approved"`
+	Until *time.Time `json:"until,omitempty" doc:"When the sleep ends, or the wait times out."`
+}
