@@ -317,6 +317,79 @@ components:
         - dlq
         - noop
       type: object
+    AwaitRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        kind:
+          enum:
+            - sleep
+            - signal_wait
+            - child_wait
+          type: string
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        name:
+          description: The name of the sleep, signal or spawn.
+          examples:
+            - approved
+          type: string
+        number:
+          description: How often the job's function has already waited for this signal or these children.
+          format: int32
+          minimum: 0
+          type: integer
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        timeoutMs:
+          description: The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts.
+          format: int64
+          minimum: 0
+          type:
+            - integer
+            - "null"
+        until:
+          description: Instead of timeoutMs.
+          format: date-time
+          type:
+            - string
+            - "null"
+      required:
+        - kind
+        - name
+        - partitionId
+        - offset
+        - leaseId
+      type: object
+    AwaitResponse:
+      properties:
+        canceled:
+          description: Whether the job has been canceled.
+          type: boolean
+        entry:
+          $ref: "#/components/schemas/JournalEntry"
+        postponeMs:
+          description: Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
+          format: int64
+          type: integer
+      required:
+        - entry
+      type: object
     BrowsedMessage:
       properties:
         busStatus:
@@ -645,6 +718,73 @@ components:
         - safeTime
         - safeTimeDegraded
         - entries
+      type: object
+    Child:
+      properties:
+        error:
+          description: The beginning of the last error of a child that has failed, or the reason why its output is lost.
+          type: string
+        index:
+          description: Counts from 0 the children of the spawn, in the order in which they were enqueued.
+          format: int32
+          type: integer
+        output:
+          description: The output of a completed child, or null if it has returned none.
+        outputLost:
+          description: The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs.
+          type: boolean
+        reference:
+          description: Identifies the child in other calls.
+          type: string
+        state:
+          description: One of unfinished, completed, dead_letter, canceled and unknown, which means that it was deleted before it ended.
+          examples:
+            - completed
+          type: string
+      required:
+        - index
+        - reference
+        - state
+      type: object
+    ChildCounts:
+      properties:
+        completed:
+          format: int64
+          type: integer
+        failed:
+          description: Dead letters, and children that were canceled, have expired or have been deleted.
+          format: int64
+          type: integer
+        task:
+          description: The name of their queue.
+          examples:
+            - pages
+          type: string
+        total:
+          format: int64
+          type: integer
+        unfinished:
+          format: int64
+          type: integer
+      required:
+        - task
+        - total
+        - completed
+        - failed
+        - unfinished
+      type: object
+    ChildPage:
+      properties:
+        children:
+          description: In the order in which they were enqueued.
+          items:
+            $ref: "#/components/schemas/Child"
+          type: array
+        next:
+          description: Pass it as after for the next page.
+          type: string
+      required:
+        - children
       type: object
     ConfigureOptions:
       properties:
@@ -2853,6 +2993,25 @@ components:
         - limited
         - deadLetterId
       type: object
+    JobAwaiting:
+      properties:
+        kind:
+          description: One of sleep, signal_wait and child_wait.
+          examples:
+            - signal_wait
+          type: string
+        name:
+          examples:
+            - approved
+          type: string
+        until:
+          description: When the sleep ends, or the wait times out.
+          format: date-time
+          type: string
+      required:
+        - kind
+        - name
+      type: object
     JobCountStep:
       properties:
         counts:
@@ -2906,6 +3065,9 @@ components:
       type: object
     JobDetails:
       properties:
+        awaiting:
+          $ref: "#/components/schemas/JobAwaiting"
+          description: What an unfinished job with steps waits for.
         createdAt:
           description: When its message or timer was stored.
           format: date-time
@@ -2914,10 +3076,16 @@ components:
           description: The time of the last error of an unfinished job.
           format: date-time
           type: string
+        hasJournal:
+          description: Whether its journal has any entry, including a signal.
+          type: boolean
         maxAttempts:
           description: The attempts that it will have had if all remaining ones fail.
           format: int64
           type: integer
+        parent:
+          description: The reference of the job that has spawned it.
+          type: string
         postponed:
           description: Whether it is retrying because its handler has asked for a later time, and not because it has failed.
           type: boolean
@@ -3273,7 +3441,7 @@ components:
           description: The reference of the job that must finish first.
           type: string
         cause:
-          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
+          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
           examples:
             - no_worker
           type: string
@@ -3289,6 +3457,69 @@ components:
       required:
         - cause
         - text
+      type: object
+    JournalEntry:
+      properties:
+        children:
+          $ref: "#/components/schemas/ChildCounts"
+          description: Only for a spawn, and only when the journal is read by the job's reference.
+        createdAt:
+          description: When a step or signal was recorded, or when a wait or spawn began.
+          format: date-time
+          type: string
+        encrypted:
+          description: The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead.
+          type: boolean
+        endedAt:
+          description: When the end of a wait or spawn was recorded.
+          format: date-time
+          type: string
+        error:
+          description: The error of a failed step.
+          type: string
+        kind:
+          description: One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+          examples:
+            - step
+          type: string
+        name:
+          examples:
+            - charge
+          type: string
+        number:
+          description: Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+          format: int32
+          type: integer
+        state:
+          description: One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+          examples:
+            - completed
+          type: string
+        until:
+          description: When a sleep ends, or a wait times out.
+          format: date-time
+          type: string
+        value:
+          description: The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+      required:
+        - kind
+        - name
+        - number
+        - state
+        - createdAt
+      type: object
+    JournalPage:
+      properties:
+        entries:
+          description: In the order in which they were created.
+          items:
+            $ref: "#/components/schemas/JournalEntry"
+          type: array
+        next:
+          description: Pass it as after for the next page.
+          type: string
+      required:
+        - entries
       type: object
     KVDeleteRequest:
       properties:
@@ -4928,6 +5159,56 @@ components:
         - firstOffset
         - lastOffset
       type: object
+    OpenJournalRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        step:
+          description: Returns only the step with this name.
+          type:
+            - string
+            - "null"
+      required:
+        - partitionId
+        - offset
+        - leaseId
+      type: object
+    OpenJournalResponse:
+      properties:
+        canceled:
+          description: Whether the job has been canceled.
+          type: boolean
+        entries:
+          description: The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+          items:
+            $ref: "#/components/schemas/JournalEntry"
+          type: array
+        journalId:
+          description: A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+          type: string
+      required:
+        - journalId
+        - entries
+      type: object
     OutputRequest:
       properties:
         consumerGroup:
@@ -5724,6 +6005,9 @@ components:
         handling:
           description: "With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes."
           type: string
+        hasJournal:
+          description: The job has recorded a step, wait or spawn, so code without steps must not run it.
+          type: boolean
         headers:
           additionalProperties:
             type: string
@@ -7574,6 +7858,55 @@ components:
       type:
         - object
         - "null"
+    RecordResultRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        error:
+          description: Records that the step has failed for good, in place of a value.
+          type:
+            - string
+            - "null"
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        name:
+          examples:
+            - charge
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        value:
+          description: Any JSON value of at most 1 MiB; by default null.
+      required:
+        - name
+        - partitionId
+        - offset
+        - leaseId
+      type: object
+    RecordResultResponse:
+      properties:
+        canceled:
+          description: Whether the job has been canceled.
+          type: boolean
+        earlier:
+          $ref: "#/components/schemas/JournalEntry"
+          description: The entry that the step already had. It counts in place of this request.
+      type: object
     RedriveResponse:
       properties:
         busy:
@@ -7717,6 +8050,49 @@ components:
           type: integer
       required:
         - postponeMs
+      type: object
+    ReopenRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        kind:
+          enum:
+            - signal_wait
+            - child_wait
+          type: string
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        name:
+          examples:
+            - approved
+          type: string
+        number:
+          format: int32
+          minimum: 0
+          type: integer
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+      required:
+        - kind
+        - name
+        - partitionId
+        - offset
+        - leaseId
       type: object
     ReplayFailure:
       properties:
@@ -8933,6 +9309,28 @@ components:
         - maintenance_mode
         - pop_maintenance_mode
       type: object
+    SignalRequest:
+      additionalProperties: false
+      properties:
+        name:
+          examples:
+            - approved
+          maxLength: 255
+          minLength: 1
+          type: string
+        value:
+          description: Any JSON value of at most 1 MiB; by default null.
+      required:
+        - name
+      type: object
+    SignalResponse:
+      properties:
+        duplicate:
+          description: Whether the job already had a signal with this name, which it keeps.
+          type: boolean
+      required:
+        - duplicate
+      type: object
     SinkList:
       properties:
         sinks:
@@ -9035,6 +9433,73 @@ components:
         - lastError
         - lastErrorAt
         - safeTimeHeldBy
+      type: object
+    SpawnRequest:
+      properties:
+        consumerGroup:
+          description: Group that received the message.
+          examples:
+            - billing
+          maxLength: 255
+          type:
+            - string
+            - "null"
+        items:
+          description: "For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."
+          items: {}
+          type: array
+        jobs:
+          description: Leave out generated ids, because the request is safe to repeat without them.
+          items:
+            $ref: "#/components/schemas/NewJob"
+          maxItems: 1000
+          type: array
+        last:
+          description: Whether this chunk ends the spawn. It may be empty.
+          type: boolean
+        leaseId:
+          description: The value from the popped message.
+          type: string
+        name:
+          examples:
+            - pages
+          type: string
+        offset:
+          description: The value from the popped message.
+          format: int64
+          minimum: 0
+          type: integer
+        partitionId:
+          description: The value from the popped message.
+          examples:
+            - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+          type: string
+        position:
+          description: The number of items that this lease has sent in its earlier chunks.
+          format: int32
+          minimum: 0
+          type: integer
+        queue:
+          description: The queue of the children's task, which the caller has already defined.
+          examples:
+            - pages
+          maxLength: 255
+          minLength: 1
+          type: string
+      required:
+        - name
+        - queue
+        - position
+        - jobs
+        - partitionId
+        - offset
+        - leaseId
+      type: object
+    SpawnResponse:
+      properties:
+        canceled:
+          description: Whether the parent has been canceled.
+          type: boolean
       type: object
     StatsHistory:
       properties:
@@ -19536,6 +20001,275 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/{reference}/children:
+    get:
+      description: A child's result appears shortly after its end, and stays as long as the parent.
+      operationId: list-children
+      parameters:
+        - description: The reference of the parent.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference of the parent.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: The name of the spawn.
+          explode: false
+          in: query
+          name: name
+          required: true
+          schema:
+            description: The name of the spawn.
+            examples:
+              - pages
+            type: string
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            type: string
+        - description: Children in a page.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 1000
+            description: Children in a page.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+        - description: Lists only those that have ended without completing.
+          explode: false
+          in: query
+          name: failed
+          schema:
+            description: Lists only those that have ended without completing.
+            type: boolean
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                children:
+                  - index: 0
+                    reference: cGFnZXMfRGVmYXVsdC0wH3BhZ2UtMR8xNw
+                    state: completed
+                    output:
+                      words: 412
+              schema:
+                $ref: "#/components/schemas/ChildPage"
+          description: A page of children.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the children of a job
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/jobs/{reference}/journal:
+    get:
+      description: The journal follows a job through redrives, and is deleted with it.
+      operationId: get-journal
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            type: string
+        - description: Entries in a page. It also has those that were created at the same time as its last.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 1000
+            description: Entries in a page. It also has those that were created at the same time as its last.
+            format: int32
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                entries:
+                  - kind: step
+                    name: charge
+                    number: 0
+                    state: completed
+                    value:
+                      receipt: 4711
+                    createdAt: "2026-01-15T09:30:00Z"
+              schema:
+                $ref: "#/components/schemas/JournalPage"
+          description: A page of entries.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: List the steps, waits, signals and spawns of a job
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/jobs/{reference}/retry:
     post:
       description: Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -19666,6 +20400,780 @@ paths:
       security:
         - token: []
       summary: End the back-off of a job
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/jobs/{reference}/signals:
+    post:
+      description: The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+      operationId: signal-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              name: approved
+              value:
+                by: accounting
+            schema:
+              $ref: "#/components/schemas/SignalRequest"
+        description: The signal.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                duplicate: false
+              schema:
+                $ref: "#/components/schemas/SignalResponse"
+          description: The job has the signal.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Send a signal to a job
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/await:
+    post:
+      description: It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+      operationId: await-entry
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              kind: signal_wait
+              name: approved
+              timeoutMs: 3600000
+            schema:
+              $ref: "#/components/schemas/AwaitRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                entry:
+                  kind: signal_wait
+                  name: approved
+                  number: 0
+                  state: waiting
+                  createdAt: "2026-01-15T09:30:00Z"
+                postponeMs: 3600000
+              schema:
+                $ref: "#/components/schemas/AwaitResponse"
+          description: The wait.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Wait for a time, a signal or children
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/open:
+    post:
+      description: A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+      operationId: open-journal
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+            schema:
+              $ref: "#/components/schemas/OpenJournalRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                journalId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+                entries:
+                  - kind: step
+                    name: charge
+                    number: 0
+                    state: completed
+                    value:
+                      receipt: 4711
+                    createdAt: "2026-01-15T09:30:00Z"
+              schema:
+                $ref: "#/components/schemas/OpenJournalResponse"
+          description: The journal.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Get the entries that a job replays
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/record:
+    post:
+      description: The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+      operationId: record-result
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              name: charge
+              value:
+                receipt: 4711
+            schema:
+              $ref: "#/components/schemas/RecordResultRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                earlier:
+                  kind: step
+                  name: charge
+                  number: 0
+                  state: completed
+                  value:
+                    receipt: 4711
+                  createdAt: "2026-01-15T09:30:00Z"
+              schema:
+                $ref: "#/components/schemas/RecordResultResponse"
+          description: The step has a result.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Record the result of a step
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/reopen:
+    post:
+      description: A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+      operationId: reopen-entry
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              kind: child_wait
+              name: pages
+            schema:
+              $ref: "#/components/schemas/ReopenRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "204":
+          description: No Content
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Let a redrive repeat a failed wait
+      tags:
+        - jobs
+      x-access-level: read-write
+  /api/v1/journal/spawn:
+    post:
+      description: If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+      operationId: spawn-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              partitionId: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+              offset: 1090
+              leaseId: 01890a5d-ac96-7000-8000-7d9f3b1e4a52
+              name: pages
+              queue: pages
+              position: 0
+              last: true
+              jobs:
+                - payload:
+                    page: 1
+            schema:
+              $ref: "#/components/schemas/SpawnRequest"
+        description: The leased job, and what its function has called.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example: {}
+              schema:
+                $ref: "#/components/schemas/SpawnResponse"
+          description: Each item has its child.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Enqueue children of a job
       tags:
         - jobs
       x-access-level: read-write

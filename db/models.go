@@ -670,6 +670,7 @@ type PopRowV2 struct {
 	Handling           *string
 	DueInSeconds       *float64
 	LastAttemptTo      *int64
+	Journaled          []int64
 }
 
 // One delivered message, for psql and applications.
@@ -1039,7 +1040,7 @@ type SinkWindowRow struct {
 	Rewound     bool
 }
 
-// Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. handling is singly if a batch handler should get the messages one at a time, and alone if the message should run while no other does. due_in_seconds is NULL unless the messages are unordered; none of the partition's open messages is then due earlier. With log_claim_v1's p_unordered_batch of 1, lease_id is that of the first message of a run. On the queue of a task, the messages up to the offset last_attempt_to have no retry left.
+// Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k = offset - segment_base, its id is message_ids[k], or id_base + k if that array is NULL. Both count from 0. lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. handling is singly if a batch handler should get the messages one at a time, and alone if the message should run while no other does. due_in_seconds is NULL unless the messages are unordered; none of the partition's open messages is then due earlier. With log_claim_v1's p_unordered_batch of 1, lease_id is that of the first message of a run. On the queue of a task, the messages up to the offset last_attempt_to have no retry left. The jobs at the offsets in journaled have recorded steps; only log_claim_v1 and log_pop_v2 set it.
 type SliceRow struct {
 	PartitionID     uuid.UUID
 	Partition       string
@@ -1064,6 +1065,7 @@ type SliceRow struct {
 	Handling        *string
 	DueInSeconds    *float64
 	LastAttemptTo   *int64
+	Journaled       []int64
 }
 
 // The result of replaying part of a spool file. replayed is false if the file was at a different position and nothing was stored. position is the current position. groups lists the zero-based push groups that stored messages, and frames the number stored by each.

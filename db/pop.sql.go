@@ -13,7 +13,7 @@ import (
 )
 
 const claim = `-- name: Claim :many
-SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to FROM queen.log_claim_v1(
+SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to, journaled FROM queen.log_claim_v1(
     p_queue => $1::text,
     p_consumer_group => $2::text,
     p_partition_ids => $3::uuid[],
@@ -93,6 +93,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 			&i.Handling,
 			&i.DueInSeconds,
 			&i.LastAttemptTo,
+			&i.Journaled,
 		); err != nil {
 			return nil, err
 		}
@@ -323,7 +324,7 @@ func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]P
 }
 
 const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
-SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to FROM queen.log_pop_discovery_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to, journaled FROM queen.log_pop_discovery_v2(
     p_namespace => $1::text,
     p_task => $2::text,
     p_consumer_group => $3::text,
@@ -405,6 +406,7 @@ func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) 
 			&i.Handling,
 			&i.DueInSeconds,
 			&i.LastAttemptTo,
+			&i.Journaled,
 		); err != nil {
 			return nil, err
 		}
@@ -593,7 +595,7 @@ func (q *Queries) PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([
 }
 
 const popV2 = `-- name: PopV2 :many
-SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to FROM queen.log_pop_v2(
+SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to, journaled FROM queen.log_pop_v2(
     p_queue => $1::text,
     p_partition => $2::text,
     p_consumer_group => $3::text,
@@ -675,6 +677,7 @@ func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error
 			&i.Handling,
 			&i.DueInSeconds,
 			&i.LastAttemptTo,
+			&i.Journaled,
 		); err != nil {
 			return nil, err
 		}

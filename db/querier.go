@@ -32,6 +32,8 @@ type Querier interface {
 	ApplyKVWithLimits(ctx context.Context, arg ApplyKVWithLimitsParams) (json.RawMessage, error)
 	// ApplyTimers schedules and cancels timers for a server. LockTimeoutMs 0 keeps the session's timeout.
 	ApplyTimers(ctx context.Context, arg ApplyTimersParams) ([]TimerResultRow, error)
+	// AwaitEntry begins a wait of a leased job, or records how it has ended.
+	AwaitEntry(ctx context.Context, arg AwaitEntryParams) ([]byte, error)
 	// CancelJob cancels a job for one group or for all, and returns its status.
 	CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, error)
 	// CancelJobsStep cancels the next jobs that match Filter, or only counts them.
@@ -43,6 +45,8 @@ type Querier interface {
 	CheckControls(ctx context.Context, arg CheckControlsParams) (float64, error)
 	// CheckControlsV2 returns how long the controls of a group refuse its pops.
 	CheckControlsV2(ctx context.Context, arg CheckControlsV2Params) (RefusalRow, error)
+	// CheckJobsStep wakes the jobs whose waits are over, and copies the results of children.
+	CheckJobsStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
 	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
@@ -197,6 +201,8 @@ type Querier interface {
 	GetJob(ctx context.Context, arg GetJobParams) (JobRow, error)
 	// GetJobV2 is GetJob with the times of the job, and the message that has replaced it.
 	GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, error)
+	// GetJournal returns a page of a job's journal.
+	GetJournal(ctx context.Context, arg GetJournalParams) ([]byte, error)
 	// GetKVBacklog counts the expired keys that have not been deleted yet.
 	GetKVBacklog(ctx context.Context) (KVBacklogRow, error)
 	// GetKVPage returns a page of the keys of a namespace.
@@ -340,6 +346,8 @@ type Querier interface {
 	ListChanges(ctx context.Context, arg ListChangesParams) (ChangesRow, error)
 	// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
 	ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error)
+	// ListChildren returns a page of the children of a spawn.
+	ListChildren(ctx context.Context, arg ListChildrenParams) ([]byte, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
@@ -475,6 +483,8 @@ type Querier interface {
 	NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
 	// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
 	NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error)
+	// OpenJournal returns the entries that a leased job replays, or only one step.
+	OpenJournal(ctx context.Context, arg OpenJournalParams) ([]byte, error)
 	// PartitionsChanged returns all partitions, or those written since a given time. The first row has the safe
 	// time.
 	PartitionsChanged(ctx context.Context, arg PartitionsChangedParams) ([]ChangedRow, error)
@@ -539,6 +549,8 @@ type Querier interface {
 	ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error)
 	// ReclaimStep removes the rows of deleted queues.
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
+	// RecordResult records a step of a leased job in the caller's transaction, and reports whether the job has been canceled.
+	RecordResult(ctx context.Context, arg RecordResultParams) (bool, error)
 	// RecordTrace records a trace event for a message and returns the trace id.
 	RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error)
 	// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
@@ -571,6 +583,8 @@ type Querier interface {
 	RemoveWorker(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) (bool, error)
 	// RenewTask extends a task claim, or returns false if the claim was lost or the task was paused.
 	RenewTask(ctx context.Context, task string, fence int64) (bool, error)
+	// ReopenEntry lets a leased job repeat a wait that has failed.
+	ReopenEntry(ctx context.Context, arg ReopenEntryParams) error
 	// RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
 	// find, and repairs that.
 	RepairSearchesStep(ctx context.Context) (StepRow, error)
@@ -657,6 +671,8 @@ type Querier interface {
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
+	// SignalJob sends a signal to a job, and reports whether it is a duplicate.
+	SignalJob(ctx context.Context, arg SignalJobParams) (bool, error)
 	// SinkClaim claims a sink's task for a queue, or returns no row.
 	SinkClaim(ctx context.Context, arg SinkClaimParams) ([]TaskClaimRow, error)
 	// SinkCommit moves the pointer to the end of a window.
@@ -678,10 +694,14 @@ type Querier interface {
 	SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error)
 	// SinkRelease releases a sink's task and records the outcome.
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
+	// SpawnJobs enqueues a chunk of a leased job's children for a server.
+	SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, error)
 	// StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
 	StoreJobs(ctx context.Context, arg StoreJobsParams) ([]EnqueuedJob, error)
 	// StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
 	StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error)
+	// StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
+	StoreResult(ctx context.Context, arg StoreResultParams) ([]byte, error)
 	// StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
 	StoreSchedule(ctx context.Context, arg StoreScheduleParams) (ScheduleRow, error)
 	// StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,

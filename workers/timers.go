@@ -3,6 +3,7 @@ package workers
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -17,8 +18,11 @@ type TimerConfig struct {
 	BackoffMin, BackoffMax time.Duration // the delay between attempts doubles from the first to the second
 }
 
-// Timers returns the loop that fires due timers and schedules. Any number of servers may run it. observe, if not nil,
-// receives the results of each step after its commit; a server passes its TimersFired method.
+// checkBatch is the number of children, and of other jobs with steps, that one transaction checks.
+const checkBatch = 200
+
+// Timers returns the loop that fires due timers and schedules, and wakes the jobs whose signal has arrived or whose children
+// have ended. Any number of servers may run it. observe, if not nil, receives the results of each step after its commit; a server passes its TimersFired method.
 func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log *slog.Logger) *Loop {
 	args := db.FireTimersStepParams{
 		MaxRows: int32(cmp.Or(cfg.BatchSize, 1000)), MaxAttempts: int32(cmp.Or(cfg.MaxAttempts, 5)),
@@ -39,7 +43,9 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		if observe != nil {
 			observe(rows)
 		}
-		return step, err
+		checks, checkErr := q.CheckJobsStep(ctx, checkBatch)
+		step.Done = step.Done && checks.Done
+		return step, errors.Join(err, checkErr)
 	})
 	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
 	loop.restUntil = func(ctx context.Context, _ run) time.Time {

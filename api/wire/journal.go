@@ -12,6 +12,7 @@ type JournalEntry struct {
 	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
 	State     string          `json:"state" doc:"One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
 	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed."`
+	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead."`
 	Error     *string         `json:"error,omitempty" doc:"The error of a failed step."`
 	CreatedAt time.Time       `json:"createdAt" doc:"When a step or signal was recorded, or when a wait or spawn began."`
 	EndedAt   *time.Time      `json:"endedAt,omitempty" doc:"When the end of a wait or spawn was recorded."`
@@ -40,6 +41,7 @@ type Child struct {
 	Reference  string          `json:"reference" doc:"Identifies the child in other calls."`
 	State      string          `json:"state" doc:"One of unfinished, completed, dead_letter, canceled and unknown, which means that it was deleted before it ended." example:"completed"`
 	Output     json.RawMessage `json:"output,omitempty" doc:"The output of a completed child, or null if it has returned none."`
+	Encrypted  bool            `json:"encrypted,omitempty" hidden:"true"` // only in SQL, which cannot decrypt the output
 	OutputLost bool            `json:"outputLost,omitempty" doc:"The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs."`
 	Error      *string         `json:"error,omitempty" doc:"The beginning of the last error of a child that has failed, or the reason why its output is lost."`
 }

@@ -51,6 +51,6 @@ func SliceOf(row *db.PopRowV2) db.SliceRow {
 		CreatedAt: *row.CreatedAt, IDBase: *row.IDBase, SegmentBase: *row.SegmentBase, MessageIds: row.MessageIds,
 		FirstOffset: *row.FirstOffset, LastOffset: *row.LastOffset, Payloads: row.Payloads, TransactionIds: row.TransactionIds,
 		Keys: row.Keys, TraceIds: row.TraceIds, ProducerSubs: row.ProducerSubs, Offsets: row.Offsets, Headers: row.Headers,
-		Handling: row.Handling, LastAttemptTo: row.LastAttemptTo,
+		Handling: row.Handling, LastAttemptTo: row.LastAttemptTo, Journaled: row.Journaled,
 	}
 }

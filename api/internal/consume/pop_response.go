@@ -2,6 +2,7 @@ package consume
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -129,6 +130,9 @@ func appendSlice(out []byte, row *db.SliceRow, group, scratch []byte, comma bool
 		}
 		if row.LastAttemptTo != nil && OffsetOf(row, i) <= *row.LastAttemptTo {
 			out = append(out, `,"lastAttempt":true`...)
+		}
+		if slices.Contains(row.Journaled, OffsetOf(row, i)) {
+			out = append(out, `,"hasJournal":true`...)
 		}
 		out = append(out, tail...)
 		out = append(strconv.AppendInt(out, OffsetOf(row, i), 10), '}')

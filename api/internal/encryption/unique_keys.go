@@ -70,14 +70,19 @@ func (h *KeyHasher) read(ctx context.Context, keys []string) (state keyHashing, 
 	return state, err
 }
 
+// Hash returns the keyed hash of a text.
+func (h *KeyHasher) Hash(text string) string {
+	mac := hmac.New(sha256.New, []byte(h.secret))
+	mac.Write([]byte(text))
+	return hashPrefix + hex.EncodeToString(mac.Sum(nil))
+}
+
 // forms returns the form of a key for new jobs, and the other one, which an earlier job may hold.
 func (h *KeyHasher) forms(key string) (current, other string) {
 	if strings.HasPrefix(key, hashPrefix) { // it was read from a job or an exported schedule
 		return key, key
 	}
-	mac := hmac.New(sha256.New, []byte(h.secret))
-	mac.Write([]byte(key))
-	hashed := hashPrefix + hex.EncodeToString(mac.Sum(nil))
+	hashed := h.Hash(key)
 	if h.state.OlderServers || slices.Contains(h.state.Declared, key) {
 		return key, hashed
 	}

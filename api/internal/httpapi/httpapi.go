@@ -134,6 +134,8 @@ func resources(b *base, d Deps) []resource {
 		&jobSearchHandler{b, d.Keyring, d.Waiting, d.Notifier},
 		&jobQueryHandler{b, d.Keyring},
 		&jobWorkerHandler{b, d.Keyring},
+		&journalHandler{b, d.Keyring},
+		&journalWorkerHandler{&journalHandler{b, d.Keyring}, d.Committer},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},
 		&statsHandler{b, semaphore.NewWeighted(1)},

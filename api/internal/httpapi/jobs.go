@@ -3,7 +3,6 @@ package httpapi
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"net/http"
 
@@ -137,8 +136,8 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 	if invalid := checkName("consumerGroup", in.ConsumerGroup); invalid != nil {
 		return nil, invalid
 	}
-	if _, err := base64.RawURLEncoding.DecodeString(in.Reference); err != nil {
-		return nil, wire.BadField("reference", "is not one that a push has returned")
+	if _, err := checkReference(in.Reference); err != nil {
+		return nil, err
 	}
 	tenant := auth.Tenant(ctx)
 	var row db.JobRowV2

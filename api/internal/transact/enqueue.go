@@ -31,14 +31,11 @@ func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wi
 		return nil, err
 	}
 	var rows []db.EnqueuedJobV2
-	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) (err error) {
-		sent := jobs
-		if encrypted[queue.Queue] {
-			if sent, err = c.withHashedKeys(ctx, queue, jobs); err != nil {
-				return err
-			}
+	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
+		args, err := c.jobArguments(ctx, queue, jobs, subject, encrypted[queue.Queue])
+		if err != nil {
+			return err
 		}
-		args := c.jobArguments(queue, sent, subject, encrypted[queue.Queue])
 		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
 			args.LockTimeoutMs, args.ApplyDefinition = lockTimeoutMs, applyDefinition
 			rows, err = db.New(connect.UTF8(conn)).StoreJobsV2(ctx, args)
@@ -126,8 +123,13 @@ func checkJob(job wire.NewJob) (member, reason string) {
 	return "headers", reason
 }
 
-func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) db.StoreJobsV2Params {
-	args := db.StoreJobsV2Params{
+func (c *Committer) jobArguments(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) (args db.StoreJobsV2Params, err error) {
+	if encrypted {
+		if jobs, err = c.withHashedKeys(ctx, queue, jobs); err != nil {
+			return args, err
+		}
+	}
+	args = db.StoreJobsV2Params{
 		Queue: queue.Queue, Payloads: make([]string, len(jobs)), Sealed: encrypted, ProducerSub: subject, TenantID: queue.Tenant,
 	}
 	options := make([]wire.NewJob, len(jobs))
@@ -140,5 +142,5 @@ func (c *Committer) jobArguments(queue ident.QueueKey, jobs []wire.NewJob, subje
 		options[i] = job
 	}
 	args.Options, _ = json.Marshal(options) // the times have been decoded from JSON, so they can be encoded
-	return args
+	return args, nil
 }

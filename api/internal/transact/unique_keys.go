@@ -21,8 +21,8 @@ import (
 const maxComparedValues = 1_000_000
 
 // checkComparable applies the limits of queen._payload_key to a valid payload whose key the server computes. The payloads
-// of a call share excessDigits.
-func checkComparable(field string, payload []byte, excessDigits *int64) error {
+// of a call share excessDigits. remedy is the option that takes the place of such a key.
+func checkComparable(field string, payload []byte, excessDigits *int64, remedy string) error {
 	decoder := jsontext.NewDecoder(bytes.NewBuffer(payload), jsontext.AllowDuplicateNames(true))
 	var commas, numbers, digits int64
 	for at := int64(0); commas < maxComparedValues; at = decoder.InputOffset() {
@@ -43,7 +43,7 @@ func checkComparable(field string, payload []byte, excessDigits *int64) error {
 	if commas < maxComparedValues && *excessDigits <= 16<<20 {
 		return nil
 	}
-	refusal := wire.NewError(http.StatusRequestEntityTooLarge, "", field+" has too many values or digits to be compared with others; give a uniqueKey")
+	refusal := wire.NewError(http.StatusRequestEntityTooLarge, "", field+" has too many values or digits to be compared with others; give a "+remedy)
 	refusal.Invalid = field
 	return refusal
 }
@@ -69,7 +69,7 @@ func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jo
 			}
 			jobs[i].UniqueKey = new(*job.UniqueKey)
 		case job.Unique:
-			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload, &excessDigits); err != nil {
+			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload, &excessDigits, "uniqueKey"); err != nil {
 				return nil, err
 			}
 			jobs[i].UniqueKey = new(payloadKey(string(job.Payload)))

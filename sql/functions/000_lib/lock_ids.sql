@@ -10,6 +10,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'times' THEN 737004
         WHEN 'first_hint' THEN 737005
         WHEN 'second_hint' THEN 737006
+        WHEN 'job_checks' THEN 737007
     END::bigint
 $$;
 

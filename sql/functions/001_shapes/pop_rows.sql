@@ -23,7 +23,8 @@ SELECT
     NULL::text[] AS headers,
     NULL::text AS handling,
     NULL::double precision AS due_in_seconds,
-    NULL::bigint AS last_attempt_to
+    NULL::bigint AS last_attempt_to,
+    NULL::bigint[] AS journaled
 WHERE false;
 COMMENT ON VIEW queen.slice_row IS
 'Delivered messages of one segment. Message i has the offset first_offset + i, or offsets[i] after compaction. With k '
@@ -32,7 +33,8 @@ COMMENT ON VIEW queen.slice_row IS
 'handling is singly if a batch handler should get the messages one at a time, and alone if the message should run '
 'while no other does. due_in_seconds is NULL unless the messages are unordered; none of the partition''s open messages '
 'is then due earlier. With log_claim_v1''s p_unordered_batch of 1, lease_id is that of the first message of a run. '
-'On the queue of a task, the messages up to the offset last_attempt_to have no retry left.';
+'On the queue of a task, the messages up to the offset last_attempt_to have no retry left. The jobs at the offsets in '
+'journaled have recorded steps; only log_claim_v1 and log_pop_v2 set it.';
 
 CREATE OR REPLACE VIEW queen.subscription_row AS
 SELECT
@@ -83,7 +85,8 @@ SELECT
     NULL::boolean AS by_priority,      -- _pop_by_priority has chosen the priority
     NULL::uuid[] AS excluded,          -- the ready partitions of a lower one
     NULL::boolean AS records_completions, -- set by _load_queue
-    NULL::integer AS retry_limit       -- set by _load_queue, only for the queue of a task
+    NULL::integer AS retry_limit,      -- set by _load_queue, only for the queue of a task
+    NULL::boolean AS has_journals      -- set by _load_queue
 WHERE false;
 
 -- A range of offsets that a pop is about to deliver from one partition. Only an unordered partition can have several.

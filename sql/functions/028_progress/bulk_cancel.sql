@@ -55,6 +55,7 @@ BEGIN
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
     SELECT u.partition_id, o.at, u.queue_id, coalesce(u.consumer_group, ''), p_at FROM unnest(p_runs) u, queen._each_offset(u.offsets) o
     ON CONFLICT DO NOTHING;
+    PERFORM queen._alert_watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) FROM unnest(p_runs) u;
     WITH RECURSIVE origins (partition_id, at, consumer_group) AS (
         SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM unnest(p_runs) u CROSS JOIN LATERAL (
             SELECT * FROM queen.log_redrives y

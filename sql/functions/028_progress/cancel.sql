@@ -25,6 +25,7 @@ DECLARE
     r_message queen.log_open_messages;
     v_passed boolean;
 BEGIN
+    PERFORM queen._alert_watchers(r.partition_id, r."offset", r."offset");
     FOR c IN
         SELECT * FROM queen.log_consumers x
         WHERE x.partition_id = r.partition_id AND queen._matches_group(x.consumer_group, nullif(r.consumer_group, ''))

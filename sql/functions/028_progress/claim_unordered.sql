@@ -91,7 +91,8 @@ BEGIN
             r_segment.created_at, r_segment.id_base, r_segment.base_offset, r_segment.message_ids, v_offset, v_end, v_payloads,
             r_segment.transaction_ids[v_lo : v_hi], r_segment.keys[v_lo : v_hi], r_segment.trace_ids[v_lo : v_hi],
             r_segment.producer_subs[v_lo : v_hi], r_segment.offsets, r_segment.headers[v_lo : v_hi], NULL /* handling */,
-            date_part('epoch', v_next_due - v_now), CASE WHEN r_pop.retry_limit <= 0 THEN v_last END)::queen.slice_row, v_slices);
+            date_part('epoch', v_next_due - v_now), CASE WHEN r_pop.retry_limit <= 0 THEN v_last END, NULL /* journaled */
+        )::queen.slice_row, v_slices);
         EXIT WHEN v_offset = v_first;
         v_end := v_offset - 1;
     END LOOP;

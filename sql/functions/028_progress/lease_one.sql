@@ -20,7 +20,8 @@ BEGIN
            s.base_offset, s.message_ids, v_offset AS first_offset, v_offset AS last_offset,
            CASE WHEN s.offsets IS NULL AND s.only_group IS NULL AND s.end_offset >= v_offset THEN s.payloads END,
            s.transaction_ids, s.keys, s.trace_ids::text[], s.producer_subs, s.offsets, s.headers, NULL AS handling,
-           NULL::double precision AS due_in_seconds, CASE WHEN r_pop.retry_limit <= 0 THEN v_offset END AS last_attempt_to
+           NULL::double precision AS due_in_seconds, CASE WHEN r_pop.retry_limit <= 0 THEN v_offset END AS last_attempt_to,
+           NULL::bigint[] AS journaled
     INTO r
     FROM queen.log_segments s
     WHERE s.partition_id = r_batch.partition_id AND s.base_offset BETWEEN r_batch.log_start AND v_offset

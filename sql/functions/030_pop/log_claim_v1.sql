@@ -63,6 +63,9 @@ BEGIN
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
     FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at), '{}') LOOP
+        IF r_pop.has_journals THEN
+            r_slice.journaled := queen._journaled_offsets(r_slice);
+        END IF;
         RETURN NEXT r_slice;
     END LOOP;
 END $$;

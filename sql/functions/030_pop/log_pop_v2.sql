@@ -32,6 +32,11 @@ DECLARE
         p_queue, p_partition IS NOT NULL, p_conflation, p_waited_ms);
     v_slices queen.slice_row[] := queen._pop(r_pop, queen._partition_list(r_pop.queue_id, p_partition));
 BEGIN
+    IF r_pop.has_journals THEN
+        FOR i IN 1..coalesce(cardinality(v_slices), 0) LOOP
+            v_slices[i].journaled := queen._journaled_offsets(v_slices[i]);
+        END LOOP;
+    END IF;
     RETURN QUERY
     SELECT coalesce(r_pop.conflates, p_conflation, false), (r_pop.conflates <> (p_conflation IS TRUE)) IS TRUE, s.*
     FROM (SELECT) one LEFT JOIN unnest(v_slices) s ON true;

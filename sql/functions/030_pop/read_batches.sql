@@ -27,7 +27,7 @@ BEGIN
            CASE WHEN r_pop.retry_limit <= 0 THEN b.last_offset
                 WHEN b.attempt > r_pop.retry_limit THEN CASE
                     WHEN queen._failures(b.partition_id, r_pop.consumer_group, b.first_offset) >= r_pop.retry_limit
-                    THEN b.first_offset END END AS last_attempt_to
+                    THEN b.first_offset END END AS last_attempt_to, NULL::bigint[] AS journaled
     FROM (
         SELECT u.partition_id, u.partition, u.log_start, u.head_offset, u.first_offset, u.last_offset, u.committed,
                u.skipped, u.handling,

@@ -40,7 +40,7 @@ BEGIN
                            ELSE r.partition END,
                        t.transaction_id, q.spread_partitions, q.numbered_partitions, queen._message_key(t.headers),
                        t.headers, CASE WHEN NOT q.ordered THEN r.queue END) AS name,
-                   array_agg(t.ctid) AS timers
+                   array_agg(t.ctid) AS timers, array_agg(t.message_id) AS message_ids, array_agg(t.partition) AS partitions
             FROM queen.log_timers t
             LEFT JOIN queen._named_queue(r.tenant_id, r.queue) q ON true
             WHERE t.ctid = ANY (v_exhausted)
@@ -63,7 +63,8 @@ BEGIN
                 RETURNING l AS letter
             )
             SELECT array_agg(f.letter) INTO v_letters FROM filed f;
-            PERFORM queen._notify_failure(l) FROM unnest(v_letters) l;
+            PERFORM queen._notify_failure(l), queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, h.partition, l.transaction_id), l)
+            FROM unnest(v_letters) l JOIN unnest(r_target.message_ids, r_target.partitions) h (message_id, partition) USING (message_id);
             PERFORM queen._record_task_event(v_letters[1].queue_id, 'dead_letter', cardinality(v_letters));
         END LOOP;
     EXCEPTION WHEN OTHERS THEN

@@ -1,7 +1,7 @@
 /*
- * Tells a server how long it can wait before it calls log_fire_timers_step_v1, unless a change is announced.
+ * Tells a server how long it can wait before it calls log_fire_timers_step_v1 and log_check_jobs_step_v1, unless a change is announced.
  *
- * Bounds:    three index lookups.
+ * Bounds:    five index lookups.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_seconds_until_timer_v1() RETURNS double precision
@@ -17,7 +17,7 @@ BEGIN
             (SELECT t.fire_at FROM queen.log_timers t ORDER BY t.fire_at LIMIT 1),
             (SELECT s.fire_at FROM queen.schedules s WHERE s.fire_at IS NOT NULL ORDER BY s.fire_at LIMIT 1));
     END IF;
-    RETURN date_part('epoch', coalesce(v_first, 'infinity')) - date_part('epoch', clock_timestamp());
+    RETURN date_part('epoch', least(v_first, queen._next_check_at(), 'infinity')) - date_part('epoch', clock_timestamp());
 END $$;
 COMMENT ON FUNCTION queen.log_seconds_until_timer_v1() IS
-'Returns the seconds until the first timer or schedule of any tenant is due, or infinity if none will fire.';
+'Returns the seconds until the first timer, schedule or check of a job of any tenant is due, or infinity if there is none.';

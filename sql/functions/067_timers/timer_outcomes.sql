@@ -50,6 +50,8 @@ BEGIN
     WHERE (SELECT p.log_start <= v_offsets[a.item] OR queen._job_goes_on(p.id, v_offsets[a.item])
            FROM queen.log_partitions p WHERE p.id = v_ids[a.item])
     ON CONFLICT DO NOTHING;
+    PERFORM queen._follow_fired(array_agg(f.job_hash), array_agg(v_ids[f.item]), array_agg(v_offsets[f.item]))
+    FROM (SELECT DISTINCT a.job_hash, a.item FROM unnest(p_arrivals) a WHERE p_state = 'fired' AND v_offsets[a.item] IS NOT NULL) f;
 END $$;
 
 -- Returns how long after its time a canceled timer is remembered: a week, or as long as its queue keeps finished jobs.
@@ -69,6 +71,7 @@ BEGIN
         greatest(r.deliver_at, clock_timestamp()) + queen._canceled_timer_retention(r.tenant_id, r.queue)
     FROM unnest(queen._timer_times(r)) t (at)
     ON CONFLICT DO NOTHING;
+    PERFORM queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), NULL);
     PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;
 END $$;
 

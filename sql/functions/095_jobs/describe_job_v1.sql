@@ -16,9 +16,12 @@ DECLARE
     d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = j.dead_letter_id);
     v_runs boolean := j.state IN ('running', 'canceling');
     c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying' THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
+    r_journal queen.job_journal := CASE WHEN j.state <> 'unknown' THEN queen._signal_place(v_tenant, j) END;
+    w queen.job_journal := queen._awaiting(j);
     r_message record;
 BEGIN
-    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload INTO r_message
+    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload, s.headers[queen._frame_position(s, j."offset")] AS headers
+    INTO r_message
     FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
     RETURN json_strip_nulls(json_build_object(
         'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END, j.queue),
@@ -26,12 +29,18 @@ BEGIN
         'postponed', j.state = 'retrying' AND queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, statement_timestamp()),
         'failedAt', queen._utc_ms(CASE WHEN j.last_error = c.last_error THEN c.last_error_at END),
         'stack', coalesce(d.stack, CASE WHEN j.last_error <> 'the lease expired' THEN c.last_stack END),
+        'hasJournal', (
+            SELECT true FROM queen.job_journal e
+            WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset" AND (e."offset" <> -1 OR e.number = r_journal.number) LIMIT 1),
+        'awaiting', CASE WHEN w.kind IS NOT NULL
+            THEN json_build_object('kind', w.kind, 'name', w.name, 'until', CASE WHEN w.until IS NOT NULL THEN queen._utc_ms(w.until) END) END,
+        'parent', coalesce(r_message.headers, t.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
         'maxAttempts', greatest(j.attempts, q.retry_limit::bigint + 1 + greatest(j.attempts - c.batch_retry_count - v_runs::integer, 0))));
 END $$;
 COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS
-'Returns the task of a job, when it was enqueued, how many attempts it can have, whether it is postponed, and the time and '
-'stack trace of its last failure.';
+'Returns the task of a job, when it was enqueued, how many attempts it can have, whether it is postponed, the time and '
+'stack trace of its last failure, whether it has a journal, what it waits for, and its parent.';
 
 -- Returns what has the lease, attempts and last error of an unfinished job; see _cursor_at.
 CREATE OR REPLACE FUNCTION queen._job_delivery(p_partition_id uuid, p_group text, p_offset bigint) RETURNS queen.log_consumers

@@ -31,7 +31,10 @@ BEGIN
         RETURN queen._job_wait('behind', 'It was running during several crashes, and cannot run beside another job that was. '
             'It waits for that job or for another worker, and is tried again at %s.', j.run_at);
     ELSIF j.run_at IS NOT NULL THEN
-        RETURN queen._job_wait('backoff', 'It waits until %s for its next attempt.', j.run_at);
+        r := queen._explain_awaiting(j);
+        RETURN CASE WHEN r.cause IS NOT NULL AND (
+            SELECT queen._is_postponed(j.run_at, x.lease_acquired_at, x.last_error_at, v_now) FROM queen._cursor_at(c, j."offset") x) THEN r
+            ELSE queen._job_wait('backoff', 'It waits until %s for its next attempt.', j.run_at) END;
     END IF;
     r_ahead := queen._job_ahead(j, q, c);
     IF r_ahead.run_at IS NULL AND v_group = v_task_group AND NOT queen._task_has_worker(q, v_group, v_popped_at) THEN

@@ -34,15 +34,17 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Returns the lowest offset from p_from to p_to that a group has finished since p_before, or NULL. Only the queue of a
- * task keeps its jobs for a time after their end; the others count from the push.
+ * Returns the lowest offset from p_from to p_to that a group has finished since p_before, or whose result a check has yet to
+ * read, or NULL. Only the queue of a task keeps its jobs for a time after their end; the others count from the push.
  *
  * Bounds:    the outcomes in the range.
  */
 CREATE OR REPLACE FUNCTION queen._first_recently_ended(p_partition_id uuid, p_from bigint, p_to bigint, p_before timestamptz)
 RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT min(greatest(o.first_offset, p_from))
+    SELECT least(min(greatest(o.first_offset, p_from)), (
+        SELECT w.watched_offset FROM queen.job_checks w
+        WHERE w.watched_id = p_partition_id AND w.watched_offset BETWEEN p_from AND p_to AND isfinite(w.due_at) ORDER BY w.watched_offset LIMIT 1))
     FROM queen.log_consumers c
     CROSS JOIN LATERAL (
         SELECT coalesce(x.first_offset, x."offset") AS first_offset, x.finished_at FROM queen.log_outcomes x

@@ -50,7 +50,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._examine_segments(r_part queen.log_partitions, p_upto bigint, p_before timestamptz, p_max_rows integer)
 RETURNS TABLE (base_offset bigint, end_offset bigint, frames integer, bytes bigint, created_at timestamptz, needed_at timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT s.*, CASE WHEN s.end_offset > p_upto THEN clock_timestamp() WHEN s.frames > 0 THEN (
+    SELECT s.*, CASE WHEN s.end_offset > p_upto OR EXISTS (SELECT FROM queen._watchers(r_part.id, s.base_offset, s.end_offset))
+        THEN clock_timestamp() WHEN s.frames > 0 THEN (
         SELECT max(coalesce((
             SELECT clock_timestamp() FROM queen.log_open_messages m
             WHERE m.partition_id = r_part.id AND m.consumer_group = c.consumer_group AND m."offset" BETWEEN s.base_offset AND s.end_offset

@@ -67,7 +67,7 @@ BEGIN
             EXIT WHEN v_done;
         END LOOP;
     END LOOP;
-    FOREACH v_function IN ARRAY ARRAY['log_settle_heads_step_v1', 'log_fold_partition_events_step_v1',
+    FOREACH v_function IN ARRAY ARRAY['log_check_jobs_step_v1', 'log_settle_heads_step_v1', 'log_fold_partition_events_step_v1',
         'log_purge_dead_letters_step_v1', 'log_expire_kv_step_v1', 'log_refresh_kv_usage_step_v1',
         'log_index_times_step_v1',
         'log_reclaim_step_v1', 'log_expire_stream_state_step_v1', 'log_advance_compaction_step_v1'] LOOP

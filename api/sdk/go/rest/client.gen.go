@@ -18,6 +18,27 @@ import (
 	openapi_types "github.com/oapi-codegen/runtime/types"
 )
 
+// Defines values for AwaitRequestKind.
+const (
+	AwaitRequestKindChildWait  AwaitRequestKind = "child_wait"
+	AwaitRequestKindSignalWait AwaitRequestKind = "signal_wait"
+	AwaitRequestKindSleep      AwaitRequestKind = "sleep"
+)
+
+// Valid indicates whether the value is a known member of the AwaitRequestKind enum.
+func (e AwaitRequestKind) Valid() bool {
+	switch e {
+	case AwaitRequestKindChildWait:
+		return true
+	case AwaitRequestKindSignalWait:
+		return true
+	case AwaitRequestKindSleep:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for BrowsedMessageQueueStatus.
 const (
 	BrowsedMessageQueueStatusCompleted  BrowsedMessageQueueStatus = "completed"
@@ -588,6 +609,24 @@ func (e RedriveResultResult) Valid() bool {
 	}
 }
 
+// Defines values for ReopenRequestKind.
+const (
+	ReopenRequestKindChildWait  ReopenRequestKind = "child_wait"
+	ReopenRequestKindSignalWait ReopenRequestKind = "signal_wait"
+)
+
+// Valid indicates whether the value is a known member of the ReopenRequestKind enum.
+func (e ReopenRequestKind) Valid() bool {
+	switch e {
+	case ReopenRequestKindChildWait:
+		return true
+	case ReopenRequestKindSignalWait:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for ReplayFailureResult.
 const (
 	ReplayFailureResultFailed      ReplayFailureResult = "failed"
@@ -1050,6 +1089,53 @@ type AckResult struct {
 	TransactionID string `json:"transactionId"`
 }
 
+// AwaitRequest defines model for AwaitRequest.
+type AwaitRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string          `json:"consumerGroup,omitempty"`
+	Kind          AwaitRequestKind `json:"kind"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Name The name of the sleep, signal or spawn.
+	//
+	// Example: approved
+	Name string `json:"name"`
+
+	// Number How often the job's function has already waited for this signal or these children.
+	Number *int32 `json:"number,omitempty"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// TimeoutMs The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts.
+	TimeoutMs *int64 `json:"timeoutMs,omitempty"`
+
+	// Until Instead of timeoutMs.
+	Until *time.Time `json:"until,omitempty"`
+}
+
+// AwaitRequestKind defines model for AwaitRequest.Kind.
+type AwaitRequestKind string
+
+// AwaitResponse defines model for AwaitResponse.
+type AwaitResponse struct {
+	// Canceled Whether the job has been canceled.
+	Canceled *bool        `json:"canceled,omitempty"`
+	Entry    JournalEntry `json:"entry"`
+
+	// PostponeMs Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
+	PostponeMs *int64 `json:"postponeMs,omitempty"`
+}
+
 // BrowsedMessage defines model for BrowsedMessage.
 type BrowsedMessage struct {
 	BusStatus BusStatus       `json:"busStatus"`
@@ -1242,6 +1328,53 @@ type ChangedResponse struct {
 	//
 	// Example: 1
 	Timeline *int64 `json:"timeline,omitempty"`
+}
+
+// Child defines model for Child.
+type Child struct {
+	// Error The beginning of the last error of a child that has failed, or the reason why its output is lost.
+	Error *string `json:"error,omitempty"`
+
+	// Index Counts from 0 the children of the spawn, in the order in which they were enqueued.
+	Index int32 `json:"index"`
+
+	// Output The output of a completed child, or null if it has returned none.
+	Output interface{} `json:"output,omitempty"`
+
+	// OutputLost The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs.
+	OutputLost *bool `json:"outputLost,omitempty"`
+
+	// Reference Identifies the child in other calls.
+	Reference string `json:"reference"`
+
+	// State One of unfinished, completed, dead_letter, canceled and unknown, which means that it was deleted before it ended.
+	//
+	// Example: completed
+	State string `json:"state"`
+}
+
+// ChildCounts defines model for ChildCounts.
+type ChildCounts struct {
+	Completed int64 `json:"completed"`
+
+	// Failed Dead letters, and children that were canceled, have expired or have been deleted.
+	Failed int64 `json:"failed"`
+
+	// Task The name of their queue.
+	//
+	// Example: pages
+	Task       string `json:"task"`
+	Total      int64  `json:"total"`
+	Unfinished int64  `json:"unfinished"`
+}
+
+// ChildPage defines model for ChildPage.
+type ChildPage struct {
+	// Children In the order in which they were enqueued.
+	Children []Child `json:"children"`
+
+	// Next Pass it as after for the next page.
+	Next *string `json:"next,omitempty"`
 }
 
 // ConfigureOptions defines model for ConfigureOptions.
@@ -2595,6 +2728,20 @@ type Job struct {
 // JobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
 type JobState string
 
+// JobAwaiting defines model for JobAwaiting.
+type JobAwaiting struct {
+	// Kind One of sleep, signal_wait and child_wait.
+	//
+	// Example: signal_wait
+	Kind string `json:"kind"`
+
+	// Name Example: approved
+	Name string `json:"name"`
+
+	// Until When the sleep ends, or the wait times out.
+	Until *time.Time `json:"until,omitempty"`
+}
+
 // JobCountStep defines model for JobCountStep.
 type JobCountStep struct {
 	// Counts The jobs in each state of StoredJob. A state without jobs can be absent.
@@ -2624,14 +2771,22 @@ type JobCounts struct {
 
 // JobDetails defines model for JobDetails.
 type JobDetails struct {
+	Awaiting *JobAwaiting `json:"awaiting,omitempty"`
+
 	// CreatedAt When its message or timer was stored.
 	CreatedAt *time.Time `json:"createdAt,omitempty"`
 
 	// FailedAt The time of the last error of an unfinished job.
 	FailedAt *time.Time `json:"failedAt,omitempty"`
 
+	// HasJournal Whether its journal has any entry, including a signal.
+	HasJournal *bool `json:"hasJournal,omitempty"`
+
 	// MaxAttempts The attempts that it will have had if all remaining ones fail.
 	MaxAttempts *int64 `json:"maxAttempts,omitempty"`
+
+	// Parent The reference of the job that has spawned it.
+	Parent *string `json:"parent,omitempty"`
 
 	// Postponed Whether it is retrying because its handler has asked for a later time, and not because it has failed.
 	Postponed *bool `json:"postponed,omitempty"`
@@ -2937,7 +3092,7 @@ type JobWait struct {
 	// BlockedBy The reference of the job that must finish first.
 	BlockedBy *string `json:"blockedBy,omitempty"`
 
-	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
+	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
 	//
 	// Example: no_worker
 	Cause string `json:"cause"`
@@ -2949,6 +3104,54 @@ type JobWait struct {
 
 	// Until When this cause ends, if that is known.
 	Until *time.Time `json:"until,omitempty"`
+}
+
+// JournalEntry defines model for JournalEntry.
+type JournalEntry struct {
+	Children *ChildCounts `json:"children,omitempty"`
+
+	// CreatedAt When a step or signal was recorded, or when a wait or spawn began.
+	CreatedAt time.Time `json:"createdAt"`
+
+	// Encrypted The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead.
+	Encrypted *bool `json:"encrypted,omitempty"`
+
+	// EndedAt When the end of a wait or spawn was recorded.
+	EndedAt *time.Time `json:"endedAt,omitempty"`
+
+	// Error The error of a failed step.
+	Error *string `json:"error,omitempty"`
+
+	// Kind One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+	//
+	// Example: step
+	Kind string `json:"kind"`
+
+	// Name Example: charge
+	Name string `json:"name"`
+
+	// Number Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+	Number int32 `json:"number"`
+
+	// State One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+	//
+	// Example: completed
+	State string `json:"state"`
+
+	// Until When a sleep ends, or a wait times out.
+	Until *time.Time `json:"until,omitempty"`
+
+	// Value The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+	Value interface{} `json:"value,omitempty"`
+}
+
+// JournalPage defines model for JournalPage.
+type JournalPage struct {
+	// Entries In the order in which they were created.
+	Entries []JournalEntry `json:"entries"`
+
+	// Next Pass it as after for the next page.
+	Next *string `json:"next,omitempty"`
 }
 
 // KVDeleteRequest defines model for KVDeleteRequest.
@@ -3942,6 +4145,40 @@ type OffsetRange struct {
 	PartitionID string `json:"partitionId"`
 }
 
+// OpenJournalRequest defines model for OpenJournalRequest.
+type OpenJournalRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// Step Returns only the step with this name.
+	Step *string `json:"step,omitempty"`
+}
+
+// OpenJournalResponse defines model for OpenJournalResponse.
+type OpenJournalResponse struct {
+	// Canceled Whether the job has been canceled.
+	Canceled *bool `json:"canceled,omitempty"`
+
+	// Entries The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+	Entries []JournalEntry `json:"entries"`
+
+	// JournalID A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+	JournalID string `json:"journalId"`
+}
+
 // OutputRequest defines model for OutputRequest.
 type OutputRequest struct {
 	// ConsumerGroup Group that received the message.
@@ -4411,6 +4648,9 @@ type PoppedMessage struct {
 
 	// Handling With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes.
 	Handling *string `json:"handling,omitempty"`
+
+	// HasJournal The job has recorded a step, wait or spawn, so code without steps must not run it.
+	HasJournal *bool `json:"hasJournal,omitempty"`
 
 	// Headers Absent if the message has none. Names that start with regent- are added by Regent.
 	Headers *map[string]string `json:"headers,omitempty"`
@@ -5547,6 +5787,41 @@ type RateLimit struct {
 	PerSeconds int32 `json:"perSeconds"`
 }
 
+// RecordResultRequest defines model for RecordResultRequest.
+type RecordResultRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Error Records that the step has failed for good, in place of a value.
+	Error *string `json:"error,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Name Example: charge
+	Name string `json:"name"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// Value Any JSON value of at most 1 MiB; by default null.
+	Value interface{} `json:"value,omitempty"`
+}
+
+// RecordResultResponse defines model for RecordResultResponse.
+type RecordResultResponse struct {
+	// Canceled Whether the job has been canceled.
+	Canceled *bool         `json:"canceled,omitempty"`
+	Earlier  *JournalEntry `json:"earlier,omitempty"`
+}
+
 // RedriveResponse defines model for RedriveResponse.
 type RedriveResponse struct {
 	// Busy Kept, because another session held a lock. Another redrive can move them.
@@ -5632,6 +5907,33 @@ type RefusalResponse struct {
 	// PostponeMs Acknowledge the job as unstarted, with this as defaultRetryAfterMs. 0 means that its time is over, so it fails.
 	PostponeMs int32 `json:"postponeMs"`
 }
+
+// ReopenRequest defines model for ReopenRequest.
+type ReopenRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string           `json:"consumerGroup,omitempty"`
+	Kind          ReopenRequestKind `json:"kind"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Name Example: approved
+	Name   string `json:"name"`
+	Number *int32 `json:"number,omitempty"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+}
+
+// ReopenRequestKind defines model for ReopenRequest.Kind.
+type ReopenRequestKind string
 
 // ReplayFailure defines model for ReplayFailure.
 type ReplayFailure struct {
@@ -6382,6 +6684,21 @@ type SharedState struct {
 	Reason             string `json:"reason"`
 }
 
+// SignalRequest defines model for SignalRequest.
+type SignalRequest struct {
+	// Name Example: approved
+	Name string `json:"name"`
+
+	// Value Any JSON value of at most 1 MiB; by default null.
+	Value interface{} `json:"value,omitempty"`
+}
+
+// SignalResponse defines model for SignalResponse.
+type SignalResponse struct {
+	// Duplicate Whether the job already had a signal with this name, which it keeps.
+	Duplicate bool `json:"duplicate"`
+}
+
 // SinkList defines model for SinkList.
 type SinkList struct {
 	// Sinks One entry per sink and queue; empty if nothing is archived.
@@ -6435,6 +6752,51 @@ type SinkStatus struct {
 
 	// Windows Number of the last committed window.
 	Windows int64 `json:"windows"`
+}
+
+// SpawnRequest defines model for SpawnRequest.
+type SpawnRequest struct {
+	// ConsumerGroup Group that received the message.
+	//
+	// Example: billing
+	ConsumerGroup *string `json:"consumerGroup,omitempty"`
+
+	// Items For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload.
+	Items *[]interface{} `json:"items,omitempty"`
+
+	// Jobs Leave out generated ids, because the request is safe to repeat without them.
+	Jobs []NewJob `json:"jobs"`
+
+	// Last Whether this chunk ends the spawn. It may be empty.
+	Last *bool `json:"last,omitempty"`
+
+	// LeaseID The value from the popped message.
+	LeaseID string `json:"leaseId"`
+
+	// Name Example: pages
+	Name string `json:"name"`
+
+	// Offset The value from the popped message.
+	Offset int64 `json:"offset"`
+
+	// PartitionID The value from the popped message.
+	//
+	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
+	PartitionID string `json:"partitionId"`
+
+	// Position The number of items that this lease has sent in its earlier chunks.
+	Position int32 `json:"position"`
+
+	// Queue The queue of the children's task, which the caller has already defined.
+	//
+	// Example: pages
+	Queue string `json:"queue"`
+}
+
+// SpawnResponse defines model for SpawnResponse.
+type SpawnResponse struct {
+	// Canceled Whether the parent has been canceled.
+	Canceled *bool `json:"canceled,omitempty"`
 }
 
 // StatsHistory defines model for StatsHistory.
@@ -8770,6 +9132,30 @@ type CancelJobParams struct {
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 }
 
+// ListChildrenParams defines parameters for ListChildren.
+type ListChildrenParams struct {
+	// Name The name of the spawn.
+	Name string `form:"name" json:"name"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Limit Children in a page.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+
+	// Failed Lists only those that have ended without completing.
+	Failed *bool `form:"failed,omitempty" json:"failed,omitempty"`
+}
+
+// GetJournalParams defines parameters for GetJournal.
+type GetJournalParams struct {
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+
+	// Limit Entries in a page. It also has those that were created at the same time as its last.
+	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
+}
+
 // RetryJobParams defines parameters for RetryJob.
 type RetryJobParams struct {
 	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
@@ -9387,6 +9773,24 @@ type RedriveJobsJSONRequestBody = JobStepRequest
 
 // RetryJobsJSONRequestBody defines body for RetryJobs for application/json ContentType.
 type RetryJobsJSONRequestBody = JobStepRequest
+
+// SignalJobJSONRequestBody defines body for SignalJob for application/json ContentType.
+type SignalJobJSONRequestBody = SignalRequest
+
+// AwaitEntryJSONRequestBody defines body for AwaitEntry for application/json ContentType.
+type AwaitEntryJSONRequestBody = AwaitRequest
+
+// OpenJournalJSONRequestBody defines body for OpenJournal for application/json ContentType.
+type OpenJournalJSONRequestBody = OpenJournalRequest
+
+// RecordResultJSONRequestBody defines body for RecordResult for application/json ContentType.
+type RecordResultJSONRequestBody = RecordResultRequest
+
+// ReopenEntryJSONRequestBody defines body for ReopenEntry for application/json ContentType.
+type ReopenEntryJSONRequestBody = ReopenRequest
+
+// SpawnJobsJSONRequestBody defines body for SpawnJobs for application/json ContentType.
+type SpawnJobsJSONRequestBody = SpawnRequest
 
 // ApplyKvJSONRequestBody defines body for ApplyKv for application/json ContentType.
 type ApplyKvJSONRequestBody = KVRequest
@@ -10455,12 +10859,134 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 	CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ListChildren List the children of a job
+	//
+	// A child's result appears shortly after its end, and stays as long as the parent.
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/children (the `ListChildren` operationId).
+	ListChildren(ctx context.Context, reference string, params *ListChildrenParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetJournal List the steps, waits, signals and spawns of a job
+	//
+	// The journal follows a job through redrives, and is deleted with it.
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
+	GetJournal(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RetryJob End the back-off of a job
 	//
 	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
 	//
 	// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
 	RetryJob(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SignalJobWithBody Send a signal to a job
+	//
+	// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+	SignalJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SignalJob Send a signal to a job
+	//
+	// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+	SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AwaitEntryWithBody Wait for a time, a signal or children
+	//
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+	AwaitEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AwaitEntry Wait for a time, a signal or children
+	//
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+	AwaitEntry(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// OpenJournalWithBody Get the entries that a job replays
+	//
+	// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+	OpenJournalWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// OpenJournal Get the entries that a job replays
+	//
+	// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+	OpenJournal(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RecordResultWithBody Record the result of a step
+	//
+	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+	RecordResultWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RecordResult Record the result of a step
+	//
+	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+	RecordResult(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReopenEntryWithBody Let a redrive repeat a failed wait
+	//
+	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+	ReopenEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ReopenEntry Let a redrive repeat a failed wait
+	//
+	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+	ReopenEntry(ctx context.Context, body ReopenEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SpawnJobsWithBody Enqueue children of a job
+	//
+	// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+	SpawnJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// SpawnJobs Enqueue children of a job
+	//
+	// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+	SpawnJobs(ctx context.Context, body SpawnJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ApplyKvWithBody Read and write keys
 	//
@@ -12830,6 +13356,40 @@ func (c *Client) CancelJob(ctx context.Context, reference string, params *Cancel
 	return c.Client.Do(req)
 }
 
+// ListChildren List the children of a job
+//
+// A child's result appears shortly after its end, and stays as long as the parent.
+//
+// Corresponds with GET /api/v1/jobs/{reference}/children (the `ListChildren` operationId).
+func (c *Client) ListChildren(ctx context.Context, reference string, params *ListChildrenParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewListChildrenRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetJournal List the steps, waits, signals and spawns of a job
+//
+// The journal follows a job through redrives, and is deleted with it.
+//
+// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
+func (c *Client) GetJournal(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetJournalRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RetryJob End the back-off of a job
 //
 // Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -12837,6 +13397,234 @@ func (c *Client) CancelJob(ctx context.Context, reference string, params *Cancel
 // Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
 func (c *Client) RetryJob(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewRetryJobRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SignalJobWithBody Send a signal to a job
+//
+// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+func (c *Client) SignalJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSignalJobRequestWithBody(c.Server, reference, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SignalJob Send a signal to a job
+//
+// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+func (c *Client) SignalJob(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSignalJobRequest(c.Server, reference, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AwaitEntryWithBody Wait for a time, a signal or children
+//
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+func (c *Client) AwaitEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAwaitEntryRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AwaitEntry Wait for a time, a signal or children
+//
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+func (c *Client) AwaitEntry(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAwaitEntryRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// OpenJournalWithBody Get the entries that a job replays
+//
+// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+func (c *Client) OpenJournalWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewOpenJournalRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// OpenJournal Get the entries that a job replays
+//
+// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+func (c *Client) OpenJournal(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewOpenJournalRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RecordResultWithBody Record the result of a step
+//
+// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+func (c *Client) RecordResultWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRecordResultRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RecordResult Record the result of a step
+//
+// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+func (c *Client) RecordResult(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRecordResultRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReopenEntryWithBody Let a redrive repeat a failed wait
+//
+// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+func (c *Client) ReopenEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReopenEntryRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ReopenEntry Let a redrive repeat a failed wait
+//
+// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+func (c *Client) ReopenEntry(ctx context.Context, body ReopenEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewReopenEntryRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SpawnJobsWithBody Enqueue children of a job
+//
+// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+func (c *Client) SpawnJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSpawnJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// SpawnJobs Enqueue children of a job
+//
+// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+func (c *Client) SpawnJobs(ctx context.Context, body SpawnJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewSpawnJobsRequest(c.Server, body)
 	if err != nil {
 		return nil, err
 	}
@@ -18680,6 +19468,172 @@ func NewCancelJobRequest(server string, reference string, params *CancelJobParam
 	return req, nil
 }
 
+// NewListChildrenRequest constructs an http.Request for the ListChildren method
+func NewListChildrenRequest(server string, reference string, params *ListChildrenParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/children", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if queryFrag, err := runtime.StyleParamWithOptions("form", false, "name", params.Name, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+			return nil, err
+		} else {
+			for _, qp := range strings.Split(queryFrag, "&") {
+				rawQueryFragments = append(rawQueryFragments, qp)
+			}
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Failed != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "failed", *params.Failed, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewGetJournalRequest constructs an http.Request for the GetJournal method
+func NewGetJournalRequest(server string, reference string, params *GetJournalParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/journal", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Limit != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "limit", *params.Limit, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int32"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewRetryJobRequest constructs an http.Request for the RetryJob method
 func NewRetryJobRequest(server string, reference string, params *RetryJobParams) (*http.Request, error) {
 	var err error
@@ -18737,6 +19691,253 @@ func NewRetryJobRequest(server string, reference string, params *RetryJobParams)
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewSignalJobRequest calls the generic SignalJob builder with application/json body
+func NewSignalJobRequest(server string, reference string, body SignalJobJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSignalJobRequestWithBody(server, reference, "application/json", bodyReader)
+}
+
+// NewSignalJobRequestWithBody constructs an http.Request for the SignalJob method, with any body, and a specified content type
+func NewSignalJobRequestWithBody(server string, reference string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/signals", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewAwaitEntryRequest calls the generic AwaitEntry builder with application/json body
+func NewAwaitEntryRequest(server string, body AwaitEntryJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAwaitEntryRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewAwaitEntryRequestWithBody constructs an http.Request for the AwaitEntry method, with any body, and a specified content type
+func NewAwaitEntryRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/journal/await")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewOpenJournalRequest calls the generic OpenJournal builder with application/json body
+func NewOpenJournalRequest(server string, body OpenJournalJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewOpenJournalRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewOpenJournalRequestWithBody constructs an http.Request for the OpenJournal method, with any body, and a specified content type
+func NewOpenJournalRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/journal/open")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewRecordResultRequest calls the generic RecordResult builder with application/json body
+func NewRecordResultRequest(server string, body RecordResultJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRecordResultRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewRecordResultRequestWithBody constructs an http.Request for the RecordResult method, with any body, and a specified content type
+func NewRecordResultRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/journal/record")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewReopenEntryRequest calls the generic ReopenEntry builder with application/json body
+func NewReopenEntryRequest(server string, body ReopenEntryJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewReopenEntryRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewReopenEntryRequestWithBody constructs an http.Request for the ReopenEntry method, with any body, and a specified content type
+func NewReopenEntryRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/journal/reopen")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewSpawnJobsRequest calls the generic SpawnJobs builder with application/json body
+func NewSpawnJobsRequest(server string, body SpawnJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewSpawnJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewSpawnJobsRequestWithBody constructs an http.Request for the SpawnJobs method, with any body, and a specified content type
+func NewSpawnJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/journal/spawn")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -25219,6 +26420,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 	CancelJobWithResponse(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*CancelJobReply, error)
 
+	// ListChildrenWithResponse List the children of a job
+	//
+	// A child's result appears shortly after its end, and stays as long as the parent.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/children (the `ListChildren` operationId).
+	ListChildrenWithResponse(ctx context.Context, reference string, params *ListChildrenParams, reqEditors ...RequestEditorFn) (*ListChildrenReply, error)
+
+	// GetJournalWithResponse List the steps, waits, signals and spawns of a job
+	//
+	// The journal follows a job through redrives, and is deleted with it.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
+	GetJournalWithResponse(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*GetJournalReply, error)
+
 	// RetryJobWithResponse End the back-off of a job
 	//
 	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -25227,6 +26446,114 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/jobs/{reference}/retry (the `RetryJob` operationId).
 	RetryJobWithResponse(ctx context.Context, reference string, params *RetryJobParams, reqEditors ...RequestEditorFn) (*RetryJobReply, error)
+
+	// SignalJobWithBodyWithResponse Send a signal to a job
+	//
+	// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+	SignalJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SignalJobReply, error)
+
+	// SignalJobWithResponse Send a signal to a job
+	//
+	// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+	SignalJobWithResponse(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SignalJobReply, error)
+
+	// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children
+	//
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+	AwaitEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error)
+
+	// AwaitEntryWithResponse Wait for a time, a signal or children
+	//
+	// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+	AwaitEntryWithResponse(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error)
+
+	// OpenJournalWithBodyWithResponse Get the entries that a job replays
+	//
+	// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+	OpenJournalWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*OpenJournalReply, error)
+
+	// OpenJournalWithResponse Get the entries that a job replays
+	//
+	// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+	OpenJournalWithResponse(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*OpenJournalReply, error)
+
+	// RecordResultWithBodyWithResponse Record the result of a step
+	//
+	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+	RecordResultWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RecordResultReply, error)
+
+	// RecordResultWithResponse Record the result of a step
+	//
+	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+	RecordResultWithResponse(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*RecordResultReply, error)
+
+	// ReopenEntryWithBodyWithResponse Let a redrive repeat a failed wait
+	//
+	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+	ReopenEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReopenEntryReply, error)
+
+	// ReopenEntryWithResponse Let a redrive repeat a failed wait
+	//
+	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+	ReopenEntryWithResponse(ctx context.Context, body ReopenEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*ReopenEntryReply, error)
+
+	// SpawnJobsWithBodyWithResponse Enqueue children of a job
+	//
+	// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+	SpawnJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SpawnJobsReply, error)
+
+	// SpawnJobsWithResponse Enqueue children of a job
+	//
+	// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+	SpawnJobsWithResponse(ctx context.Context, body SpawnJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*SpawnJobsReply, error)
 
 	// ApplyKvWithBodyWithResponse Read and write keys
 	//
@@ -32053,6 +33380,214 @@ func (r CancelJobReply) ContentType() string {
 	return ""
 }
 
+// ListChildrenReply429Headers the declared response headers of an HTTP 429 response for ListChildren
+type ListChildrenReply429Headers struct {
+	RetryAfter *int
+}
+
+// ListChildrenReply503Headers the declared response headers of an HTTP 503 response for ListChildren
+type ListChildrenReply503Headers struct {
+	RetryAfter *int
+}
+
+type ListChildrenReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ChildPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ListChildrenReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ListChildrenReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ListChildrenReply) GetJSON200() *ChildPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ListChildrenReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ListChildrenReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ListChildrenReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ListChildrenReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ListChildrenReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ListChildrenReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ListChildrenReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ListChildrenReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ListChildrenReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ListChildrenReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ListChildrenReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetJournalReply429Headers the declared response headers of an HTTP 429 response for GetJournal
+type GetJournalReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetJournalReply503Headers the declared response headers of an HTTP 503 response for GetJournal
+type GetJournalReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetJournalReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JournalPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetJournalReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetJournalReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetJournalReply) GetJSON200() *JournalPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetJournalReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetJournalReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetJournalReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetJournalReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetJournalReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetJournalReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetJournalReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetJournalReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetJournalReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetJournalReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetJournalReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // RetryJobReply429Headers the declared response headers of an HTTP 429 response for RetryJob
 type RetryJobReply429Headers struct {
 	RetryAfter *int
@@ -32158,6 +33693,714 @@ func (r RetryJobReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RetryJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SignalJobReply429Headers the declared response headers of an HTTP 429 response for SignalJob
+type SignalJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// SignalJobReply503Headers the declared response headers of an HTTP 503 response for SignalJob
+type SignalJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type SignalJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *SignalResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SignalJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SignalJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SignalJobReply) GetJSON200() *SignalResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SignalJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SignalJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SignalJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r SignalJobReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SignalJobReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SignalJobReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SignalJobReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SignalJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SignalJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SignalJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SignalJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SignalJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SignalJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SignalJobReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// AwaitEntryReply429Headers the declared response headers of an HTTP 429 response for AwaitEntry
+type AwaitEntryReply429Headers struct {
+	RetryAfter *int
+}
+
+// AwaitEntryReply503Headers the declared response headers of an HTTP 503 response for AwaitEntry
+type AwaitEntryReply503Headers struct {
+	RetryAfter *int
+}
+
+type AwaitEntryReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *AwaitResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *AwaitEntryReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *AwaitEntryReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AwaitEntryReply) GetJSON200() *AwaitResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r AwaitEntryReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r AwaitEntryReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r AwaitEntryReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r AwaitEntryReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r AwaitEntryReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r AwaitEntryReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r AwaitEntryReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r AwaitEntryReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r AwaitEntryReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r AwaitEntryReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AwaitEntryReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AwaitEntryReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AwaitEntryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// OpenJournalReply429Headers the declared response headers of an HTTP 429 response for OpenJournal
+type OpenJournalReply429Headers struct {
+	RetryAfter *int
+}
+
+// OpenJournalReply503Headers the declared response headers of an HTTP 503 response for OpenJournal
+type OpenJournalReply503Headers struct {
+	RetryAfter *int
+}
+
+type OpenJournalReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *OpenJournalResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *OpenJournalReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *OpenJournalReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r OpenJournalReply) GetJSON200() *OpenJournalResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r OpenJournalReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r OpenJournalReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r OpenJournalReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r OpenJournalReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r OpenJournalReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r OpenJournalReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r OpenJournalReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r OpenJournalReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r OpenJournalReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r OpenJournalReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r OpenJournalReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r OpenJournalReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r OpenJournalReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RecordResultReply429Headers the declared response headers of an HTTP 429 response for RecordResult
+type RecordResultReply429Headers struct {
+	RetryAfter *int
+}
+
+// RecordResultReply503Headers the declared response headers of an HTTP 503 response for RecordResult
+type RecordResultReply503Headers struct {
+	RetryAfter *int
+}
+
+type RecordResultReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *RecordResultResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RecordResultReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RecordResultReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RecordResultReply) GetJSON200() *RecordResultResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RecordResultReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RecordResultReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RecordResultReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RecordResultReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r RecordResultReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RecordResultReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RecordResultReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RecordResultReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RecordResultReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RecordResultReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RecordResultReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RecordResultReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RecordResultReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ReopenEntryReply429Headers the declared response headers of an HTTP 429 response for ReopenEntry
+type ReopenEntryReply429Headers struct {
+	RetryAfter *int
+}
+
+// ReopenEntryReply503Headers the declared response headers of an HTTP 503 response for ReopenEntry
+type ReopenEntryReply503Headers struct {
+	RetryAfter *int
+}
+
+type ReopenEntryReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ReopenEntryReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ReopenEntryReply503Headers
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ReopenEntryReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ReopenEntryReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ReopenEntryReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r ReopenEntryReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r ReopenEntryReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r ReopenEntryReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ReopenEntryReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ReopenEntryReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ReopenEntryReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ReopenEntryReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ReopenEntryReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ReopenEntryReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ReopenEntryReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// SpawnJobsReply429Headers the declared response headers of an HTTP 429 response for SpawnJobs
+type SpawnJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// SpawnJobsReply503Headers the declared response headers of an HTTP 503 response for SpawnJobs
+type SpawnJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type SpawnJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *SpawnResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *SpawnJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *SpawnJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r SpawnJobsReply) GetJSON200() *SpawnResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r SpawnJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r SpawnJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r SpawnJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r SpawnJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r SpawnJobsReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r SpawnJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r SpawnJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r SpawnJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r SpawnJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r SpawnJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r SpawnJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r SpawnJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r SpawnJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -43642,6 +45885,36 @@ func (c *ClientWithResponses) CancelJobWithResponse(ctx context.Context, referen
 	return ParseCancelJobReply(rsp)
 }
 
+// ListChildrenWithResponse List the children of a job
+//
+// A child's result appears shortly after its end, and stays as long as the parent.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/{reference}/children (the `ListChildren` operationId).
+func (c *ClientWithResponses) ListChildrenWithResponse(ctx context.Context, reference string, params *ListChildrenParams, reqEditors ...RequestEditorFn) (*ListChildrenReply, error) {
+	rsp, err := c.ListChildren(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseListChildrenReply(rsp)
+}
+
+// GetJournalWithResponse List the steps, waits, signals and spawns of a job
+//
+// The journal follows a job through redrives, and is deleted with it.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
+func (c *ClientWithResponses) GetJournalWithResponse(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*GetJournalReply, error) {
+	rsp, err := c.GetJournal(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetJournalReply(rsp)
+}
+
 // RetryJobWithResponse End the back-off of a job
 //
 // Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -43655,6 +45928,186 @@ func (c *ClientWithResponses) RetryJobWithResponse(ctx context.Context, referenc
 		return nil, err
 	}
 	return ParseRetryJobReply(rsp)
+}
+
+// SignalJobWithBodyWithResponse Send a signal to a job
+//
+// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+func (c *ClientWithResponses) SignalJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SignalJobReply, error) {
+	rsp, err := c.SignalJobWithBody(ctx, reference, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSignalJobReply(rsp)
+}
+
+// SignalJobWithResponse Send a signal to a job
+//
+// The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/signals (the `SignalJob` operationId).
+func (c *ClientWithResponses) SignalJobWithResponse(ctx context.Context, reference string, body SignalJobJSONRequestBody, reqEditors ...RequestEditorFn) (*SignalJobReply, error) {
+	rsp, err := c.SignalJob(ctx, reference, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSignalJobReply(rsp)
+}
+
+// AwaitEntryWithBodyWithResponse Wait for a time, a signal or children
+//
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+func (c *ClientWithResponses) AwaitEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error) {
+	rsp, err := c.AwaitEntryWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAwaitEntryReply(rsp)
+}
+
+// AwaitEntryWithResponse Wait for a time, a signal or children
+//
+// It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/await (the `AwaitEntry` operationId).
+func (c *ClientWithResponses) AwaitEntryWithResponse(ctx context.Context, body AwaitEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*AwaitEntryReply, error) {
+	rsp, err := c.AwaitEntry(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAwaitEntryReply(rsp)
+}
+
+// OpenJournalWithBodyWithResponse Get the entries that a job replays
+//
+// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+func (c *ClientWithResponses) OpenJournalWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*OpenJournalReply, error) {
+	rsp, err := c.OpenJournalWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseOpenJournalReply(rsp)
+}
+
+// OpenJournalWithResponse Get the entries that a job replays
+//
+// A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
+func (c *ClientWithResponses) OpenJournalWithResponse(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*OpenJournalReply, error) {
+	rsp, err := c.OpenJournal(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseOpenJournalReply(rsp)
+}
+
+// RecordResultWithBodyWithResponse Record the result of a step
+//
+// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+func (c *ClientWithResponses) RecordResultWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RecordResultReply, error) {
+	rsp, err := c.RecordResultWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRecordResultReply(rsp)
+}
+
+// RecordResultWithResponse Record the result of a step
+//
+// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
+func (c *ClientWithResponses) RecordResultWithResponse(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*RecordResultReply, error) {
+	rsp, err := c.RecordResult(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRecordResultReply(rsp)
+}
+
+// ReopenEntryWithBodyWithResponse Let a redrive repeat a failed wait
+//
+// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+func (c *ClientWithResponses) ReopenEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReopenEntryReply, error) {
+	rsp, err := c.ReopenEntryWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReopenEntryReply(rsp)
+}
+
+// ReopenEntryWithResponse Let a redrive repeat a failed wait
+//
+// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
+func (c *ClientWithResponses) ReopenEntryWithResponse(ctx context.Context, body ReopenEntryJSONRequestBody, reqEditors ...RequestEditorFn) (*ReopenEntryReply, error) {
+	rsp, err := c.ReopenEntry(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseReopenEntryReply(rsp)
+}
+
+// SpawnJobsWithBodyWithResponse Enqueue children of a job
+//
+// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+func (c *ClientWithResponses) SpawnJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*SpawnJobsReply, error) {
+	rsp, err := c.SpawnJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSpawnJobsReply(rsp)
+}
+
+// SpawnJobsWithResponse Enqueue children of a job
+//
+// If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/journal/spawn (the `SpawnJobs` operationId).
+func (c *ClientWithResponses) SpawnJobsWithResponse(ctx context.Context, body SpawnJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*SpawnJobsReply, error) {
+	rsp, err := c.SpawnJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseSpawnJobsReply(rsp)
 }
 
 // ApplyKvWithBodyWithResponse Read and write keys
@@ -50949,6 +53402,202 @@ func ParseCancelJobReply(rsp *http.Response) (*CancelJobReply, error) {
 	return response, nil
 }
 
+// ParseListChildrenReply parses an HTTP response from a ListChildrenWithResponse call
+func ParseListChildrenReply(rsp *http.Response) (*ListChildrenReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ListChildrenReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ChildPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ListChildrenReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ListChildrenReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetJournalReply parses an HTTP response from a GetJournalWithResponse call
+func ParseGetJournalReply(rsp *http.Response) (*GetJournalReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetJournalReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JournalPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetJournalReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetJournalReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseRetryJobReply parses an HTTP response from a RetryJobWithResponse call
 func ParseRetryJobReply(rsp *http.Response) (*RetryJobReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -51041,6 +53690,681 @@ func ParseRetryJobReply(rsp *http.Response) (*RetryJobReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RetryJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSignalJobReply parses an HTTP response from a SignalJobWithResponse call
+func ParseSignalJobReply(rsp *http.Response) (*SignalJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SignalJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest SignalResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SignalJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SignalJobReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseAwaitEntryReply parses an HTTP response from a AwaitEntryWithResponse call
+func ParseAwaitEntryReply(rsp *http.Response) (*AwaitEntryReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AwaitEntryReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest AwaitResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers AwaitEntryReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers AwaitEntryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseOpenJournalReply parses an HTTP response from a OpenJournalWithResponse call
+func ParseOpenJournalReply(rsp *http.Response) (*OpenJournalReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &OpenJournalReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest OpenJournalResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers OpenJournalReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers OpenJournalReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRecordResultReply parses an HTTP response from a RecordResultWithResponse call
+func ParseRecordResultReply(rsp *http.Response) (*RecordResultReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RecordResultReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest RecordResultResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RecordResultReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RecordResultReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseReopenEntryReply parses an HTTP response from a ReopenEntryWithResponse call
+func ParseReopenEntryReply(rsp *http.Response) (*ReopenEntryReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ReopenEntryReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case rsp.StatusCode == 204:
+		break // No content-type
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ReopenEntryReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ReopenEntryReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseSpawnJobsReply parses an HTTP response from a SpawnJobsWithResponse call
+func ParseSpawnJobsReply(rsp *http.Response) (*SpawnJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &SpawnJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest SpawnResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers SpawnJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers SpawnJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

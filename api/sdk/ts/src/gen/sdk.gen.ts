@@ -2,7 +2,7 @@
 
 import { client } from './client.gen.js';
 import type { Client, ClientMeta, Options as Options2, RequestResult, TDataShape } from './client/index.js';
-import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, AckWithOutputsData, AckWithOutputsErrors, AckWithOutputsResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, CancelJobData, CancelJobErrors, CancelJobResponses, CancelJobsData, CancelJobsErrors, CancelJobsResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, CountJobsData, CountJobsErrors, CountJobsResponses, CountMatchingJobsData, CountMatchingJobsErrors, CountMatchingJobsResponses, CountTaskJobsData, CountTaskJobsErrors, CountTaskJobsResponses, DeadLetterMessageData, DeadLetterMessageErrors, DeadLetterMessageResponses, DefineJobQueueData, DefineJobQueueErrors, DefineJobQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteScheduleData, DeleteScheduleErrors, DeleteScheduleResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, EnqueueJobsData, EnqueueJobsErrors, EnqueueJobsResponses, EnqueueTaskJobsData, EnqueueTaskJobsErrors, EnqueueTaskJobsResponses, EnsureJobQueueData, EnsureJobQueueErrors, EnsureJobQueueResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, FindJobData, FindJobErrors, FindJobResponses, FireScheduleData, FireScheduleErrors, FireScheduleResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetCronTimesData, GetCronTimesErrors, GetCronTimesResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetDiskStatusData, GetDiskStatusErrors, GetDiskStatusResponses, GetGroupControlsData, GetGroupControlsErrors, GetGroupControlsResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetJobData, GetJobErrors, GetJobResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetScheduleData, GetScheduleErrors, GetScheduleResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTaskHistoryData, GetTaskHistoryErrors, GetTaskHistoryResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListCancellationsData, ListCancellationsErrors, ListCancellationsResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListDefinitionsData, ListDefinitionsErrors, ListDefinitionsResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListJobsData, ListJobsErrors, ListJobsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListLimitedPartitionsData, ListLimitedPartitionsErrors, ListLimitedPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSchedulesData, ListSchedulesErrors, ListSchedulesResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListStreamStateData, ListStreamStateErrors, ListStreamStateResponses, ListTaskErrorsData, ListTaskErrorsErrors, ListTaskErrorsResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTaskStatsData, ListTaskStatsErrors, ListTaskStatsResponses, ListTimerQueuesData, ListTimerQueuesErrors, ListTimerQueuesResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, ListWorkersData, ListWorkersErrors, ListWorkersResponses, LocateJobsData, LocateJobsErrors, LocateJobsResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PauseQueueData, PauseQueueErrors, PauseQueueResponses, PauseScheduleData, PauseScheduleErrors, PauseScheduleResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, QueryJobsData, QueryJobsErrors, QueryJobsResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RedriveJobsData, RedriveJobsErrors, RedriveJobsResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RefuseJobData, RefuseJobErrors, RefuseJobResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, RemoveWorkerData, RemoveWorkerErrors, RemoveWorkerResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, ReportWorkerData, ReportWorkerErrors, ReportWorkerResponses, ReserveOutputData, ReserveOutputErrors, ReserveOutputResponses, ResumeQueueData, ResumeQueueErrors, ResumeQueueResponses, ResumeScheduleData, ResumeScheduleErrors, ResumeScheduleResponses, RetireDefinitionData, RetireDefinitionErrors, RetireDefinitionResponses, RetryJobData, RetryJobErrors, RetryJobResponses, RetryJobsData, RetryJobsErrors, RetryJobsResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchJobsData, SearchJobsErrors, SearchJobsResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetGroupControlsData, SetGroupControlsErrors, SetGroupControlsResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetOutputData, SetOutputErrors, SetOutputResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SetProgressData, SetProgressErrors, SetProgressResponses, SetScheduleData, SetScheduleErrors, SetScheduleResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses, WaitForMessagesData, WaitForMessagesErrors, WaitForMessagesResponses } from './types.gen.js';
+import type { AckBatchData, AckBatchErrors, AckBatchResponses, AckData, AckErrors, AckResponses, AckWithOutputsData, AckWithOutputsErrors, AckWithOutputsResponses, ApplyKvData, ApplyKvErrors, ApplyKvResponses, ApplyTimersData, ApplyTimersErrors, ApplyTimersResponses, AwaitEntryData, AwaitEntryErrors, AwaitEntryResponses, CancelJobData, CancelJobErrors, CancelJobResponses, CancelJobsData, CancelJobsErrors, CancelJobsResponses, CancelTimerData, CancelTimerErrors, CancelTimerResponses, CommitStreamCycleData, CommitStreamCycleErrors, CommitStreamCycleResponses, ConfigureQueueData, ConfigureQueueErrors, ConfigureQueueResponses, CountJobsData, CountJobsErrors, CountJobsResponses, CountMatchingJobsData, CountMatchingJobsErrors, CountMatchingJobsResponses, CountTaskJobsData, CountTaskJobsErrors, CountTaskJobsResponses, DeadLetterMessageData, DeadLetterMessageErrors, DeadLetterMessageResponses, DefineJobQueueData, DefineJobQueueErrors, DefineJobQueueResponses, DeleteConsumerGroupData, DeleteConsumerGroupErrors, DeleteConsumerGroupOnQueueData, DeleteConsumerGroupOnQueueErrors, DeleteConsumerGroupOnQueueResponses, DeleteConsumerGroupResponses, DeleteDeadLetterData, DeleteDeadLetterErrors, DeleteDeadLetterResponses, DeleteDeadLettersData, DeleteDeadLettersErrors, DeleteDeadLettersResponses, DeleteKvData, DeleteKvErrors, DeleteKvResponses, DeleteMessageData, DeleteMessageErrors, DeleteMessageResponses, DeleteQueueData, DeleteQueueErrors, DeleteQueueResponses, DeleteScheduleData, DeleteScheduleErrors, DeleteScheduleResponses, DeleteStreamQueryData, DeleteStreamQueryErrors, DeleteStreamQueryResponses, EnqueueJobsData, EnqueueJobsErrors, EnqueueJobsResponses, EnqueueTaskJobsData, EnqueueTaskJobsErrors, EnqueueTaskJobsResponses, EnsureJobQueueData, EnsureJobQueueErrors, EnsureJobQueueResponses, ExtendLeaseData, ExtendLeaseErrors, ExtendLeaseResponses, ExtendLeasesData, ExtendLeasesErrors, ExtendLeasesResponses, FetchData, FetchErrors, FetchResponses, FindJobData, FindJobErrors, FindJobResponses, FireScheduleData, FireScheduleErrors, FireScheduleResponses, GetBuffersData, GetBuffersErrors, GetBuffersResponses, GetConsumerGroupData, GetConsumerGroupErrors, GetConsumerGroupResponses, GetCronTimesData, GetCronTimesErrors, GetCronTimesResponses, GetDeadLetterData, GetDeadLetterErrors, GetDeadLetterResponses, GetDeadLetterSignaturesData, GetDeadLetterSignaturesErrors, GetDeadLetterSignaturesResponses, GetDiskStatusData, GetDiskStatusErrors, GetDiskStatusResponses, GetGroupControlsData, GetGroupControlsErrors, GetGroupControlsResponses, GetHealthData, GetHealthErrors, GetHealthResponses, GetIdentityData, GetIdentityErrors, GetIdentityResponses, GetJobData, GetJobErrors, GetJobResponses, GetJournalData, GetJournalErrors, GetJournalResponses, GetKvData, GetKvErrors, GetKvResponses, GetKvSwitchesData, GetKvSwitchesErrors, GetKvSwitchesResponses, GetLatestData, GetLatestErrors, GetLatestResponses, GetLivezData, GetLivezErrors, GetLivezResponses, GetMaintenanceData, GetMaintenanceErrors, GetMaintenanceResponses, GetMeData, GetMeErrors, GetMeResponses, GetMessageData, GetMessageErrors, GetMessageResponses, GetMessageSeriesData, GetMessageSeriesErrors, GetMessageSeriesResponses, GetMessageStateData, GetMessageStateErrors, GetMessageStateResponses, GetMetricsData, GetMetricsErrors, GetMetricsResponses, GetOverviewData, GetOverviewErrors, GetOverviewResponses, GetPartitionLivenessData, GetPartitionLivenessErrors, GetPartitionLivenessResponses, GetPopMaintenanceData, GetPopMaintenanceErrors, GetPopMaintenanceResponses, GetPostgresStatsData, GetPostgresStatsErrors, GetPostgresStatsResponses, GetPrometheusMetricsData, GetPrometheusMetricsErrors, GetPrometheusMetricsResponses, GetQueueData, GetQueueDepthData, GetQueueDepthErrors, GetQueueDepthResponses, GetQueueErrors, GetQueueLagData, GetQueueLagErrors, GetQueueLagResponses, GetQueueOpsData, GetQueueOpsErrors, GetQueueOpsResponses, GetQueueParkedReplicasData, GetQueueParkedReplicasErrors, GetQueueParkedReplicasResponses, GetQueueResponses, GetQueueStatusData, GetQueueStatusErrors, GetQueueStatusResponses, GetReadyzData, GetReadyzErrors, GetReadyzPushData, GetReadyzPushErrors, GetReadyzPushResponses, GetReadyzResponses, GetRetentionPreviewData, GetRetentionPreviewErrors, GetRetentionPreviewResponses, GetRetentionSeriesData, GetRetentionSeriesErrors, GetRetentionSeriesResponses, GetRetentionStatusData, GetRetentionStatusErrors, GetRetentionStatusResponses, GetScheduleData, GetScheduleErrors, GetScheduleResponses, GetServerStatusData, GetServerStatusErrors, GetServerStatusResponses, GetSharedStateData, GetSharedStateErrors, GetSharedStateResponses, GetStatsHistoryData, GetStatsHistoryErrors, GetStatsHistoryResponses, GetStatusData, GetStatusErrors, GetStatusResponses, GetStreamStateData, GetStreamStateErrors, GetStreamStateResponses, GetSystemMetricsData, GetSystemMetricsErrors, GetSystemMetricsResponses, GetTaskHistoryData, GetTaskHistoryErrors, GetTaskHistoryResponses, GetTimerData, GetTimerErrors, GetTimerResponses, GetWorkerMetricsData, GetWorkerMetricsErrors, GetWorkerMetricsResponses, GetWorkloadData, GetWorkloadErrors, GetWorkloadResponses, ListCancellationsData, ListCancellationsErrors, ListCancellationsResponses, ListChildrenData, ListChildrenErrors, ListChildrenResponses, ListConsumerGroupsData, ListConsumerGroupsErrors, ListConsumerGroupsResponses, ListDeadLettersData, ListDeadLettersErrors, ListDeadLettersResponses, ListDefinitionsData, ListDefinitionsErrors, ListDefinitionsResponses, ListGroupStatsData, ListGroupStatsErrors, ListGroupStatsResponses, ListJobsData, ListJobsErrors, ListJobsResponses, ListKvData, ListKvErrors, ListKvNamespacesData, ListKvNamespacesErrors, ListKvNamespacesResponses, ListKvResponses, ListLaggingPartitionsData, ListLaggingPartitionsErrors, ListLaggingPartitionsResponses, ListLimitedPartitionsData, ListLimitedPartitionsErrors, ListLimitedPartitionsResponses, ListMaintenanceTasksData, ListMaintenanceTasksErrors, ListMaintenanceTasksResponses, ListMessagesData, ListMessagesErrors, ListMessagesResponses, ListNamespacesData, ListNamespacesErrors, ListNamespacesResponses, ListPartitionsData, ListPartitionsErrors, ListPartitionsResponses, ListPinsData, ListPinsErrors, ListPinsResponses, ListQueueOptionsData, ListQueueOptionsErrors, ListQueueOptionsResponses, ListQueuesData, ListQueuesErrors, ListQueuesResponses, ListQueueStatsData, ListQueueStatsErrors, ListQueueStatsResponses, ListQueueStatusData, ListQueueStatusErrors, ListQueueStatusResponses, ListSchedulesData, ListSchedulesErrors, ListSchedulesResponses, ListSinksData, ListSinksErrors, ListSinksResponses, ListStreamPartitionsData, ListStreamPartitionsErrors, ListStreamPartitionsResponses, ListStreamQueriesData, ListStreamQueriesErrors, ListStreamQueriesResponses, ListStreamStateData, ListStreamStateErrors, ListStreamStateResponses, ListTaskErrorsData, ListTaskErrorsErrors, ListTaskErrorsResponses, ListTasksData, ListTasksErrors, ListTasksResponses, ListTaskStatsData, ListTaskStatsErrors, ListTaskStatsResponses, ListTimerQueuesData, ListTimerQueuesErrors, ListTimerQueuesResponses, ListTimersData, ListTimersErrors, ListTimersResponses, ListTraceNamesData, ListTraceNamesErrors, ListTraceNamesResponses, ListTracesByNameData, ListTracesByNameErrors, ListTracesByNameResponses, ListTracesData, ListTracesErrors, ListTracesResponses, ListWorkersData, ListWorkersErrors, ListWorkersResponses, LocateJobsData, LocateJobsErrors, LocateJobsResponses, LoginData, LoginResponses, LogoutData, LogoutResponses, OpenJournalData, OpenJournalErrors, OpenJournalResponses, PartitionsChangedData, PartitionsChangedErrors, PartitionsChangedResponses, PauseQueueData, PauseQueueErrors, PauseQueueResponses, PauseScheduleData, PauseScheduleErrors, PauseScheduleResponses, PopDiscoveryData, PopDiscoveryErrors, PopDiscoveryResponses, PopPartitionData, PopPartitionErrors, PopPartitionResponses, PopQueueData, PopQueueErrors, PopQueueResponses, PurgeDeadLettersData, PurgeDeadLettersErrors, PurgeDeadLettersResponses, PushData, PushErrors, PushResponses, PutKvData, PutKvErrors, PutKvResponses, QueryJobsData, QueryJobsErrors, QueryJobsResponses, RecordResultData, RecordResultErrors, RecordResultResponses, RecordTraceData, RecordTraceErrors, RecordTraceResponses, RedriveDeadLettersData, RedriveDeadLettersErrors, RedriveDeadLettersResponses, RedriveJobsData, RedriveJobsErrors, RedriveJobsResponses, RefreshStatsData, RefreshStatsErrors, RefreshStatsResponses, RefuseJobData, RefuseJobErrors, RefuseJobResponses, RegisterStreamQueryData, RegisterStreamQueryErrors, RegisterStreamQueryResponses, RemoveWorkerData, RemoveWorkerErrors, RemoveWorkerResponses, ReopenEntryData, ReopenEntryErrors, ReopenEntryResponses, ReplayDeadLetterData, ReplayDeadLetterErrors, ReplayDeadLetterResponses, ReportWorkerData, ReportWorkerErrors, ReportWorkerResponses, ReserveOutputData, ReserveOutputErrors, ReserveOutputResponses, ResumeQueueData, ResumeQueueErrors, ResumeQueueResponses, ResumeScheduleData, ResumeScheduleErrors, ResumeScheduleResponses, RetireDefinitionData, RetireDefinitionErrors, RetireDefinitionResponses, RetryJobData, RetryJobErrors, RetryJobResponses, RetryJobsData, RetryJobsErrors, RetryJobsResponses, RetryMessageData, RetryMessageErrors, RetryMessageResponses, RunDoctorData, RunDoctorErrors, RunDoctorResponses, SearchDeadLettersData, SearchDeadLettersErrors, SearchDeadLettersResponses, SearchJobsData, SearchJobsErrors, SearchJobsResponses, SearchMessagesData, SearchMessagesErrors, SearchMessagesResponses, SeekPartitionData, SeekPartitionErrors, SeekPartitionResponses, SeekQueueData, SeekQueueErrors, SeekQueueResponses, SetGroupControlsData, SetGroupControlsErrors, SetGroupControlsResponses, SetKvSwitchesData, SetKvSwitchesErrors, SetKvSwitchesResponses, SetMaintenanceData, SetMaintenanceErrors, SetMaintenanceResponses, SetOutputData, SetOutputErrors, SetOutputResponses, SetPopMaintenanceData, SetPopMaintenanceErrors, SetPopMaintenanceResponses, SetProgressData, SetProgressErrors, SetProgressResponses, SetScheduleData, SetScheduleErrors, SetScheduleResponses, SignalJobData, SignalJobErrors, SignalJobResponses, SpawnJobsData, SpawnJobsErrors, SpawnJobsResponses, SummarizeDeadLettersData, SummarizeDeadLettersErrors, SummarizeDeadLettersResponses, TransactionData, TransactionErrors, TransactionResponses, UpdateSubscriptionData, UpdateSubscriptionErrors, UpdateSubscriptionResponses, WaitForMessagesData, WaitForMessagesErrors, WaitForMessagesResponses } from './types.gen.js';
 
 export type Options<TData extends TDataShape = TDataShape, ThrowOnError extends boolean = boolean, TResponse = unknown> = Options2<TData, ThrowOnError, TResponse> & {
     /**
@@ -686,6 +686,28 @@ export const cancelJob = <ThrowOnError extends boolean = false>(options: Options
 });
 
 /**
+ * List the children of a job
+ *
+ * A child's result appears shortly after its end, and stays as long as the parent.
+ */
+export const listChildren = <ThrowOnError extends boolean = false>(options: Options<ListChildrenData, ThrowOnError>): RequestResult<ListChildrenResponses, ListChildrenErrors, ThrowOnError> => (options.client ?? client).get<ListChildrenResponses, ListChildrenErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/jobs/{reference}/children',
+    ...options
+});
+
+/**
+ * List the steps, waits, signals and spawns of a job
+ *
+ * The journal follows a job through redrives, and is deleted with it.
+ */
+export const getJournal = <ThrowOnError extends boolean = false>(options: Options<GetJournalData, ThrowOnError>): RequestResult<GetJournalResponses, GetJournalErrors, ThrowOnError> => (options.client ?? client).get<GetJournalResponses, GetJournalErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/jobs/{reference}/journal',
+    ...options
+});
+
+/**
  * End the back-off of a job
  *
  * Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -694,6 +716,96 @@ export const retryJob = <ThrowOnError extends boolean = false>(options: Options<
     security: [{ scheme: 'bearer', type: 'http' }],
     url: '/api/v1/jobs/{reference}/retry',
     ...options
+});
+
+/**
+ * Send a signal to a job
+ *
+ * The job keeps the signal until it waits for it, even while it is delayed. The first signal of each name counts, so the request is safe to retry. A new one gets 409 if the job is completed or canceled.
+ */
+export const signalJob = <ThrowOnError extends boolean = false>(options: Options<SignalJobData, ThrowOnError>): RequestResult<SignalJobResponses, SignalJobErrors, ThrowOnError> => (options.client ?? client).post<SignalJobResponses, SignalJobErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/jobs/{reference}/signals',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Wait for a time, a signal or children
+ *
+ * It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay. Returns 409 without the lease. The request is safe to retry.
+ */
+export const awaitEntry = <ThrowOnError extends boolean = false>(options: Options<AwaitEntryData, ThrowOnError>): RequestResult<AwaitEntryResponses, AwaitEntryErrors, ThrowOnError> => (options.client ?? client).post<AwaitEntryResponses, AwaitEntryErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/journal/await',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Get the entries that a job replays
+ *
+ * A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire. Returns 409 without the lease. The request is safe to retry.
+ */
+export const openJournal = <ThrowOnError extends boolean = false>(options: Options<OpenJournalData, ThrowOnError>): RequestResult<OpenJournalResponses, OpenJournalErrors, ThrowOnError> => (options.client ?? client).post<OpenJournalResponses, OpenJournalErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/journal/open',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Record the result of a step
+ *
+ * The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+ */
+export const recordResult = <ThrowOnError extends boolean = false>(options: Options<RecordResultData, ThrowOnError>): RequestResult<RecordResultResponses, RecordResultErrors, ThrowOnError> => (options.client ?? client).post<RecordResultResponses, RecordResultErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/journal/record',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Let a redrive repeat a failed wait
+ *
+ * A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+ */
+export const reopenEntry = <ThrowOnError extends boolean = false>(options: Options<ReopenEntryData, ThrowOnError>): RequestResult<ReopenEntryResponses, ReopenEntryErrors, ThrowOnError> => (options.client ?? client).post<ReopenEntryResponses, ReopenEntryErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/journal/reopen',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
+});
+
+/**
+ * Enqueue children of a job
+ *
+ * If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease. Returns 409 without the lease. The request is safe to retry.
+ */
+export const spawnJobs = <ThrowOnError extends boolean = false>(options: Options<SpawnJobsData, ThrowOnError>): RequestResult<SpawnJobsResponses, SpawnJobsErrors, ThrowOnError> => (options.client ?? client).post<SpawnJobsResponses, SpawnJobsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/api/v1/journal/spawn',
+    ...options,
+    headers: {
+        'Content-Type': 'application/json',
+        ...options.headers
+    }
 });
 
 /**

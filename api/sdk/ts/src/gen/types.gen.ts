@@ -217,6 +217,54 @@ export type AckResult = {
     transactionId: string;
 };
 
+export type AwaitRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    kind: 'sleep' | 'signal_wait' | 'child_wait';
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The name of the sleep, signal or spawn.
+     */
+    name: string;
+    /**
+     * How often the job's function has already waited for this signal or these children.
+     */
+    number?: number;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts.
+     */
+    timeoutMs?: number | null;
+    /**
+     * Instead of timeoutMs.
+     */
+    until?: string | null;
+};
+
+export type AwaitResponse = {
+    /**
+     * Whether the job has been canceled.
+     */
+    canceled?: boolean;
+    entry: JournalEntry;
+    /**
+     * Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
+     */
+    postponeMs?: number;
+};
+
 export type BrowsedMessage = {
     busStatus: BusStatus;
     createdAt: string;
@@ -409,6 +457,58 @@ export type ChangedResponse = {
      * The PostgreSQL timeline. If it changes, a failover may have reused offsets. Absent if unknown.
      */
     timeline?: number;
+};
+
+export type Child = {
+    /**
+     * The beginning of the last error of a child that has failed, or the reason why its output is lost.
+     */
+    error?: string;
+    /**
+     * Counts from 0 the children of the spawn, in the order in which they were enqueued.
+     */
+    index: number;
+    /**
+     * The output of a completed child, or null if it has returned none.
+     */
+    output?: unknown;
+    /**
+     * The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs.
+     */
+    outputLost?: boolean;
+    /**
+     * Identifies the child in other calls.
+     */
+    reference: string;
+    /**
+     * One of unfinished, completed, dead_letter, canceled and unknown, which means that it was deleted before it ended.
+     */
+    state: string;
+};
+
+export type ChildCounts = {
+    completed: number;
+    /**
+     * Dead letters, and children that were canceled, have expired or have been deleted.
+     */
+    failed: number;
+    /**
+     * The name of their queue.
+     */
+    task: string;
+    total: number;
+    unfinished: number;
+};
+
+export type ChildPage = {
+    /**
+     * In the order in which they were enqueued.
+     */
+    children: Array<Child>;
+    /**
+     * Pass it as after for the next page.
+     */
+    next?: string;
 };
 
 export type ConfigureOptions = {
@@ -1746,6 +1846,18 @@ export type Job = {
     worker: string | null;
 };
 
+export type JobAwaiting = {
+    /**
+     * One of sleep, signal_wait and child_wait.
+     */
+    kind: string;
+    name: string;
+    /**
+     * When the sleep ends, or the wait times out.
+     */
+    until?: string;
+};
+
 export type JobCountStep = {
     /**
      * The jobs in each state of StoredJob. A state without jobs can be absent.
@@ -1781,6 +1893,10 @@ export type JobCounts = {
 
 export type JobDetails = {
     /**
+     * What an unfinished job with steps waits for.
+     */
+    awaiting?: JobAwaiting;
+    /**
      * When its message or timer was stored.
      */
     createdAt?: string;
@@ -1789,9 +1905,17 @@ export type JobDetails = {
      */
     failedAt?: string;
     /**
+     * Whether its journal has any entry, including a signal.
+     */
+    hasJournal?: boolean;
+    /**
      * The attempts that it will have had if all remaining ones fail.
      */
     maxAttempts?: number;
+    /**
+     * The reference of the job that has spawned it.
+     */
+    parent?: string;
     /**
      * Whether it is retrying because its handler has asked for a later time, and not because it has failed.
      */
@@ -2121,7 +2245,7 @@ export type JobWait = {
      */
     blockedBy?: string;
     /**
-     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay and ready. Later releases may add others.
+     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
      */
     cause: string;
     /**
@@ -2132,6 +2256,61 @@ export type JobWait = {
      * When this cause ends, if that is known.
      */
     until?: string;
+};
+
+export type JournalEntry = {
+    /**
+     * Only for a spawn, and only when the journal is read by the job's reference.
+     */
+    children?: ChildCounts;
+    /**
+     * When a step or signal was recorded, or when a wait or spawn began.
+     */
+    createdAt: string;
+    /**
+     * The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead.
+     */
+    encrypted?: boolean;
+    /**
+     * When the end of a wait or spawn was recorded.
+     */
+    endedAt?: string;
+    /**
+     * The error of a failed step.
+     */
+    error?: string;
+    /**
+     * One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
+     */
+    kind: string;
+    name: string;
+    /**
+     * Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
+     */
+    number: number;
+    /**
+     * One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+     */
+    state: string;
+    /**
+     * When a sleep ends, or a wait times out.
+     */
+    until?: string;
+    /**
+     * The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+     */
+    value?: unknown;
+};
+
+export type JournalPage = {
+    /**
+     * In the order in which they were created.
+     */
+    entries: Array<JournalEntry>;
+    /**
+     * Pass it as after for the next page.
+     */
+    next?: string;
 };
 
 export type KvDeleteRequest = {
@@ -3112,6 +3291,44 @@ export type OffsetRange = {
     partitionId: string;
 };
 
+export type OpenJournalRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * Returns only the step with this name.
+     */
+    step?: string | null;
+};
+
+export type OpenJournalResponse = {
+    /**
+     * Whether the job has been canceled.
+     */
+    canceled?: boolean;
+    /**
+     * The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+     */
+    entries: Array<JournalEntry>;
+    /**
+     * A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+     */
+    journalId: string;
+};
+
 export type OutputRequest = {
     /**
      * Group that received the message.
@@ -3556,6 +3773,10 @@ export type PoppedMessage = {
      * With separateLeases, on the first message of a lease. singly: the batch has failed as a whole, so handle its messages one at a time. alone: the message may have crashed a consumer; see isolateCrashes.
      */
     handling?: string;
+    /**
+     * The job has recorded a step, wait or spawn, so code without steps must not run it.
+     */
+    hasJournal?: boolean;
     /**
      * Absent if the message has none. Names that start with regent- are added by Regent.
      */
@@ -4600,6 +4821,45 @@ export type RateLimit = {
     perSeconds: number;
 } | null;
 
+export type RecordResultRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * Records that the step has failed for good, in place of a value.
+     */
+    error?: string | null;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    name: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * Any JSON value of at most 1 MiB; by default null.
+     */
+    value?: unknown;
+};
+
+export type RecordResultResponse = {
+    /**
+     * Whether the job has been canceled.
+     */
+    canceled?: boolean;
+    /**
+     * The entry that the step already had. It counts in place of this request.
+     */
+    earlier?: JournalEntry;
+};
+
 export type RedriveResponse = {
     /**
      * Kept, because another session held a lock. Another redrive can move them.
@@ -4679,6 +4939,28 @@ export type RefusalResponse = {
      * Acknowledge the job as unstarted, with this as defaultRetryAfterMs. 0 means that its time is over, so it fails.
      */
     postponeMs: number;
+};
+
+export type ReopenRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    kind: 'signal_wait' | 'child_wait';
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    name: string;
+    number?: number;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
 };
 
 export type ReplayFailure = {
@@ -5338,6 +5620,21 @@ export type SharedState = {
     reason: string;
 };
 
+export type SignalRequest = {
+    name: string;
+    /**
+     * Any JSON value of at most 1 MiB; by default null.
+     */
+    value?: unknown;
+};
+
+export type SignalResponse = {
+    /**
+     * Whether the job already had a signal with this name, which it keeps.
+     */
+    duplicate: boolean;
+};
+
 export type SinkList = {
     /**
      * One entry per sink and queue; empty if nothing is archived.
@@ -5395,6 +5692,53 @@ export type SinkStatus = {
      * Number of the last committed window.
      */
     windows: number;
+};
+
+export type SpawnRequest = {
+    /**
+     * Group that received the message.
+     */
+    consumerGroup?: string | null;
+    /**
+     * For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload.
+     */
+    items?: Array<unknown>;
+    /**
+     * Leave out generated ids, because the request is safe to repeat without them.
+     */
+    jobs: Array<NewJob>;
+    /**
+     * Whether this chunk ends the spawn. It may be empty.
+     */
+    last?: boolean;
+    /**
+     * The value from the popped message.
+     */
+    leaseId: string;
+    name: string;
+    /**
+     * The value from the popped message.
+     */
+    offset: number;
+    /**
+     * The value from the popped message.
+     */
+    partitionId: string;
+    /**
+     * The number of items that this lease has sent in its earlier chunks.
+     */
+    position: number;
+    /**
+     * The queue of the children's task, which the caller has already defined.
+     */
+    queue: string;
+};
+
+export type SpawnResponse = {
+    /**
+     * Whether the parent has been canceled.
+     */
+    canceled?: boolean;
 };
 
 export type StatsHistory = {
@@ -10646,6 +10990,140 @@ export type CancelJobResponses = {
 
 export type CancelJobResponse = CancelJobResponses[keyof CancelJobResponses];
 
+export type ListChildrenData = {
+    body?: never;
+    path: {
+        /**
+         * The reference of the parent.
+         */
+        reference: string;
+    };
+    query: {
+        /**
+         * The name of the spawn.
+         */
+        name: string;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+        /**
+         * Children in a page.
+         */
+        limit?: number;
+        /**
+         * Lists only those that have ended without completing.
+         */
+        failed?: boolean;
+    };
+    url: '/api/v1/jobs/{reference}/children';
+};
+
+export type ListChildrenErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ListChildrenError = ListChildrenErrors[keyof ListChildrenErrors];
+
+export type ListChildrenResponses = {
+    /**
+     * A page of children.
+     */
+    200: ChildPage;
+};
+
+export type ListChildrenResponse = ListChildrenResponses[keyof ListChildrenResponses];
+
+export type GetJournalData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+        /**
+         * Entries in a page. It also has those that were created at the same time as its last.
+         */
+        limit?: number;
+    };
+    url: '/api/v1/jobs/{reference}/journal';
+};
+
+export type GetJournalErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetJournalError = GetJournalErrors[keyof GetJournalErrors];
+
+export type GetJournalResponses = {
+    /**
+     * A page of entries.
+     */
+    200: JournalPage;
+};
+
+export type GetJournalResponse = GetJournalResponses[keyof GetJournalResponses];
+
 export type RetryJobData = {
     body?: never;
     path: {
@@ -10708,6 +11186,375 @@ export type RetryJobResponses = {
 };
 
 export type RetryJobResponse = RetryJobResponses[keyof RetryJobResponses];
+
+export type SignalJobData = {
+    /**
+     * The signal.
+     */
+    body: SignalRequest;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: never;
+    url: '/api/v1/jobs/{reference}/signals';
+};
+
+export type SignalJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SignalJobError = SignalJobErrors[keyof SignalJobErrors];
+
+export type SignalJobResponses = {
+    /**
+     * The job has the signal.
+     */
+    200: SignalResponse;
+};
+
+export type SignalJobResponse = SignalJobResponses[keyof SignalJobResponses];
+
+export type AwaitEntryData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: AwaitRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/await';
+};
+
+export type AwaitEntryErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type AwaitEntryError = AwaitEntryErrors[keyof AwaitEntryErrors];
+
+export type AwaitEntryResponses = {
+    /**
+     * The wait.
+     */
+    200: AwaitResponse;
+};
+
+export type AwaitEntryResponse = AwaitEntryResponses[keyof AwaitEntryResponses];
+
+export type OpenJournalData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: OpenJournalRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/open';
+};
+
+export type OpenJournalErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type OpenJournalError = OpenJournalErrors[keyof OpenJournalErrors];
+
+export type OpenJournalResponses = {
+    /**
+     * The journal.
+     */
+    200: OpenJournalResponse;
+};
+
+export type OpenJournalResponse2 = OpenJournalResponses[keyof OpenJournalResponses];
+
+export type RecordResultData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: RecordResultRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/record';
+};
+
+export type RecordResultErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RecordResultError = RecordResultErrors[keyof RecordResultErrors];
+
+export type RecordResultResponses = {
+    /**
+     * The step has a result.
+     */
+    200: RecordResultResponse;
+};
+
+export type RecordResultResponse2 = RecordResultResponses[keyof RecordResultResponses];
+
+export type ReopenEntryData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: ReopenRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/reopen';
+};
+
+export type ReopenEntryErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ReopenEntryError = ReopenEntryErrors[keyof ReopenEntryErrors];
+
+export type ReopenEntryResponses = {
+    /**
+     * No Content
+     */
+    204: void;
+};
+
+export type ReopenEntryResponse = ReopenEntryResponses[keyof ReopenEntryResponses];
+
+export type SpawnJobsData = {
+    /**
+     * The leased job, and what its function has called.
+     */
+    body: SpawnRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/journal/spawn';
+};
+
+export type SpawnJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type SpawnJobsError = SpawnJobsErrors[keyof SpawnJobsErrors];
+
+export type SpawnJobsResponses = {
+    /**
+     * Each item has its child.
+     */
+    200: SpawnResponse;
+};
+
+export type SpawnJobsResponse = SpawnJobsResponses[keyof SpawnJobsResponses];
 
 export type ApplyKvData = {
     /**

@@ -37,6 +37,9 @@ _MODULES = {
     "AckOutputsRequest": "ack_outputs_request",
     "AckRequest": "ack_request",
     "AckResult": "ack_result",
+    "AwaitRequest": "await_request",
+    "AwaitRequestKind": "await_request_kind",
+    "AwaitResponse": "await_response",
     "BrowsedMessage": "browsed_message",
     "BrowsedMessageQueueStatus": "browsed_message_queue_status",
     "BrowsedMessageStatus": "browsed_message_status",
@@ -52,6 +55,9 @@ _MODULES = {
     "ChangedQuery": "changed_query",
     "ChangedRequest": "changed_request",
     "ChangedResponse": "changed_response",
+    "Child": "child",
+    "ChildCounts": "child_counts",
+    "ChildPage": "child_page",
     "ConfigureOptions": "configure_options",
     "ConfigureRequest": "configure_request",
     "ConfigureRequestMode": "configure_request_mode",
@@ -118,6 +124,7 @@ _MODULES = {
     "HealthStatus": "health_status",
     "Identity": "identity",
     "Job": "job",
+    "JobAwaiting": "job_awaiting",
     "JobCountStep": "job_count_step",
     "JobCountStepCounts": "job_count_step_counts",
     "JobCounts": "job_counts",
@@ -132,6 +139,8 @@ _MODULES = {
     "JobStep": "job_step",
     "JobStepRequest": "job_step_request",
     "JobWait": "job_wait",
+    "JournalEntry": "journal_entry",
+    "JournalPage": "journal_page",
     "KafkaGroupType0": "kafka_group_type_0",
     "KafkaMember": "kafka_member",
     "KeptDeadLetter": "kept_dead_letter",
@@ -192,6 +201,8 @@ _MODULES = {
     "NamespaceNumbers": "namespace_numbers",
     "NewJob": "new_job",
     "OffsetRange": "offset_range",
+    "OpenJournalRequest": "open_journal_request",
+    "OpenJournalResponse": "open_journal_response",
     "OutputRequest": "output_request",
     "Overview": "overview",
     "OverviewLag": "overview_lag",
@@ -268,11 +279,15 @@ _MODULES = {
     "QueueSummary": "queue_summary",
     "QueueTotalsList": "queue_totals_list",
     "RateLimitType0": "rate_limit_type_0",
+    "RecordResultRequest": "record_result_request",
+    "RecordResultResponse": "record_result_response",
     "RedriveResponse": "redrive_response",
     "RedriveResult": "redrive_result",
     "RedriveResultResult": "redrive_result_result",
     "RefusalRequest": "refusal_request",
     "RefusalResponse": "refusal_response",
+    "ReopenRequest": "reopen_request",
+    "ReopenRequestKind": "reopen_request_kind",
     "ReplayFailure": "replay_failure",
     "ReplayFailureResult": "replay_failure_result",
     "ReplayRequest": "replay_request",
@@ -319,8 +334,12 @@ _MODULES = {
     "ServerStatus": "server_status",
     "ServerStatusStatus": "server_status_status",
     "SharedState": "shared_state",
+    "SignalRequest": "signal_request",
+    "SignalResponse": "signal_response",
     "SinkList": "sink_list",
     "SinkStatus": "sink_status",
+    "SpawnRequest": "spawn_request",
+    "SpawnResponse": "spawn_response",
     "StatsHistory": "stats_history",
     "StatsPoint": "stats_point",
     "StatsSummary": "stats_summary",
@@ -441,6 +460,9 @@ __all__ = (
     "AckOutputsRequest",
     "AckRequest",
     "AckResult",
+    "AwaitRequest",
+    "AwaitRequestKind",
+    "AwaitResponse",
     "BrowsedMessage",
     "BrowsedMessageQueueStatus",
     "BrowsedMessageStatus",
@@ -456,6 +478,9 @@ __all__ = (
     "ChangedQuery",
     "ChangedRequest",
     "ChangedResponse",
+    "Child",
+    "ChildCounts",
+    "ChildPage",
     "ConfigureOptions",
     "ConfigureRequest",
     "ConfigureRequestMode",
@@ -522,6 +547,7 @@ __all__ = (
     "HealthStatus",
     "Identity",
     "Job",
+    "JobAwaiting",
     "JobCounts",
     "JobCountStep",
     "JobCountStepCounts",
@@ -536,6 +562,8 @@ __all__ = (
     "JobStep",
     "JobStepRequest",
     "JobWait",
+    "JournalEntry",
+    "JournalPage",
     "KafkaGroupType0",
     "KafkaMember",
     "KeptDeadLetter",
@@ -596,6 +624,8 @@ __all__ = (
     "NamespaceNumbers",
     "NewJob",
     "OffsetRange",
+    "OpenJournalRequest",
+    "OpenJournalResponse",
     "OutputRequest",
     "Overview",
     "OverviewLag",
@@ -672,11 +702,15 @@ __all__ = (
     "QueueSummary",
     "QueueTotalsList",
     "RateLimitType0",
+    "RecordResultRequest",
+    "RecordResultResponse",
     "RedriveResponse",
     "RedriveResult",
     "RedriveResultResult",
     "RefusalRequest",
     "RefusalResponse",
+    "ReopenRequest",
+    "ReopenRequestKind",
     "ReplayedAs",
     "ReplayedAsStatus",
     "ReplayFailure",
@@ -723,8 +757,12 @@ __all__ = (
     "ServerStatus",
     "ServerStatusStatus",
     "SharedState",
+    "SignalRequest",
+    "SignalResponse",
     "SinkList",
     "SinkStatus",
+    "SpawnRequest",
+    "SpawnResponse",
     "StatsHistory",
     "StatsPoint",
     "StatsSummary",
@@ -845,6 +883,9 @@ if TYPE_CHECKING:
     from .ack_outputs_request import AckOutputsRequest
     from .ack_request import AckRequest
     from .ack_result import AckResult
+    from .await_request import AwaitRequest
+    from .await_request_kind import AwaitRequestKind
+    from .await_response import AwaitResponse
     from .browsed_message import BrowsedMessage
     from .browsed_message_queue_status import BrowsedMessageQueueStatus
     from .browsed_message_status import BrowsedMessageStatus
@@ -860,6 +901,9 @@ if TYPE_CHECKING:
     from .changed_query import ChangedQuery
     from .changed_request import ChangedRequest
     from .changed_response import ChangedResponse
+    from .child import Child
+    from .child_counts import ChildCounts
+    from .child_page import ChildPage
     from .configure_options import ConfigureOptions
     from .configure_request import ConfigureRequest
     from .configure_request_mode import ConfigureRequestMode
@@ -926,6 +970,7 @@ if TYPE_CHECKING:
     from .health_status import HealthStatus
     from .identity import Identity
     from .job import Job
+    from .job_awaiting import JobAwaiting
     from .job_count_step import JobCountStep
     from .job_count_step_counts import JobCountStepCounts
     from .job_counts import JobCounts
@@ -940,6 +985,8 @@ if TYPE_CHECKING:
     from .job_step import JobStep
     from .job_step_request import JobStepRequest
     from .job_wait import JobWait
+    from .journal_entry import JournalEntry
+    from .journal_page import JournalPage
     from .kafka_group_type_0 import KafkaGroupType0
     from .kafka_member import KafkaMember
     from .kept_dead_letter import KeptDeadLetter
@@ -1000,6 +1047,8 @@ if TYPE_CHECKING:
     from .namespace_numbers import NamespaceNumbers
     from .new_job import NewJob
     from .offset_range import OffsetRange
+    from .open_journal_request import OpenJournalRequest
+    from .open_journal_response import OpenJournalResponse
     from .output_request import OutputRequest
     from .overview import Overview
     from .overview_lag import OverviewLag
@@ -1076,11 +1125,15 @@ if TYPE_CHECKING:
     from .queue_summary import QueueSummary
     from .queue_totals_list import QueueTotalsList
     from .rate_limit_type_0 import RateLimitType0
+    from .record_result_request import RecordResultRequest
+    from .record_result_response import RecordResultResponse
     from .redrive_response import RedriveResponse
     from .redrive_result import RedriveResult
     from .redrive_result_result import RedriveResultResult
     from .refusal_request import RefusalRequest
     from .refusal_response import RefusalResponse
+    from .reopen_request import ReopenRequest
+    from .reopen_request_kind import ReopenRequestKind
     from .replay_failure import ReplayFailure
     from .replay_failure_result import ReplayFailureResult
     from .replay_request import ReplayRequest
@@ -1127,8 +1180,12 @@ if TYPE_CHECKING:
     from .server_status import ServerStatus
     from .server_status_status import ServerStatusStatus
     from .shared_state import SharedState
+    from .signal_request import SignalRequest
+    from .signal_response import SignalResponse
     from .sink_list import SinkList
     from .sink_status import SinkStatus
+    from .spawn_request import SpawnRequest
+    from .spawn_response import SpawnResponse
     from .stats_history import StatsHistory
     from .stats_point import StatsPoint
     from .stats_summary import StatsSummary

@@ -2,12 +2,16 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.job_awaiting import JobAwaiting
+
 
 from . import _restorable
 
@@ -26,6 +30,9 @@ class JobDetails:
         postponed (bool | Unset): Whether it is retrying because its handler has asked for a later time, and not because
             it has failed.
         stack (str | Unset): The stack trace of the last failure of an unfinished job or a dead letter.
+        awaiting (JobAwaiting | Unset):
+        has_journal (bool | Unset): Whether its journal has any entry, including a signal.
+        parent (str | Unset): The reference of the job that has spawned it.
     """
 
     task: str
@@ -34,6 +41,9 @@ class JobDetails:
     max_attempts: int | Unset = UNSET
     postponed: bool | Unset = UNSET
     stack: str | Unset = UNSET
+    awaiting: JobAwaiting | Unset = UNSET
+    has_journal: bool | Unset = UNSET
+    parent: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -53,6 +63,14 @@ class JobDetails:
 
         stack = self.stack
 
+        awaiting: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.awaiting, Unset):
+            awaiting = self.awaiting.to_dict()
+
+        has_journal = self.has_journal
+
+        parent = self.parent
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -70,11 +88,19 @@ class JobDetails:
             field_dict["postponed"] = postponed
         if stack is not UNSET:
             field_dict["stack"] = stack
+        if awaiting is not UNSET:
+            field_dict["awaiting"] = awaiting
+        if has_journal is not UNSET:
+            field_dict["hasJournal"] = has_journal
+        if parent is not UNSET:
+            field_dict["parent"] = parent
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_awaiting import JobAwaiting  # noqa: PLC0415
+
         d = dict(src_dict)
         task = d.pop("task")
 
@@ -98,6 +124,17 @@ class JobDetails:
 
         stack = d.pop("stack", UNSET)
 
+        _awaiting = d.pop("awaiting", UNSET)
+        awaiting: JobAwaiting | Unset
+        if isinstance(_awaiting, Unset):
+            awaiting = UNSET
+        else:
+            awaiting = JobAwaiting.from_dict(_awaiting)
+
+        has_journal = d.pop("hasJournal", UNSET)
+
+        parent = d.pop("parent", UNSET)
+
         job_details = cls(
             task=task,
             created_at=created_at,
@@ -105,6 +142,9 @@ class JobDetails:
             max_attempts=max_attempts,
             postponed=postponed,
             stack=stack,
+            awaiting=awaiting,
+            has_journal=has_journal,
+            parent=parent,
         )
 
         job_details.additional_properties = d

@@ -41,6 +41,7 @@ class PoppedMessage:
         unordered (bool | Unset): The queue is unordered, so an acknowledgment needs the leaseId and affects no other
             message, unless it is completed with an offset.
         last_attempt (bool | Unset): Only on the queue of a task: the message has no retry left, so a failure ends it.
+        has_journal (bool | Unset): The job has recorded a step, wait or spawn, so code without steps must not run it.
     """
 
     consumer_group: str
@@ -61,6 +62,7 @@ class PoppedMessage:
     handling: str | Unset = UNSET
     unordered: bool | Unset = UNSET
     last_attempt: bool | Unset = UNSET
+    has_journal: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -102,6 +104,8 @@ class PoppedMessage:
 
         last_attempt = self.last_attempt
 
+        has_journal = self.has_journal
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -133,6 +137,8 @@ class PoppedMessage:
             field_dict["unordered"] = unordered
         if last_attempt is not UNSET:
             field_dict["lastAttempt"] = last_attempt
+        if has_journal is not UNSET:
+            field_dict["hasJournal"] = has_journal
 
         return field_dict
 
@@ -185,6 +191,8 @@ class PoppedMessage:
 
         last_attempt = d.pop("lastAttempt", UNSET)
 
+        has_journal = d.pop("hasJournal", UNSET)
+
         popped_message = cls(
             consumer_group=consumer_group,
             created_at=created_at,
@@ -204,6 +212,7 @@ class PoppedMessage:
             handling=handling,
             unordered=unordered,
             last_attempt=last_attempt,
+            has_journal=has_journal,
         )
 
         popped_message.additional_properties = d

@@ -1,0 +1,188 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/transact"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// journalWorkerHandler serves the calls that a worker makes while it runs a job with steps.
+type journalWorkerHandler struct {
+	*journalHandler
+	committer *transact.Committer
+}
+
+type openJournalInput struct{ Body wire.OpenJournalRequest }
+
+type recordResultInput struct{ Body wire.RecordResultRequest }
+
+type spawnInput struct{ Body wire.SpawnRequest }
+
+type awaitInput struct{ Body wire.AwaitRequest }
+
+type reopenInput struct{ Body wire.ReopenRequest }
+
+func (h *journalWorkerHandler) register(api *router) {
+	lease := wire.JobLease{PartitionID: examplePartitionID, Offset: 1090, LeaseID: exampleLeaseID}
+	operation := func(id, path, summary, description string, request any, response *huma.Response) huma.Operation {
+		op := huma.Operation{
+			OperationID: id, Method: http.MethodPost, Path: "/api/v1/journal/" + path, Tags: []string{"jobs"}, Errors: []int{http.StatusConflict},
+			Summary: summary, Description: description + " Returns 409 without the lease. The request is safe to retry.",
+			RequestBody: requiredBody("The leased job, and what its function has called.", request),
+		}
+		if response != nil {
+			op.Responses = map[string]*huma.Response{"200": response}
+		}
+		return op
+	}
+	route(api, auth.ReadWrite, operation("open-journal", "open", "Get the entries that a job replays",
+		"A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire.",
+		wire.OpenJournalRequest{JobLease: lease}, jsonReply[wire.OpenJournalResponse](api, "The journal.",
+			wire.OpenJournalResponse{JournalID: examplePartitionID, Entries: []wire.JournalEntry{exampleStep}})), h.open)
+	route(api, auth.ReadWrite, operation("record-result", "record", "Record the result of a step",
+		"The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.",
+		wire.RecordResultRequest{JobLease: lease, Name: exampleStep.Name, Value: exampleStep.Value},
+		jsonReply[wire.RecordResultResponse](api, "The step has a result.", wire.RecordResultResponse{Earlier: &exampleStep})), h.record)
+	route(api, auth.ReadWrite, operation("spawn-jobs", "spawn", "Enqueue children of a job",
+		"If an earlier lease has not finished the spawn, each of its children stands for one equal item of this lease.",
+		wire.SpawnRequest{JobLease: lease, Name: "pages", Queue: "pages", Last: true, Jobs: []wire.NewJob{{Payload: json.RawMessage(`{"page":1}`)}}},
+		jsonReply[wire.SpawnResponse](api, "Each item has its child.", wire.SpawnResponse{})), h.spawn)
+	route(api, auth.ReadWrite, operation("await-entry", "await", "Wait for a time, a signal or children",
+		"It returns at once. While the wait has not ended, acknowledge the job as unstarted, with postponeMs as its delay.",
+		wire.AwaitRequest{JobLease: lease, Kind: "signal_wait", Name: "approved", TimeoutMs: new(int64(3600000))},
+		jsonReply[wire.AwaitResponse](api, "The wait.", wire.AwaitResponse{PostponeMs: 3600000,
+			Entry: wire.JournalEntry{Kind: "signal_wait", Name: "approved", State: "waiting", CreatedAt: exampleStep.CreatedAt}})), h.await)
+	route(api, auth.ReadWrite, operation("reopen-entry", "reopen", "Let a redrive repeat a failed wait",
+		"A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child.",
+		wire.ReopenRequest{JobLease: lease, Kind: "child_wait", Name: "pages"}, nil), h.reopen)
+}
+
+// checkJournalCall checks a lease and the name of an entry, and returns the lease's partition and group.
+func checkJournalCall(lease wire.JobLease, name string) (partition uuid.UUID, group *string, err error) {
+	if partition, err = checkLeased(lease.PartitionID, lease.ConsumerGroup, lease.LeaseID); err != nil {
+		return partition, nil, err
+	}
+	if invalid := checkName("name", name); invalid != nil {
+		return partition, nil, invalid
+	}
+	return partition, codec.NilIfEmpty(codec.Deref(lease.ConsumerGroup)), nil
+}
+
+// openEntry decrypts the value of an entry, which may be nil. A worker must never replay an envelope.
+func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.JournalEntry) error {
+	if entry == nil {
+		return nil
+	}
+	openValue(h.keyring.For(auth.Tenant(ctx)), &entry.Value, &entry.Encrypted)
+	if entry.Encrypted {
+		return errUnreadableJournal
+	}
+	return nil
+}
+
+func (h *journalWorkerHandler) open(ctx context.Context, in *openJournalInput) (*typedReply[wire.OpenJournalResponse], error) {
+	body := &in.Body
+	partition, group, err := checkJournalCall(body.JobLease, codec.Deref(body.Step))
+	if err != nil {
+		return nil, err
+	}
+	reply, err := writeDocument[wire.OpenJournalResponse](ctx, h.base, "open a journal", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.OpenJournal(ctx, db.OpenJournalParams{
+			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Step: body.Step,
+		})
+	})
+	for i := 0; err == nil && i < len(reply.Body.Entries); i++ {
+		err = h.openEntry(ctx, &reply.Body.Entries[i])
+	}
+	return reply, err
+}
+
+func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput) (*typedReply[wire.RecordResultResponse], error) {
+	body := &in.Body
+	partition, group, err := checkJournalCall(body.JobLease, body.Name)
+	if err != nil {
+		return nil, err
+	}
+	args := db.StoreResultParams{
+		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Name: body.Name,
+	}
+	if body.Error != nil {
+		args.Error = new(codec.EscapeNUL(*body.Error))
+	}
+	var response wire.RecordResultResponse
+	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
+	if err == nil {
+		err = h.storeValue(ctx, "step", args.Name, body.Value, encrypted[partition], func(ctx context.Context, q db.Querier, value []byte) error {
+			args.Value = value
+			document, err := q.StoreResult(ctx, args)
+			if err != nil {
+				return err
+			}
+			return json.Unmarshal(document, &response)
+		})
+	}
+	if err != nil {
+		return nil, h.fail(ctx, "record a step", err)
+	}
+	return &typedReply[wire.RecordResultResponse]{response}, h.openEntry(ctx, response.Earlier)
+}
+
+func (h *journalWorkerHandler) spawn(ctx context.Context, in *spawnInput) (*typedReply[wire.SpawnResponse], error) {
+	partition, _, err := checkJournalCall(in.Body.JobLease, in.Body.Name)
+	if err != nil {
+		return nil, err
+	}
+	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
+		return nil, invalid
+	}
+	canceled, err := h.committer.Spawn(ctx, auth.Tenant(ctx), partition, &in.Body, auth.Subject(ctx))
+	if err != nil {
+		return nil, h.fail(ctx, "spawn jobs", err)
+	}
+	return &typedReply[wire.SpawnResponse]{wire.SpawnResponse{Canceled: canceled}}, nil
+}
+
+func (h *journalWorkerHandler) await(ctx context.Context, in *awaitInput) (*typedReply[wire.AwaitResponse], error) {
+	body := &in.Body
+	partition, group, err := checkJournalCall(body.JobLease, body.Name)
+	if err != nil {
+		return nil, err
+	}
+	reply, err := writeDocument[wire.AwaitResponse](ctx, h.base, "await an entry", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.AwaitEntry(ctx, db.AwaitEntryParams{
+			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx),
+			Kind: body.Kind, Name: body.Name, Number: body.Number, TimeoutMs: body.TimeoutMs, Until: body.Until,
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return reply, h.openEntry(ctx, &reply.Body.Entry)
+}
+
+func (h *journalWorkerHandler) reopen(ctx context.Context, in *reopenInput) (*struct{}, error) {
+	body := &in.Body
+	partition, group, err := checkJournalCall(body.JobLease, body.Name)
+	if err != nil {
+		return nil, err
+	}
+	err = h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
+		return q.ReopenEntry(ctx, db.ReopenEntryParams{
+			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx),
+			Kind: body.Kind, Name: body.Name, Number: body.Number,
+		})
+	})
+	if err != nil {
+		return nil, h.fail(ctx, "reopen an entry", err)
+	}
+	return nil, nil
+}

@@ -1,0 +1,10 @@
+from enum import StrEnum
+
+
+class AwaitRequestKind(StrEnum):
+    CHILD_WAIT = "child_wait"
+    SIGNAL_WAIT = "signal_wait"
+    SLEEP = "sleep"
+
+    def __str__(self) -> str:
+        return str(self.value)

@@ -1,0 +1,99 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.journal_entry import JournalEntry
+
+
+from . import _restorable
+
+T = TypeVar("T", bound="OpenJournalResponse")
+
+
+@_restorable
+@_attrs_define
+class OpenJournalResponse:
+    """
+    Attributes:
+        entries (list[JournalEntry]): The steps, waits and spawns that have ended. It has no signals, and no wait that
+            has been reopened.
+        journal_id (str): A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version
+            5 of its name in this namespace.
+        canceled (bool | Unset): Whether the job has been canceled.
+    """
+
+    entries: list[JournalEntry]
+    journal_id: str
+    canceled: bool | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        entries = []
+        for entries_item_data in self.entries:
+            entries_item = entries_item_data.to_dict()
+            entries.append(entries_item)
+
+        journal_id = self.journal_id
+
+        canceled = self.canceled
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "entries": entries,
+                "journalId": journal_id,
+            }
+        )
+        if canceled is not UNSET:
+            field_dict["canceled"] = canceled
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.journal_entry import JournalEntry  # noqa: PLC0415
+
+        d = dict(src_dict)
+        entries = []
+        _entries = d.pop("entries")
+        for entries_item_data in _entries:
+            entries_item = JournalEntry.from_dict(entries_item_data)
+
+            entries.append(entries_item)
+
+        journal_id = d.pop("journalId")
+
+        canceled = d.pop("canceled", UNSET)
+
+        open_journal_response = cls(
+            entries=entries,
+            journal_id=journal_id,
+            canceled=canceled,
+        )
+
+        open_journal_response.additional_properties = d
+        return open_journal_response
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

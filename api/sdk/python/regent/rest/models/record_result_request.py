@@ -1,0 +1,139 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar, cast
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+from . import _restorable
+
+T = TypeVar("T", bound="RecordResultRequest")
+
+
+@_restorable
+@_attrs_define
+class RecordResultRequest:
+    """
+    Attributes:
+        lease_id (str): The value from the popped message.
+        name (str):
+        offset (int): The value from the popped message.
+        partition_id (str): The value from the popped message.
+        consumer_group (None | str | Unset): Group that received the message.
+        error (None | str | Unset): Records that the step has failed for good, in place of a value.
+        value (Any | Unset): Any JSON value of at most 1 MiB; by default null.
+    """
+
+    lease_id: str
+    name: str
+    offset: int
+    partition_id: str
+    consumer_group: None | str | Unset = UNSET
+    error: None | str | Unset = UNSET
+    value: Any | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        lease_id = self.lease_id
+
+        name = self.name
+
+        offset = self.offset
+
+        partition_id = self.partition_id
+
+        consumer_group: None | str | Unset
+        if isinstance(self.consumer_group, Unset):
+            consumer_group = UNSET
+        else:
+            consumer_group = self.consumer_group
+
+        error: None | str | Unset
+        if isinstance(self.error, Unset):
+            error = UNSET
+        else:
+            error = self.error
+
+        value = self.value
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "leaseId": lease_id,
+                "name": name,
+                "offset": offset,
+                "partitionId": partition_id,
+            }
+        )
+        if consumer_group is not UNSET:
+            field_dict["consumerGroup"] = consumer_group
+        if error is not UNSET:
+            field_dict["error"] = error
+        if value is not UNSET:
+            field_dict["value"] = value
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        lease_id = d.pop("leaseId")
+
+        name = d.pop("name")
+
+        offset = d.pop("offset")
+
+        partition_id = d.pop("partitionId")
+
+        def _parse_consumer_group(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        consumer_group = _parse_consumer_group(d.pop("consumerGroup", UNSET))
+
+        def _parse_error(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        error = _parse_error(d.pop("error", UNSET))
+
+        value = d.pop("value", UNSET)
+
+        record_result_request = cls(
+            lease_id=lease_id,
+            name=name,
+            offset=offset,
+            partition_id=partition_id,
+            consumer_group=consumer_group,
+            error=error,
+            value=value,
+        )
+
+        record_result_request.additional_properties = d
+        return record_result_request
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,86 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+from ..types import UNSET, Unset
+
+if TYPE_CHECKING:
+    from ..models.journal_entry import JournalEntry
+
+
+from . import _restorable
+
+T = TypeVar("T", bound="RecordResultResponse")
+
+
+@_restorable
+@_attrs_define
+class RecordResultResponse:
+    """
+    Attributes:
+        canceled (bool | Unset): Whether the job has been canceled.
+        earlier (JournalEntry | Unset):
+    """
+
+    canceled: bool | Unset = UNSET
+    earlier: JournalEntry | Unset = UNSET
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        canceled = self.canceled
+
+        earlier: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.earlier, Unset):
+            earlier = self.earlier.to_dict()
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update({})
+        if canceled is not UNSET:
+            field_dict["canceled"] = canceled
+        if earlier is not UNSET:
+            field_dict["earlier"] = earlier
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.journal_entry import JournalEntry  # noqa: PLC0415
+
+        d = dict(src_dict)
+        canceled = d.pop("canceled", UNSET)
+
+        _earlier = d.pop("earlier", UNSET)
+        earlier: JournalEntry | Unset
+        if isinstance(_earlier, Unset):
+            earlier = UNSET
+        else:
+            earlier = JournalEntry.from_dict(_earlier)
+
+        record_result_response = cls(
+            canceled=canceled,
+            earlier=earlier,
+        )
+
+        record_result_response.additional_properties = d
+        return record_result_response
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,9 @@
+from enum import StrEnum
+
+
+class ReopenRequestKind(StrEnum):
+    CHILD_WAIT = "child_wait"
+    SIGNAL_WAIT = "signal_wait"
+
+    def __str__(self) -> str:
+        return str(self.value)

@@ -1,0 +1,20 @@
+-- Row types of 099_journal.
+
+-- The key of a job's journal; see _journal_of.
+CREATE OR REPLACE VIEW queen._journal_key AS
+SELECT NULL::uuid AS partition_id, NULL::bigint AS "offset"
+WHERE false;
+
+-- A job whose lease has been checked; see _leased_job.
+CREATE OR REPLACE VIEW queen._held_job AS
+SELECT
+    NULL::uuid AS tenant_id,
+    NULL::uuid AS partition_id,
+    NULL::bigint AS "offset",
+    NULL::text AS consumer_group,
+    NULL::text AS lease_id,
+    NULL::boolean AS encrypted,
+    NULL::boolean AS canceled,
+    NULL::uuid AS journal_id,     -- with journal_offset, its _journal_key
+    NULL::bigint AS journal_offset
+WHERE false;

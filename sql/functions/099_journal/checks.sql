@@ -1,0 +1,188 @@
+-- Each of these functions handles the merged requests for one job or child, whose due_at is the time of a repetition. It returns
+-- the next request, or NULL fields if none is needed.
+
+/*
+ * Wakes a job whose wait is over, or cancels or forgets some of the children of one that has ended.
+ *
+ * Locks:     the cursor, SKIP LOCKED, then as _end_backoff; or else as _release_children.
+ */
+CREATE OR REPLACE FUNCTION queen._check_job(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    j queen.job_row_v2;
+    c queen.log_consumers;
+BEGIN
+    SELECT m.* INTO j FROM queen._owner(k.partition_id) o,
+        queen._message_jobs(k.partition_id, k."offset", NULL, queen._task_group(o.queue_id), clock_timestamp()) m;
+    k.watched_id := j.partition_id;
+    k.watched_offset := j."offset";
+    IF (j.state IN ('pending', 'running', 'retrying', 'canceling')) IS NOT TRUE THEN
+        k.cancels := k.cancels OR (j.state = 'canceled') IS TRUE;
+        RETURN queen._release_children(k);
+    END IF;
+    k.cancels := false; -- a seek has made the job run again
+    c := queen._job_delivery(j.partition_id, j.consumer_group, j."offset");
+    IF j."offset" <= c.batch_end THEN
+        RETURN k; -- the status of a leased job can be pending, inside an ordered batch
+    ELSIF queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, clock_timestamp()) AND EXISTS (
+        SELECT FROM queen.job_journal w
+        WHERE w.partition_id = k.partition_id AND w."offset" = k."offset" AND w.state = 'waiting' AND w.kind <> 'sleep'
+          AND (queen._current_wait(w)).state = 'completed') THEN
+        PERFORM FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = j.consumer_group FOR UPDATE SKIP LOCKED;
+        IF NOT FOUND THEN
+            RETURN k;
+        END IF;
+        PERFORM queen._end_backoff(j.partition_id, j.consumer_group, j."offset", j.run_at), queen._record_task_event(o.queue_id, 'changed')
+        FROM queen._owner(j.partition_id) o;
+    END IF;
+    k.due_at := (SELECT now() + interval '1 hour' FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" LIMIT 1);
+    RETURN k;
+END $$;
+
+/*
+ * Requests the cancellation of some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
+ *
+ * Locks:     those rows, and as _forget_references_to.
+ * Bounds:    1,000 children.
+ */
+CREATE OR REPLACE FUNCTION queen._release_children(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_deleted integer;
+BEGIN
+    k.due_at := clock_timestamp();
+    WITH reached AS (
+        UPDATE queen.job_children c SET follows = false
+        WHERE c.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.job_children x
+            WHERE k.cancels AND x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.follows AND x.state = 'unfinished' LIMIT 200))
+        RETURNING c.name, c.item
+    )
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels) SELECT k.partition_id, k."offset", r.name, r.item, true FROM reached r;
+    IF FOUND THEN
+        RETURN k;
+    END IF;
+    PERFORM queen._forget_references_to(ARRAY[k.partition_id], ARRAY[k."offset"]); -- a signal may have committed after the job's deletion
+    IF EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind = 'spawn') THEN
+        RETURN NULL;
+    ELSIF EXISTS (
+        SELECT FROM queen.job_checks x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.item > 0 AND x.cancels) THEN
+        k.due_at := k.due_at + interval '1 second'; -- those requests need the children's references
+        RETURN k;
+    END IF;
+    WITH children AS (
+        DELETE FROM queen.job_children c WHERE c.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.job_children x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" LIMIT 1000))
+        RETURNING c.name, c.item, c.key, c.state
+    ), keys AS (
+        DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c))
+    ), unwatched AS (
+        DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
+            SELECT w.ctid FROM children c CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.job_checks x
+                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = c.name AND x.item = c.item
+                FOR UPDATE SKIP LOCKED) w
+            WHERE c.state <> 'completed'))
+    )
+    SELECT count(*) INTO v_deleted FROM children;
+    IF v_deleted = 1000 THEN
+        RETURN k;
+    END IF;
+    DELETE FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset";
+    DELETE FROM queen.job_child_counts c WHERE c.partition_id = k.partition_id AND c."offset" = k."offset";
+    RETURN NULL;
+END $$;
+
+/*
+ * Cancels a child if that is requested, and copies its result if it has ended.
+ *
+ * Locks:     as cancel_job_v1 and _copy_result.
+ */
+CREATE OR REPLACE FUNCTION queen._check_child(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_tenant uuid;
+    c queen.job_children;
+    j queen.job_row_v2;
+    r record;
+BEGIN
+    SELECT x AS child, (SELECT q.tenant_id FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = k.partition_id))
+        AS tenant_id
+    INTO r FROM queen.job_children x
+    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
+      AND (x.state IN ('unfinished', 'dead_letter')) IS TRUE;
+    IF r.tenant_id IS NULL THEN
+        RETURN NULL;
+    END IF;
+    c := r.child;
+    v_tenant := r.tenant_id;
+    IF k.cancels THEN
+        PERFORM queen.cancel_job_v1(c.reference, NULL, v_tenant);
+        k.cancels := false;
+    END IF;
+    j := queen._job_status(v_tenant, c.reference, NULL);
+    IF j.state NOT IN ('completed', 'dead_letter', 'canceled', 'unknown') OR j.output_pending THEN
+        k.due_at := least(k.due_at, CASE WHEN j.expires_at > now() THEN j.expires_at END);
+        PERFORM queen._copy_result(v_tenant, c, j, 'unfinished') WHERE c.state <> 'unfinished';
+    ELSE
+        k.due_at := CASE WHEN j.state = 'dead_letter' THEN 'infinity'::timestamptz END;
+        PERFORM queen._copy_result(v_tenant, c, j, j.state);
+    END IF;
+    k.watched_id := coalesce(j.partition_id, queen._timer_place());
+    k.watched_offset := coalesce(j."offset", CASE WHEN j.partition_id IS NULL THEN queen._job_hash(v_tenant, j.queue, j.partition, j.transaction_id) END, -1);
+    RETURN k;
+END $$;
+
+/*
+ * Gives a child a new state, with the output or error of its job, and counts it.
+ *
+ * Locks:     the counts of its spawn, then the child.
+ */
+CREATE OR REPLACE FUNCTION queen._copy_result(p_tenant_id uuid, c queen.job_children, j queen.job_row_v2, p_state text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_output text := CASE WHEN p_state = 'completed' AND j.output_error IS NULL THEN coalesce(j.output::text, 'null') END;
+    v_error text := CASE p_state WHEN 'completed' THEN j.output_error WHEN 'dead_letter' THEN j.last_error
+        WHEN 'canceled' THEN CASE WHEN j.expired THEN j.last_error END END;
+    v_encrypted boolean := false;
+    v_bytes bigint;
+BEGIN
+    IF strpos(v_output, '"authTag"') > 0 THEN
+        v_encrypted := queen._are_envelopes(ARRAY[v_output]) AND EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled);
+    END IF;
+    INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed)
+    VALUES (c.partition_id, c."offset", c.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted), (p_state = 'completed')::integer,
+        (p_state NOT IN ('completed', 'unfinished'))::integer - (c.state = 'dead_letter')::integer)
+    ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE
+    SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed, failed = n.failed + excluded.failed
+    RETURNING n.output_bytes INTO v_bytes;
+    IF v_bytes > 16777216 AND v_output <> 'null' THEN
+        v_output := NULL;
+        v_error := 'the outputs of the children have more than 16 MiB in all';
+    END IF;
+    UPDATE queen.job_children x SET state = p_state, output = v_output, error = left(v_error, 200), encrypted = v_encrypted AND v_output IS NOT NULL
+    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item;
+END $$;
+
+/*
+ * Deletes the signals of a delayed job whose timer has gone without a message or dead letter, because another has replaced it.
+ *
+ * Locks:     the signals, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._check_early_signals(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_ref queen._reference := queen._parse_reference(k.timer_reference);
+    v_signals tid[] := ARRAY(
+        SELECT e.ctid FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" FOR UPDATE SKIP LOCKED);
+BEGIN
+    k.due_at := (
+        SELECT greatest(t.fire_at, now()) + interval '1 minute'
+        FROM (
+            SELECT * FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(r_ref.transaction_id COLLATE "C", 0)
+            OFFSET 0
+        ) t
+        WHERE queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) = k."offset" LIMIT 1);
+    DELETE FROM queen.job_journal e WHERE k.due_at IS NULL AND e.ctid = ANY (v_signals);
+    RETURN k;
+END $$;

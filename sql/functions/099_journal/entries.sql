@@ -1,0 +1,90 @@
+-- Returns the size of a value before its encryption. An envelope has some 200 bytes of its own, and is in base64.
+CREATE OR REPLACE FUNCTION queen._value_bytes(p_value text, p_encrypted boolean) RETURNS integer
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT coalesce(CASE WHEN p_encrypted THEN greatest(octet_length(p_value) - 300, 0) / 4 * 3 ELSE octet_length(p_value) END, 0)
+$$;
+
+-- Raises QN400 for an invalid name of an entry.
+CREATE OR REPLACE FUNCTION queen._check_entry_name(p_name text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_name = '' OR queen._is_bad_name(p_name) THEN
+        PERFORM queen._raise('QN400', 'name must have 1 to 255 characters and no control character', 'name');
+    END IF;
+END $$;
+
+/*
+ * Returns a completed entry with the value of a step or signal. null reveals nothing, so it needs no encryption.
+ *
+ * Raises:    QN400 for an invalid name or value; QN409 with detail value for plaintext on an encrypted queue; QN413.
+ */
+CREATE OR REPLACE FUNCTION queen._value_entry(p_kind text, p_name text, p_value json, p_encrypted boolean) RETURNS queen.job_journal
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.job_journal;
+BEGIN
+    r.kind := p_kind;
+    r.name := p_name;
+    r.state := 'completed';
+    r.value := p_value;
+    r.encrypted := p_encrypted AND json_typeof(p_value) <> 'null';
+    IF p_name = '' OR queen._is_bad_name(p_name) THEN
+        PERFORM queen._check_entry_name(p_name);
+    ELSIF p_value IS NULL THEN
+        PERFORM queen._raise('QN400', 'value must not be null; write the JSON null', 'value');
+    ELSIF r.encrypted AND NOT queen._are_envelopes(ARRAY[r.value]) THEN
+        PERFORM queen._raise('QN409', format('the queue is encrypted, so a %s in a transaction must have the value null', p_kind), 'value');
+    ELSIF queen._value_bytes(r.value, r.encrypted) > 1048576 THEN
+        PERFORM queen._raise('QN413', format('the value of %s %s is larger than 1 MiB', p_kind, to_json(p_name)), 'value');
+    ELSIF strpos(r.value, E'\\u') > 0 THEN
+        PERFORM queen._check_surrogates(ARRAY[p_value]);
+    END IF;
+    RETURN r;
+END $$;
+
+/*
+ * Adds an entry to a journal, and reports whether it is new. p_bytes is the size of its value.
+ *
+ * Each entry has the totals up to itself, so the limits need no count and no lock. Concurrent entries miss each other, which
+ * an occasional count corrects.
+ *
+ * Locks:     the new row. It waits for a transaction that is adding the same one.
+ * Raises:    QN413 beyond the limits of a journal.
+ */
+CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    SELECT e.position, e.total_bytes INTO r.position, r.total_bytes FROM queen.job_journal e
+    WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
+    ORDER BY e.position DESC LIMIT 1;
+    IF r.position % 100 = 0 OR p_bytes > 16384 THEN
+        SELECT greatest(r.position, count(*)), greatest(r.total_bytes, sum(queen._value_bytes(e.value, e.encrypted)))
+        INTO r.position, r.total_bytes FROM queen.job_journal e
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset;
+    END IF;
+    r.position := coalesce(r.position, 0) + 1;
+    r.total_bytes := coalesce(r.total_bytes, 0) + p_bytes;
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, ended_at, until, number, position, total_bytes, encrypted,
+        reopened, kind, name, state, error, value)
+    VALUES (p_partition_id, p_offset, coalesce(r.created_at, clock_timestamp()), r.ended_at, r.until, coalesce(r.number, 0), r.position,
+        r.total_bytes, r.encrypted IS TRUE, false, r.kind, r.name, r.state, r.error, r.value)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    ELSIF r.position > 10000 THEN
+        PERFORM queen._raise('QN413', 'the job has more than 10000 steps, waits, signals and spawns; move work to child jobs', 'name');
+    ELSIF p_bytes > 0 AND r.total_bytes > 16777216 THEN
+        PERFORM queen._raise('QN413', 'the values of the job''s steps and signals have more than 16 MiB in all', 'value');
+    END IF;
+    RETURN true;
+END $$;
+
+-- Returns an entry, or no row. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._entry(p_partition_id uuid, p_offset bigint, p_kind text, p_name text, p_number integer)
+RETURNS SETOF queen.job_journal
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.job_journal e
+    WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
+      AND e.number = p_number
+    OFFSET 0
+$$;

@@ -1,0 +1,40 @@
+/*
+ * Returns a page of a job's journal.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    as get_job_v2, and p_limit entries, with those that were created at the same time as the last.
+ * Raises:    QN404 for an unknown job; as get_job_v2 and _page_start.
+ */
+CREATE OR REPLACE FUNCTION queen.get_journal_v1(p_reference text, p_after text DEFAULT NULL, p_limit integer DEFAULT 1000, p_tenant_id uuid DEFAULT NULL)
+RETURNS json
+LANGUAGE plpgsql STABLE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    v_after integer := queen._page_start(p_after, p_limit);
+    r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, NULL));
+    e queen.job_journal;
+    v_entries json[] := '{}';
+    v_next integer;
+BEGIN
+    -- A loop, because a page must not end between two entries with the same position.
+    FOR e IN
+        SELECT * FROM queen.job_journal x
+        WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.position > 0 AND x.position > v_after
+          AND (r_place."offset" <> -1 OR x.number = r_place.number)
+        ORDER BY x.position
+    LOOP
+        IF cardinality(v_entries) >= p_limit AND e.position > v_after THEN
+            v_next := v_after;
+            EXIT;
+        END IF;
+        v_after := e.position;
+        e.number := CASE WHEN e.kind = 'signal' THEN 0 ELSE e.number END;
+        v_entries := array_append(v_entries, queen._entry_document(e,
+            CASE WHEN e.kind = 'spawn' THEN (SELECT to_json(c) FROM queen._child_counts(e.partition_id, e."offset", e.name) c) END));
+    END LOOP;
+    RETURN queen._page_document('entries', v_entries, v_next);
+END $$;
+COMMENT ON FUNCTION queen.get_journal_v1(text, text, integer, uuid) IS
+'Returns a page of the steps, waits, signals and spawns of a job, in the order of their creation. A spawn has the counts of its '
+'children. If the result has the member next, pass that as p_after.';

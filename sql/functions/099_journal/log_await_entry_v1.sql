@@ -1,0 +1,88 @@
+/*
+ * Begins a wait, or records how it has ended.
+ *
+ * Locks:     as _leased_job, the entry, then as _reset_attempts; waits at most 5 s for each.
+ * Isolation: READ COMMITTED.
+ * Raises:    QN400 for an invalid argument, or a task with one run for each key; as _leased_job and _add_entry; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.log_await_entry_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_lease_id text,
+    p_kind text,
+    p_name text,
+    p_number integer DEFAULT 0,
+    p_timeout_ms bigint DEFAULT NULL,
+    p_until timestamptz DEFAULT NULL,
+    p_group text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    w queen.job_journal;
+    v_is_new boolean;
+BEGIN
+    w.kind := p_kind;
+    w.name := p_name;
+    w.number := p_number;
+    w.state := 'waiting';
+    w.created_at := clock_timestamp();
+    w.until := coalesce(p_until, CASE WHEN p_timeout_ms IS NOT NULL THEN w.created_at + least(p_timeout_ms, 1e14)::float8 * interval '1 ms' END);
+    PERFORM queen._check_wait(j, w, p_timeout_ms, p_until);
+    -- Each further wait for a signal returns its value again, so that counts toward the size of the journal.
+    v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
+        SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0) FROM queen._entry(j.journal_id, j.journal_offset, 'signal', p_name, 0) s)
+        ELSE 0 END);
+    IF NOT v_is_new THEN
+        UPDATE queen.job_journal e SET reopened = false, state = 'waiting', until = w.until, ended_at = NULL, value = NULL
+        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
+          AND e.number = p_number AND e.reopened;
+        v_is_new := FOUND;
+    END IF;
+    SELECT * INTO w FROM queen.job_journal e
+    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
+      AND e.number = p_number
+    FOR UPDATE;
+    IF w.state = 'waiting' THEN
+        w := queen._current_wait(w);
+        IF w.state <> 'waiting' THEN
+            UPDATE queen.job_journal e SET state = w.state, ended_at = w.ended_at, value = w.value
+            WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = w.kind AND e.name = w.name AND e.number = w.number;
+        ELSIF v_is_new THEN
+            PERFORM queen._reset_attempts(j);
+        END IF;
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN json_build_object('entry', queen._entry_document(w), 'canceled', j.canceled, 'postponeMs', CASE WHEN w.state = 'waiting'
+        THEN greatest(ceil(1000 * least(date_part('epoch', w.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
+END $$;
+COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid) IS
+'Returns how a sleep or a wait for a signal or children has ended, or else the milliseconds for which to postpone the leased job. '
+'The first call for an entry sets its time limit.';
+
+-- Raises QN400 unless a job may begin the wait w.
+CREATE OR REPLACE FUNCTION queen._check_wait(j queen._held_job, w queen.job_journal, p_timeout_ms bigint, p_until timestamptz) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    PERFORM queen._check_entry_name(w.name);
+    IF (w.kind IN ('sleep', 'signal_wait', 'child_wait')) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'kind must be sleep, signal_wait or child_wait', 'kind');
+    ELSIF (w.number = 0 OR w.number > 0 AND w.kind <> 'sleep') IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'number must not be negative, and must be 0 for a sleep', 'number');
+    ELSIF p_timeout_ms < 0 THEN
+        PERFORM queen._raise('QN400', 'timeoutMs must not be negative', 'timeoutMs');
+    ELSIF num_nonnulls(p_timeout_ms, p_until) > 1 OR w.kind = 'sleep' AND w.until IS NULL THEN
+        PERFORM queen._raise('QN400', 'a wait can have either timeoutMs or until, and a sleep needs one', 'timeoutMs');
+    ELSIF w.until >= '2200-01-01Z' OR w.until = '-infinity' THEN
+        PERFORM queen._raise('QN400', format('the wait %s must end before the year 2200', to_json(w.name)),
+            CASE WHEN p_until IS NULL THEN 'timeoutMs' ELSE 'until' END);
+    ELSIF j.consumer_group = queen._definition_group('{"conflation": true}') THEN
+        PERFORM queen._raise('QN400', 'a job of a task with one run for each key cannot wait, because a newer job would replace it halfway', 'kind');
+    ELSIF w.kind = 'child_wait' AND NOT EXISTS (
+        SELECT FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', w.name, 0) e WHERE e.state = 'completed') THEN
+        PERFORM queen._raise('QN400', format('the job has not completed a spawn %s', to_json(w.name)), 'name');
+    END IF;
+END $$;

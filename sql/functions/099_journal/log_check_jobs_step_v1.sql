@@ -1,0 +1,109 @@
+/*
+ * Runs the checks that are due, in one session at a time. It ignores the switch for timers.
+ *
+ * Locks:     tries an advisory lock, then as _run_checks. Each wait is limited to 50 ms.
+ * Isolation: READ COMMITTED only.
+ * Bounds:    p_max_rows children and as many jobs, for about half a second.
+ * Raises:    QN400 for an invalid limit; QN403 unless the session may act for the default tenant.
+ */
+CREATE OR REPLACE FUNCTION queen.log_check_jobs_step_v1(p_max_rows integer DEFAULT 200) RETURNS SETOF queen.step_row
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text;
+    r queen.step_row := ROW(0, true);
+BEGIN
+    PERFORM queen._require_whole_server(), queen._require_read_committed();
+    IF (p_max_rows > 0) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'p_max_rows must be positive', 'p_max_rows');
+    END IF;
+    IF (CASE WHEN queen._next_check_at() <= clock_timestamp() THEN pg_try_advisory_xact_lock(queen._lock_id('job_checks')) END) THEN
+        v_timeout := queen._limit_lock_wait('50ms');
+        BEGIN
+            r.worked := queen._run_checks(p_max_rows, p_separately => false);
+        EXCEPTION WHEN OTHERS THEN
+            -- Fewer, because more than 64 subtransactions slow down every other session.
+            r.worked := queen._run_checks(least(p_max_rows, 25), p_separately => true);
+        END;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        r.done := r.worked = 0 OR (queen._next_check_at() <= clock_timestamp()) IS NOT TRUE;
+    END IF;
+    RETURN NEXT r;
+END $$;
+COMMENT ON FUNCTION queen.log_check_jobs_step_v1(integer) IS
+'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, and cancels those of canceled jobs.';
+
+-- Returns when the first check is due, or NULL.
+CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN least(
+        (SELECT k.due_at FROM queen.job_checks k WHERE k.item = 0 ORDER BY k.due_at LIMIT 1),
+        (SELECT k.due_at FROM queen.job_checks k WHERE k.item > 0 ORDER BY k.due_at LIMIT 1));
+END $$;
+
+/*
+ * Runs due checks, and returns their number. Jobs have their own share, so that a signal need not wait for the children of
+ * another job. They come last, because they lock cursors. With p_separately, a check that fails is delayed, and the others continue.
+ */
+CREATE OR REPLACE FUNCTION queen._run_checks(p_max_rows integer, p_separately boolean) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_until timestamptz := v_now + interval '250 ms';
+    k queen.job_checks;
+    v_parents queen._journal_key[];
+    v_count integer := 0;
+BEGIN
+    -- A loop, so that it can stop at the time limit.
+    FOR k IN
+        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
+         FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
+        UNION ALL
+        (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
+         FROM (SELECT * FROM queen.job_checks x WHERE x.item = 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
+    LOOP
+        CONTINUE WHEN v_count > 0 AND clock_timestamp() > v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END;
+        v_count := v_count + 1;
+        v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key) ELSE v_parents END;
+        IF NOT p_separately THEN
+            PERFORM queen._run_check(k);
+            CONTINUE;
+        END IF;
+        BEGIN
+            PERFORM queen._run_check(k);
+        EXCEPTION WHEN OTHERS THEN
+            IF sqlstate <> '55P03' THEN
+                RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %', k."offset", k.partition_id, sqlerrm;
+            END IF;
+            UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
+            WHERE d.ctid = ANY (ARRAY(
+                SELECT x.ctid FROM queen.job_checks x
+                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item AND (x.due_at <= v_now) IS TRUE
+                FOR UPDATE SKIP LOCKED));
+        END;
+    END LOOP;
+    -- A later transaction takes these, when a parent's worker can see the results that this one has copied.
+    INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT p.partition_id, p."offset" FROM unnest(v_parents) p;
+    RETURN v_count;
+END $$;
+
+-- Replaces all requests for the job or child of k with the next one, if that is needed.
+CREATE OR REPLACE FUNCTION queen._run_check(k queen.job_checks) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    WITH taken AS (
+        DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.job_checks x
+            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item BETWEEN k.item AND k.item)
+            FOR UPDATE SKIP LOCKED))
+        RETURNING d.since, d.cancels
+    )
+    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false) INTO k.since, k.cancels FROM taken t;
+    k.redriven := false;
+    k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
+    k := CASE WHEN k.item > 0 THEN queen._check_child(k) WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
+    IF k.due_at IS NOT NULL THEN
+        INSERT INTO queen.job_checks SELECT k.*;
+    END IF;
+END $$;

@@ -1,0 +1,44 @@
+/*
+ * Returns the entries that a run of a job replays. From now on the job cannot expire, whatever postpones it.
+ *
+ * Locks:     as _leased_job, then the job's expiry; waits at most 5 s for each.
+ * Bounds:    the journal.
+ * Raises:    as _leased_job; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.log_open_journal_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_lease_id text,
+    p_group text DEFAULT NULL,
+    p_step text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    v_id_hash bigint;
+    v_entries json[];
+BEGIN
+    DELETE FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    -- After a failover that has lost commits, another job can get the same place. The id of the first message tells them apart.
+    IF (j.journal_id, j.journal_offset) = (p_partition_id, p_offset) THEN
+        v_id_hash := hashtextextended(queen._id_at(p_partition_id, 0, p_offset) COLLATE "C", 0);
+    ELSE
+        v_id_hash := (SELECT x.origin_hash FROM queen.log_redrives x WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
+    END IF;
+    IF p_step IS NULL THEN
+        v_entries := ARRAY(
+            SELECT queen._entry_document(e) FROM queen.job_journal e
+            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
+              AND e.state NOT IN ('waiting', 'started') AND NOT e.reopened);
+    ELSE
+        v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e);
+    END IF;
+    RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash)),
+        'entries', v_entries, 'canceled', j.canceled);
+END $$;
+COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
+'Returns the steps, waits and spawns of a leased job that have ended, or with p_step only that step.';

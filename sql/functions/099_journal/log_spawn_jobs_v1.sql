@@ -1,0 +1,70 @@
+/*
+ * Enqueues a chunk of a job's children for a server, after p_position items of the same lease. p_items identifies each job, and
+ * p_keyed tells whether by keyed hashes. That must stay the same for a whole spawn, even if the queue's encryption changes.
+ * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
+ * whose id does not keep it from inheriting a priority.
+ *
+ * Locks:     as _leased_job, the spawn and its items, then as _store_jobs.
+ * Isolation: READ COMMITTED.
+ * Bounds:    1,000 jobs, and 100 ancestors.
+ * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; as _leased_job, _add_entry and log_enqueue_v2.
+ */
+CREATE OR REPLACE FUNCTION queen.log_spawn_jobs_v1(
+    p_partition_id uuid,
+    p_offset bigint,
+    p_lease_id text,
+    p_name text,
+    p_position integer,
+    p_last boolean,
+    p_queue text,
+    p_payloads text[],
+    p_options jsonb,
+    p_items text[],
+    p_keyed boolean DEFAULT false,
+    p_sealed boolean DEFAULT false,
+    p_producer_sub text DEFAULT NULL,
+    p_group text DEFAULT NULL,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    v_jobs queen._new_job[] := queen._parse_jobs(p_payloads, queen._child_options(j, p_queue, p_options), NULL, 1000);
+    s queen.job_spawns;
+    v_keys uuid[];
+    v_stored queen.enqueued_job_v2[];
+BEGIN
+    IF NOT queen._is_list(p_items) OR (cardinality(array_remove(p_items, NULL)) = cardinality(v_jobs)) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1, and items one element for each job', 'items');
+    END IF;
+    s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE);
+    IF s.name IS NULL OR p_position < s.items THEN
+        v_jobs := NULL; -- the request has been repeated
+    ELSIF (p_position = s.items) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', format('position must be %s, the number of items that this lease has sent', s.items), 'position');
+    ELSE
+        SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs FROM queen._new_items(s, p_items) n;
+        FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
+            v_jobs[i].item := i;
+        END LOOP;
+        IF v_jobs IS NOT NULL THEN
+            v_stored := ARRAY(SELECT e FROM queen._store_jobs(j.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub, false) e);
+            PERFORM queen._watch_children(j, s, v_jobs, v_keys, v_stored);
+        END IF;
+        UPDATE queen.job_spawns x
+        SET pass = s.pass, lease_id = p_lease_id, queue = p_queue, keyed = s.keyed, items = s.items + cardinality(p_items),
+            children = s.children + coalesce(cardinality(v_keys), 0)
+        WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name;
+        UPDATE queen.job_journal e SET state = 'completed', ended_at = clock_timestamp()
+        WHERE p_last AND e.partition_id = s.partition_id AND e."offset" = s."offset" AND e.kind = 'spawn' AND e.name = s.name AND e.number = 0;
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN (
+        SELECT json_build_object('canceled', j.canceled, 'pushed', count(*) FILTER (WHERE v_jobs[e.item + 1].deliver_at IS NULL),
+            'scheduled', count(v_jobs[e.item + 1].deliver_at))
+        FROM unnest(v_stored) e WHERE NOT e.duplicate);
+END $$;
+COMMENT ON FUNCTION queen.log_spawn_jobs_v1(uuid, bigint, text, text, integer, boolean, text, text[], jsonb, text[], boolean, boolean, text, text, uuid) IS
+'Enqueues up to 1,000 children of a leased job. A repeated call has no effect, and an item of an interrupted spawn gets no second child.';

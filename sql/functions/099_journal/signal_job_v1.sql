@@ -1,0 +1,74 @@
+/*
+ * Stores a signal in the caller's transaction. A job that waits for it is woken by a check after the commit.
+ *
+ * Locks:     the job's timer or that timer's dead letter FOR KEY SHARE, then as _add_entry; waits at most 5 s for each.
+ * Isolation: any; above READ COMMITTED, a concurrent signal of the same name or the firing of the job's timer causes 40001.
+ * Bounds:    as get_job_v2.
+ * Raises:    QN404 for an unknown job; QN409 for one that has ended; as get_job_v2, _value_entry and _add_entry; 55P03.
+ */
+CREATE OR REPLACE FUNCTION queen.signal_job_v1(p_reference text, p_name text, p_value json DEFAULT 'null', p_tenant_id uuid DEFAULT NULL)
+RETURNS boolean
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    r queen.job_journal := queen._value_entry('signal', p_name, p_value, EXISTS (
+        SELECT FROM queen._named_queue(v_tenant, (queen._parse_reference(p_reference)).queue) q WHERE q.encryption_enabled));
+    j queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
+    r_place queen.job_journal := queen._signal_place(v_tenant, j);
+    v_is_new boolean := false;
+BEGIN
+    r.number := r_place.number;
+    IF j.state NOT IN ('completed', 'canceled') THEN
+        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted));
+    ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r.number)) THEN
+        PERFORM queen._raise('QN409', format('the job is %s, so it takes no further signal', j.state), 'reference');
+    END IF;
+    IF v_is_new AND j.state = 'scheduled' THEN
+        INSERT INTO queen.job_checks (partition_id, "offset", due_at, timer_reference)
+        VALUES (r_place.partition_id, r_place."offset", greatest(j.run_at, now()) + interval '1 minute',
+            queen._encode_reference(j.queue, j.partition, j.transaction_id, NULL, NULL));
+    ELSIF v_is_new AND j."offset" IS NOT NULL THEN
+        INSERT INTO queen.job_checks (partition_id, "offset") VALUES (r_place.partition_id, r_place."offset");
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN NOT v_is_new;
+END $$;
+COMMENT ON FUNCTION queen.signal_job_v1(text, text, json, uuid) IS
+'Sends a signal with up to 1 MiB of JSON to a job with steps, which may be delayed or may not wait for it yet. It returns true for '
+'a duplicate: the first signal of each name counts. On an encrypted queue, the value must be null.';
+
+/*
+ * Returns the status of a job. If that has no message yet, it stays so until the transaction ends, so that the firing of its
+ * timer, or the redrive of that timer's dead letter, finds the signal and moves it.
+ *
+ * Raises:    QN409 for a timer whose message could not be recognized.
+ */
+CREATE OR REPLACE FUNCTION queen._hold_for_signal(p_tenant_id uuid, p_reference text) RETURNS queen.job_row_v2
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    j queen.job_row_v2;
+    t queen.log_timers;
+BEGIN
+    LOOP
+        j := queen._job_status(p_tenant_id, p_reference, NULL);
+        IF j.state = 'scheduled' THEN
+            t := (queen._find_job(p_tenant_id, queen._parse_reference(p_reference))).timer;
+            IF t.transaction_id = t.message_id::text AND NOT EXISTS (
+                SELECT FROM queen._named_queue(p_tenant_id, t.queue) q WHERE queen._records_completions(q.id)) THEN
+                PERFORM queen._raise('QN409', 'the timer is not a job of a task, so it takes no signal', 'reference');
+            END IF;
+            PERFORM FROM queen.log_timers x
+            WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key AND x.created_at = t.created_at
+            FOR KEY SHARE;
+        ELSIF j.state = 'dead_letter' AND j."offset" IS NULL THEN
+            PERFORM FROM queen.log_dlq d WHERE d.id = j.dead_letter_id FOR KEY SHARE;
+        ELSE
+            RETURN j;
+        END IF;
+        IF FOUND THEN
+            RETURN j;
+        END IF;
+    END LOOP;
+END $$;

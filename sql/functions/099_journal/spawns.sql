@@ -1,0 +1,144 @@
+-- The parts of log_spawn_jobs_v1.
+
+/*
+ * Returns the options of children, with a header that names their parent, and with its priority. An id counts only within
+ * its priority, so a child with one does not inherit that.
+ */
+CREATE OR REPLACE FUNCTION queen._child_options(j queen._held_job, p_queue text, p_options jsonb) RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+BEGIN
+    SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, j."offset"), j."offset", NULL) AS reference,
+        (SELECT nullif(s.headers[queen._frame_position(s, j."offset")]::json ->> 'regent-priority', 'normal')
+         FROM queen._segment_at(p.id, j."offset") s, queen._named_queue(j.tenant_id, p_queue) c WHERE NOT c.ordered) AS priority
+    INTO r FROM queen.log_partitions p, LATERAL (SELECT x.name FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
+    WHERE p.id = j.partition_id;
+    RETURN (
+        SELECT coalesce(jsonb_agg(o.value - 'generatedId' || jsonb_strip_nulls(jsonb_build_object(
+            -- Only an id of many kilobytes makes the reference too long for a header.
+            'headers', coalesce(nullif(o.value -> 'headers', 'null'), '{}')
+                || jsonb_build_object('regent-parent', CASE WHEN length(r.reference) <= 2000 THEN r.reference END),
+            'priority', CASE WHEN r.priority IN ('high', 'low') AND coalesce(o.value ->> 'priority', o.value #>> '{headers,regent-priority}',
+                nullif(o.value ->> 'partition', 'Default'), CASE WHEN NOT o.value ? 'generatedId' THEN o.value ->> 'transactionId' END) IS NULL
+                THEN r.priority END)) ORDER BY o.ordinality), '[]')
+        FROM jsonb_array_elements(p_options) WITH ORDINALITY o);
+END $$;
+
+/*
+ * Creates a spawn if necessary, locks it, and returns it as it is for this lease. Returns NULL fields if it is complete.
+ *
+ * Raises:    as _leased_job and _add_entry; QN409 with detail p_keyed if the earlier items were identified in the other way.
+ */
+CREATE OR REPLACE FUNCTION queen._lock_spawn(j queen._held_job, p_name text, p_queue text, p_keyed boolean) RETURNS queen.job_spawns
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    e queen.job_journal;
+    s queen.job_spawns;
+BEGIN
+    PERFORM queen._check_entry_name(p_name), queen._check_timer_key(p_queue, '-');
+    e.kind := 'spawn';
+    e.name := p_name;
+    e.state := 'started';
+    IF queen._add_entry(j.journal_id, j.journal_offset, e, 0) THEN
+        INSERT INTO queen.job_spawns (partition_id, "offset", pass, items, children, keyed, name, lease_id, queue)
+        VALUES (j.journal_id, j.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
+    END IF;
+    SELECT * INTO s FROM queen.job_spawns x WHERE x.partition_id = j.journal_id AND x."offset" = j.journal_offset AND x.name = p_name COLLATE "C"
+    FOR UPDATE;
+    PERFORM queen._leased_job(j.partition_id, j."offset", j.lease_id, j.consumer_group, j.tenant_id); -- a later run may have had the lock
+    IF (SELECT x.state FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', p_name, 0) x) = 'completed' THEN
+        RETURN NULL;
+    ELSIF s.keyed <> p_keyed AND s.children > 0 THEN
+        PERFORM queen._raise('QN409', 'the encryption of the children''s queue has changed during their spawn', 'p_keyed');
+    ELSIF s.lease_id <> j.lease_id THEN
+        s.pass := s.pass + 1;
+        s.items := 0;
+    END IF;
+    s.keyed := p_keyed;
+    s.queue := p_queue;
+    RETURN s;
+END $$;
+
+-- Counts the items of a chunk, and returns those that need a child. Each child of an earlier pass stands for one equal item.
+CREATE OR REPLACE FUNCTION queen._new_items(s queen.job_spawns, p_items text[]) RETURNS TABLE (item integer, key uuid)
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN QUERY
+    WITH items AS MATERIALIZED (
+        SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, u.item)) AS key, array_agg(u.i::integer ORDER BY u.i) AS positions
+        FROM unnest(p_items) WITH ORDINALITY u (item, i) GROUP BY 1
+    ), counted AS (
+        INSERT INTO queen.job_child_keys AS k (key, pass, seen, children)
+        SELECT i.key, s.pass, cardinality(i.positions), 0 FROM items i
+        ON CONFLICT ON CONSTRAINT job_child_keys_pkey DO UPDATE
+        SET pass = s.pass, seen = excluded.seen + CASE WHEN k.pass = s.pass THEN k.seen ELSE 0 END, children = greatest(k.children, k.seen)
+        RETURNING k.key, k.seen - k.children AS missing
+    )
+    SELECT unnest(i.positions[cardinality(i.positions) - c.missing + 1 :]), i.key
+    FROM items i FULL JOIN counted c ON c.key = i.key; -- FULL rules out a nested loop
+END $$;
+
+-- Returns the current places of a job and of up to 100 unfinished jobs that wait for it, directly or not.
+CREATE OR REPLACE FUNCTION queen._ancestors(p_partition_id uuid, p_offset bigint) RETURNS TABLE (partition_id uuid, at bigint)
+LANGUAGE sql STABLE AS $$
+    WITH RECURSIVE above (partition_id, at) AS (
+        SELECT p_partition_id, p_offset
+        UNION
+        SELECT own.watched_id, own.watched_offset FROM above a
+        CROSS JOIN LATERAL (
+            SELECT k.partition_id, k."offset" FROM queen.job_checks k
+            WHERE k.watched_id = a.partition_id AND k.watched_offset = a.at AND (k.item > 0) IS TRUE LIMIT 100) parent
+        CROSS JOIN LATERAL (
+            SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
+            WHERE k.partition_id = parent.partition_id AND k."offset" = parent."offset" AND k.name = '' AND k.item = 0
+              AND (k.watched_id IS NOT NULL) IS TRUE LIMIT 1) own
+    )
+    SELECT * FROM above LIMIT 101
+$$;
+
+/*
+ * Records stored jobs as the next children of a spawn, and watches them and their parent. A duplicate is awaited too, but
+ * belongs to another caller, and may be ending.
+ *
+ * Raises:    QN400 for a child that could never run, because an ancestor has its unique key or precedes it in an ordered partition.
+ */
+CREATE OR REPLACE FUNCTION queen._watch_children(j queen._held_job, s queen.job_spawns, p_jobs queen._new_job[], p_keys uuid[],
+    p_stored queen.enqueued_job_v2[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue record;
+    v_is_blocked boolean;
+BEGIN
+    SELECT q.id, q.ordered INTO r_queue FROM queen._named_queue(j.tenant_id, s.queue) q;
+    WITH children AS MATERIALIZED (
+        SELECT s.children + e.item + 1 AS item, e.key, e.reference, e.duplicate, e.due_at, r.partition, r.transaction_id,
+            coalesce((d.status)."offset", r."offset") AS at,
+            coalesce((d.status).partition_id, (SELECT p.id FROM queen._named_partition(r_queue.id, r.partition) p)) AS partition_id
+        FROM (
+            SELECT (u.e).item, (u.e).reference, (u.e).duplicate, u.key, least((u.job).expires_at, (u.job).deliver_at + interval '1 minute') AS due_at
+            FROM (SELECT unnest(p_stored) AS e, unnest(p_keys) AS key, unnest(p_jobs) AS job) u
+        ) e
+        CROSS JOIN LATERAL queen._parse_reference(e.reference) r
+        CROSS JOIN LATERAL (SELECT CASE WHEN e.duplicate THEN queen._job_status(j.tenant_id, e.reference, NULL) END OFFSET 0) d (status)
+    ), listed AS (
+        INSERT INTO queen.job_children (partition_id, "offset", key, item, follows, name, reference)
+        SELECT s.partition_id, s."offset", c.key, c.item, NOT c.duplicate, s.name, c.reference FROM children c
+    ), watched AS (
+        INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset, due_at)
+        SELECT s.partition_id, s."offset", s.name, c.item, CASE WHEN c.at IS NULL THEN queen._timer_place() ELSE c.partition_id END,
+            coalesce(c.at, queen._job_hash(j.tenant_id, s.queue, c.partition, c.transaction_id)),
+            CASE WHEN c.duplicate THEN now() ELSE least(c.due_at, now() + interval '1 hour') END
+        FROM children c
+    ), above AS MATERIALIZED (
+        SELECT * FROM queen._ancestors(j.partition_id, j."offset")
+    )
+    SELECT bool_or(c.at = a.at OR r_queue.ordered AND (c.at < a.at) IS NOT TRUE) INTO v_is_blocked
+    FROM children c JOIN above a ON a.partition_id = c.partition_id;
+    IF v_is_blocked THEN
+        PERFORM queen._raise('QN400', format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
+            to_json(s.name)), 'jobs');
+    END IF;
+    INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset, due_at) -- for the parent's cancellation
+    VALUES (s.partition_id, s."offset", j.partition_id, j."offset", now() + interval '1 hour');
+END $$;

@@ -1,0 +1,63 @@
+-- Returns the counts of a spawn's children, or no row if there is no such spawn. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._child_counts(p_partition_id uuid, p_offset bigint, p_name text)
+RETURNS TABLE (task text, total integer, completed integer, failed integer, unfinished integer)
+LANGUAGE sql STABLE AS $$
+    SELECT s.queue, s.children, coalesce(c.completed, 0), coalesce(c.failed, 0), s.children - coalesce(c.completed + c.failed, 0)
+    FROM queen.job_spawns s
+    LEFT JOIN LATERAL (
+        SELECT * FROM queen.job_child_counts x WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name OFFSET 0
+    ) c ON true
+    WHERE s.partition_id = p_partition_id AND s."offset" = p_offset AND s.name = p_name COLLATE "C"
+$$;
+
+-- Returns a wait as it is now: completed if its time, its signal or the end of its last child has come, or else timed out.
+CREATE OR REPLACE FUNCTION queen._current_wait(w queen.job_journal) RETURNS queen.job_journal
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_now timestamptz := clock_timestamp();
+    v_is_complete boolean := w.until <= v_now;
+BEGIN
+    IF w.kind = 'signal_wait' THEN
+        v_is_complete := EXISTS (SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0));
+    ELSIF w.kind = 'child_wait' THEN
+        w.value := (
+            SELECT json_build_object('completed', c.completed, 'failed', c.failed) FROM queen._child_counts(w.partition_id, w."offset", w.name) c
+            WHERE c.unfinished = 0 AND NOT EXISTS (
+                SELECT FROM queen.job_checks k WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = w.name AND k.redriven));
+        v_is_complete := w.value IS NOT NULL;
+    END IF;
+    w.state := CASE WHEN v_is_complete THEN 'completed' WHEN w.until <= v_now THEN 'timed_out' ELSE 'waiting' END;
+    w.ended_at := CASE WHEN w.state <> 'waiting' THEN v_now END;
+    RETURN w;
+END $$;
+
+-- Returns the latest wait that an unfinished job has begun and not seen end, or NULL fields. Changed code can leave earlier ones.
+CREATE OR REPLACE FUNCTION queen._awaiting(j queen.job_row_v2) RETURNS queen.job_journal
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT e FROM queen._journal_of(j.partition_id, j."offset") k
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.job_journal x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.state = 'waiting'
+            ORDER BY x.position DESC LIMIT 1) e
+        WHERE j.state IN ('pending', 'running', 'retrying'));
+END $$;
+
+-- Explains the wait of a postponed job, or returns NULL fields if it has none.
+CREATE OR REPLACE FUNCTION queen._explain_awaiting(j queen.job_row_v2) RETURNS queen.job_wait_row
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    w queen.job_journal := queen._awaiting(j);
+    v_timeout text := CASE WHEN w.until IS NOT NULL THEN ', at most until ' || queen._utc_seconds(w.until) END;
+    r queen.job_wait_row;
+BEGIN
+    r.waits_until := w.until;
+    r.cause := CASE w.kind WHEN 'sleep' THEN 'sleep' WHEN 'signal_wait' THEN 'signal' WHEN 'child_wait' THEN 'children' END;
+    r.explanation := CASE w.kind
+        WHEN 'sleep' THEN format('It is in the sleep %s until %s.', to_json(w.name), queen._utc_seconds(w.until))
+        WHEN 'signal_wait' THEN format('It waits for the signal %s%s.', to_json(w.name), v_timeout)
+        WHEN 'child_wait' THEN (
+            SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout)
+            FROM queen._child_counts(w.partition_id, w."offset", w.name) c) END;
+    RETURN r;
+END $$;

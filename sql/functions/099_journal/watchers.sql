@@ -1,0 +1,124 @@
+-- What other folders call when a message or timer changes that may have a journal, or that a check may watch.
+
+-- Returns the checks that watch a range of offsets, except those that wait for a redrive. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._watchers(p_partition_id uuid, p_first bigint, p_last bigint) RETURNS SETOF queen.job_checks
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.job_checks k
+    WHERE k.watched_id = p_partition_id AND k.watched_offset BETWEEN p_first AND p_last AND isfinite(k.due_at)
+    OFFSET 0
+$$;
+
+-- Requests a check for each one that watches a range of offsets. It only inserts, so it waits for nothing.
+CREATE OR REPLACE FUNCTION queen._alert_watchers(p_partition_id uuid, p_first bigint, p_last bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
+    SELECT w.partition_id, w."offset", w.name, w.item, w.watched_id, w.watched_offset FROM queen._watchers(p_partition_id, p_first, p_last) w;
+END $$;
+
+/*
+ * Moves the signals of a job that had no message, and requests a check, because its timer may be the duplicate of a waiting job.
+ *
+ * Locks:     the caller holds the timer or its dead letter, which excludes new signals.
+ */
+CREATE OR REPLACE FUNCTION queen._move_signals(p_from queen._journal_key, p_from_number integer, p_to queen._journal_key, p_to_number integer)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    WITH early AS (
+        DELETE FROM queen.job_journal e
+        WHERE e.partition_id = p_from.partition_id AND e."offset" = p_from."offset" AND e.number = p_from_number
+        RETURNING e.*
+    )
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state, value)
+    SELECT p_to.partition_id, p_to."offset", e.created_at, p_to_number, e.position, e.total_bytes, e.encrypted, false, e.kind, e.name, e.state, e.value
+    FROM early e
+    ON CONFLICT DO NOTHING;
+    IF FOUND AND p_to."offset" >= 0 THEN
+        INSERT INTO queen.job_checks (partition_id, "offset") VALUES (p_to.partition_id, p_to."offset");
+    END IF;
+END $$;
+
+-- Lets the signals and watchers of timers follow them to their messages. The arrays have an element for each timer.
+CREATE OR REPLACE FUNCTION queen._follow_fired(p_hashes bigint[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    PERFORM queen._move_signals(ROW(queen._timer_place(), f.hash), 0, queen._journal_of(f.id, f.at), 0)
+    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at)
+    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = f.hash LIMIT 1);
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
+    SELECT w.partition_id, w."offset", w.name, w.item, f.id, f.at
+    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at) CROSS JOIN LATERAL queen._watchers(queen._timer_place(), f.hash, f.hash) w;
+END $$;
+
+-- Tells the watchers of a timer that it has ended. Its signals go to its dead letter, or are deleted if that is NULL.
+CREATE OR REPLACE FUNCTION queen._follow_ended_timer(p_hash bigint, r_letter queen.log_dlq) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF r_letter.id IS NULL THEN
+        DELETE FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = p_hash;
+    ELSE
+        PERFORM queen._move_signals(ROW(queen._timer_place(), p_hash), 0, ROW(r_letter.partition_id, -1), hashtext(r_letter.id::text COLLATE "C"));
+    END IF;
+    PERFORM queen._alert_watchers(queen._timer_place(), p_hash, p_hash);
+END $$;
+
+/*
+ * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
+ * so that its cancellation reaches its children.
+ *
+ * Locks:     the caller holds the dead letters.
+ */
+CREATE OR REPLACE FUNCTION queen._follow_redrives(p_ids uuid[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven)
+    SELECT k.* FROM unnest(p_ids) u (id)
+    CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
+    CROSS JOIN LATERAL (
+        SELECT x.partition_id, x."offset", x.name, x.item, true FROM queen.job_checks x
+        WHERE x.watched_id = d.partition_id AND x.watched_offset = d."offset" AND (x.item > 0) IS TRUE
+        UNION ALL
+        SELECT j.partition_id, j."offset", '', 0, false FROM queen._journal_of(d.partition_id, d."offset") j
+        WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1)) k;
+    PERFORM queen._move_signals(ROW(d.partition_id, -1), hashtext(u.id::text COLLATE "C"), ROW(u.partition_id, u.at), 0)
+    FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
+    CROSS JOIN LATERAL (SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" < 0) IS TRUE OFFSET 0) d;
+END $$;
+
+/*
+ * The part of _forget_references for journals. Checks then delete the rows of their children, and notice deleted children.
+ * Returns the number of rows.
+ *
+ * Locks:     the entries and the checks, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_journals(p_ids uuid[], p_from bigint[], p_below bigint[], p_max integer) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_rows integer;
+BEGIN
+    WITH span AS MATERIALIZED (
+        SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+    ), entries AS (
+        DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
+            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.job_journal x
+                WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
+                FOR UPDATE SKIP LOCKED) l
+            LIMIT p_max))
+        RETURNING d.partition_id, d."offset", d.kind
+    ), parents AS (
+        INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT e.partition_id, e."offset" FROM entries e WHERE e.kind = 'spawn'
+    ), watchers AS (
+        UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL
+        WHERE k.ctid = ANY (ARRAY(
+            SELECT l.ctid FROM span u CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.job_checks x
+                WHERE x.watched_id = u.id AND x.watched_offset >= u.first AND x.watched_offset < u.below AND isfinite(x.due_at)
+                FOR UPDATE SKIP LOCKED) l
+            LIMIT p_max))
+        RETURNING 1
+    )
+    SELECT (SELECT count(*) FROM entries) + (SELECT count(*) FROM watchers) INTO v_rows;
+    RETURN v_rows;
+END $$;

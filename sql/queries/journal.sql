@@ -1,0 +1,106 @@
+-- name: RecordResult :one
+-- RecordResult records a step of a leased job in the caller's transaction, and reports whether the job has been canceled.
+SELECT queen.record_result_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_name => @name::text,
+    p_value => @value::json,
+    p_group => sqlc.narg('consumer_group')::text);
+
+-- name: SignalJob :one
+-- SignalJob sends a signal to a job, and reports whether it is a duplicate.
+SELECT queen.signal_job_v1(
+    p_reference => @reference::text,
+    p_name => @name::text,
+    p_value => @value::json,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: GetJournal :one
+-- GetJournal returns a page of a job's journal.
+SELECT queen.get_journal_v1(
+    p_reference => @reference::text,
+    p_after => sqlc.narg('after')::text,
+    p_limit => @max_rows::integer,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: ListChildren :one
+-- ListChildren returns a page of the children of a spawn.
+SELECT queen.list_children_v1(
+    p_reference => @reference::text,
+    p_name => @name::text,
+    p_after => sqlc.narg('after')::text,
+    p_limit => @max_rows::integer,
+    p_failed => @failed::boolean,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid);
+
+-- name: OpenJournal :one
+-- OpenJournal returns the entries that a leased job replays, or only one step.
+SELECT queen.log_open_journal_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_step => sqlc.narg('step')::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: StoreResult :one
+-- StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
+SELECT queen.log_record_result_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_name => @name::text,
+    p_value => @value::json,
+    p_error => sqlc.narg('error')::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: SpawnJobs :one
+-- SpawnJobs enqueues a chunk of a leased job's children for a server.
+SELECT queen.log_spawn_jobs_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_name => @name::text,
+    p_position => @item_position::integer,
+    p_last => @is_last::boolean,
+    p_queue => @queue::text,
+    p_payloads => @payloads::text[],
+    p_options => @options::jsonb,
+    p_items => @items::text[],
+    p_keyed => @keyed::boolean,
+    p_sealed => @sealed::boolean,
+    p_producer_sub => sqlc.narg('producer_sub')::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: AwaitEntry :one
+-- AwaitEntry begins a wait of a leased job, or records how it has ended.
+SELECT queen.log_await_entry_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_kind => @kind::text,
+    p_name => @name::text,
+    p_number => @number::integer,
+    p_timeout_ms => sqlc.narg('timeout_ms')::bigint,
+    p_until => sqlc.narg('until')::timestamptz,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: ReopenEntry :exec
+-- ReopenEntry lets a leased job repeat a wait that has failed.
+SELECT queen.log_reopen_entry_v1(
+    p_partition_id => @partition_id::uuid,
+    p_offset => @message_offset::bigint,
+    p_lease_id => @lease_id::text,
+    p_kind => @kind::text,
+    p_name => @name::text,
+    p_number => @number::integer,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => @tenant_id::uuid);
+
+-- name: CheckJobsStep :one
+-- CheckJobsStep wakes the jobs whose waits are over, and copies the results of children.
+SELECT * FROM queen.log_check_jobs_step_v1(p_max_rows => @max_rows::integer);
