@@ -9,6 +9,7 @@ import pg from 'pg';
 import { Batcher, Postpone, Regent, Transaction, type ConsumeHandler, type MessageHeaders } from 'regent-client';
 import { handlerMiddleware, pushMiddleware, type TelemetryOptions } from 'regent-client/otel';
 import { drain, drainBatch, pushed } from 'regent-client/testing';
+import { waitsFor, working } from './support.js';
 
 class Reader extends MetricReader {
   protected async onForceFlush() {}
@@ -183,4 +184,23 @@ await test('given providers and a propagator replace the global ones', async () 
   assert.deepEqual(ownExporter.getFinishedSpans().map((span) => span.name), [`send ${queue}`, `process ${queue}`]);
   assert.deepEqual([spans(`send ${queue}`), await reader.series('messaging.client.sent.messages', queue)], [[], []]);
   assert.equal((await ownReader.series('messaging.client.sent.messages', queue)).length, 1);
+});
+
+await test('the runs of a job with steps and its children make one trace, in which a wait is no error', async () => {
+  const own = traced();
+  const child = own.task(randomUUID(), {}, () => {});
+  const task = own.task(randomUUID(), { steps: true }, async (_: void, message) => {
+    await message.waitForSignal('go');
+    await (await child.spawn(message, 'one', undefined)).wait();
+  });
+  await working(own, async () => {
+    const job = await task.enqueue();
+    await waitsFor(job, 'go');
+    await job.sendSignal('go');
+    await job.wait();
+  });
+  const found = [task, child].flatMap(({ name }) => [spans(`send ${name}`), spans(`process ${name}`)]);
+  assert.deepEqual(found.map(({ length }) => Math.min(length, 2)), [1, 2, 1, 1]);
+  assert.equal(new Set(found.flat().map((span) => span.spanContext().traceId)).size, 1);
+  assert.deepEqual(found.flat().filter((span) => span.status.code === SpanStatusCode.ERROR || span.events.length > 0), []);
 });

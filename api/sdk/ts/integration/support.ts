@@ -36,3 +36,32 @@ export async function settings(pool: pg.Pool, queue: string): Promise<unknown[] 
 export function seeded(state: number): (limit: number) => number {
   return (limit) => Math.floor(((state = (state * 48_271) % 2_147_483_647) / 2_147_483_647) * limit);
 }
+
+/** Returns the last error of a job when it has become a dead letter. Any other end fails the test. */
+export async function deadLetter(job: TaskJob<unknown>): Promise<string> {
+  const { state, lastError = '' } = await until(job, (status) => ['dead_letter', 'completed', 'canceled'].includes(status.state));
+  if (state !== 'dead_letter') throw new Error(`the job is ${state}, not a dead letter`);
+  return lastError;
+}
+
+/** Resolves when a job is postponed, and its journal has an unfinished wait with this name. */
+export async function waitsFor(job: TaskJob<unknown>, name: string): Promise<void> {
+  for (; ; await sleep(20)) {
+    const isBegun = (await job.journal()).some((entry) => entry.name === name && entry.state === 'waiting');
+    const { state, lastError } = await job.status();
+    if (isBegun && state === 'retrying') return;
+    if (['dead_letter', 'completed', 'canceled'].includes(state)) throw new Error(`the job is ${state}, and does not wait for ${name}: ${lastError}`);
+  }
+}
+
+/** Returns a promise and the function that resolves it. */
+export function gate(): [Promise<void>, () => void] {
+  let open!: () => void;
+  return [new Promise((resolve) => (open = resolve)), open];
+}
+
+export async function toArray<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const item of items) all.push(item);
+  return all;
+}

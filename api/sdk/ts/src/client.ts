@@ -23,7 +23,9 @@ import type { RunOptions } from './supervisor/supervisor.js';
 import type { JobHandler } from './tasks/calls.js';
 import type { TaskOptions } from './tasks/options.js';
 import { TaskJobs, type JobFilter } from './tasks/query.js';
-import { defineTask, registrationOf, type AnyTask, type JsonTask, type Task, type TaskQueries } from './tasks/task.js';
+import type { TaskSpawner } from './tasks/spawn.js';
+import type { StepHandler } from './tasks/steps.js';
+import { defineTask, registrationOf, type AnyTask, type JsonTask, type StepTaskOptions, type Task, type TaskQueries } from './tasks/task.js';
 import type { Concrete, Json, Sendable } from './tasks/values.js';
 import { commit, type Transaction } from './transaction.js';
 import { batchCalls, singleCalls } from './worker/calls.js';
@@ -85,6 +87,14 @@ export class Regent {
     return embedded(this, new ChildTransport(dsn, options, 'shared'), options);
   }
 
+  /** Defines a task with the option steps, whose handler receives a StepMessage. Otherwise it is like the tasks below. */
+  task<T = void, R = void, Input = Sendable<T>>(
+    name: string, options: StepTaskOptions<T, Input>, handler: StepHandler<T, R> & Concrete<T> & Concrete<R>,
+  ): JsonTask<T, R, Input> & TaskQueries<T, Json<R>, Input> & TaskSpawner<R, Input>;
+  /** Is the same in a generic function. */
+  task<T = void, R = void, Input = T>(
+    name: string, options: StepTaskOptions<T, Input>, handler: StepHandler<T, R>,
+  ): Task<T, R, Input> & TaskQueries<T, R, Input> & TaskSpawner<R, Input>;
   /**
    * Defines a task, whose name is that of its queue. It makes no request. An error of the handler is a failed attempt,
    * and a job can run more than once. TypeScript reads the options first: if one of them is a function of the payload, annotate
@@ -95,10 +105,12 @@ export class Regent {
    */
   task<T = void, R = void, Input = Sendable<T>>(
     name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R> & Concrete<T> & Concrete<R>,
-  ): JsonTask<T, R, Input> & TaskQueries<T, Json<R>, Input>;
+  ): JsonTask<T, R, Input> & TaskQueries<T, Json<R>, Input> & TaskSpawner<R, Input>;
   /** In a generic function, the types cannot follow what JSON changes. */
-  task<T = void, R = void, Input = T>(name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>): Task<T, R, Input> & TaskQueries<T, R, Input>;
-  task<T, R, Input>(name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>): Task<T, unknown, Input> {
+  task<T = void, R = void, Input = T>(
+    name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>,
+  ): Task<T, R, Input> & TaskQueries<T, R, Input> & TaskSpawner<R, Input>;
+  task<T, R, Input>(name: string, options: TaskOptions<T, Input> | StepTaskOptions<T, Input>, handler: StepHandler<T, R>): Task<T, unknown, Input> {
     const task = defineTask(this.caller, name, options, handler);
     if (this.tasks.has(name) && process.env.NODE_ENV !== 'development') throw new Error(`this client already has a task ${JSON.stringify(name)}`);
     this.tasks.set(name, task);

@@ -9,7 +9,7 @@ import type { KvOperation, TimerOperation, TransactionOperation, TransactionResu
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './operations/kv.js';
 import { scheduleOperation, type TimerOptions } from './operations/timers.js';
 import { requestReservation } from './operations/output.js';
-import { flushProgress, noteOwnAck } from './worker/own-ack.js';
+import { flushProgress, noteOwnAck, requireOwnAckAllowed } from './worker/own-ack.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
 const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();
@@ -74,6 +74,7 @@ export function commit(caller: Caller, { body }: Transaction): Promise<Transacti
   const operations = body.operations.map((op) => ({ ...op, items: op.items?.map((item) => ({ ...item })) }));
   const timers = body.timers.map((timer) => ({ ...timer }));
   const messages = body.operations.flatMap((op) => acknowledged.get(op) ?? []);
+  messages.forEach(requireOwnAckAllowed);
   const pushes = operations.flatMap((op) => (op.type === 'push' ? (op.items ?? [op]) : []));
   return sending(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
     for (const message of messages) {

@@ -71,8 +71,8 @@ interface Failure {
   error: unknown;
 }
 
-/** The result of next, or a promise derived from it. It records an unhandled rejection instead of ending the process. */
-class Watched<T> extends Promise<T> {
+/** A promise that is given to the application, or one derived from it. It records an unhandled rejection instead of ending the process. */
+export class Watched<T> extends Promise<T> {
   static override readonly [Symbol.species] = Promise;
   readonly settled: Promise<void>;
   private failure?: Failure;

@@ -81,6 +81,11 @@ export function errorText(error: unknown): string {
   return storable(describe(error), MAX_ERROR_LENGTH);
 }
 
+/** Returns the message of anything thrown, without its type. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : errorText(error);
+}
+
 /**
  * Returns the stack traces of an Error and of its causes in such a form. It leaves out the other properties, which can
  * hold credentials. Of too many causes, it keeps the outermost and the innermost.

@@ -131,6 +131,17 @@ export function explainMissingQueries(error: unknown): never {
   throw isOlder ? unsupported('the server does not support queries of jobs; upgrade it') : error;
 }
 
+export function explainMissingSteps(error: unknown): never {
+  const isOlder = error instanceof RegentError && (error.code === 'no_such_route' || error.status === 405);
+  throw isOlder ? unsupported('the server does not support steps and signals; upgrade it') : error;
+}
+
+/** Throws if the schema has no journals. Calling a missing function would abort the transaction. */
+export async function requireSignals(schema: Schema): Promise<void> {
+  if (await schema.hasFunction('signal_job_v1')) return;
+  throw unsupported("Regent's schema in this database is missing or too old for signals; install or upgrade it with regent migrate up");
+}
+
 export function explainMissingOutputs(error: unknown): never {
   throw hasStatus(error, 404) ? unsupported('the server does not support outputs; upgrade it') : error;
 }

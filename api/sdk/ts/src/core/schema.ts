@@ -18,13 +18,18 @@ export interface SchemaOptions<T> {
 
 const mismatches = new WeakSet<DeadLetter>();
 
-function undecodable(issues: string): DeadLetter {
-  const error = new DeadLetter(`the payload cannot be decoded: ${issues}`);
+/** Returns the error for a message that this version of the code cannot handle. A task's job then waits for a newer worker. */
+export function refusal(text: string): DeadLetter {
+  const error = new DeadLetter(text);
   mismatches.add(error);
   return error;
 }
 
-/** Reports whether an error is that of a delivered payload which does not match its schema. */
+function undecodable(issues: string): DeadLetter {
+  return refusal(`the payload cannot be decoded: ${issues}`);
+}
+
+/** Reports whether an error is a refusal, such as that of a delivered payload which does not match its schema. */
 export function isUndecodable(error: unknown): boolean {
   return error instanceof DeadLetter && mismatches.has(error);
 }

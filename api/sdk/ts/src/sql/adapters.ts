@@ -96,12 +96,27 @@ interface Prisma8Members {
 /** Makes node-postgres ignore the application's type parsers. */
 const UNPARSED = { types: { getTypeParser: () => String } };
 
+const QUERY_FUNCTION = 'a function that runs all queries in one open transaction';
+
+/** The error for a pool or a top-level client. */
+class NotTransaction extends TypeError {}
+
 /** Returns the adapter for a handle, or throws an error that says what to pass instead. */
 export function adapt(handle: unknown): Adapter {
   const adapter = recognize(handle);
   if (adapter) return adapter;
   const hint = has(handle, 'then') ? '; await the promise first' : '';
   throw new TypeError(`within needs a transaction of node-postgres, postgres.js, Knex, Kysely, Drizzle, Prisma, Sequelize or TypeORM, or a function that runs a query${hint}`);
+}
+
+/** Tells a library's transaction or single connection from its pool or top-level client. */
+export function kindOfHandle(handle: unknown): 'transaction' | 'client' | 'unknown' {
+  try {
+    const adapter = recognize(handle);
+    return adapter && adapter.expected !== QUERY_FUNCTION ? 'transaction' : 'unknown';
+  } catch (error) {
+    return error instanceof NotTransaction ? 'client' : 'transaction';
+  }
 }
 
 function recognize(handle: unknown): Adapter | undefined {
@@ -192,7 +207,7 @@ function typeOrm(handle: Members): Adapter {
 
 function queryFunction(run: QueryFunction): Adapter {
   return {
-    expected: 'a function that runs all queries in one open transaction',
+    expected: QUERY_FUNCTION,
     reusable: true,
     async query(text, values) {
       const result: unknown = await run(text, values);
@@ -205,9 +220,9 @@ function queryFunction(run: QueryFunction): Adapter {
 }
 
 function refuse(given: string, expected: string): never {
-  throw new TypeError(`within needs a transaction, not ${given}: pass ${expected}`);
+  throw new NotTransaction(`within needs a transaction, not ${given}: pass ${expected}`);
 }
 
-function has(handle: unknown, ...methods: string[]): handle is Members {
+export function has(handle: unknown, ...methods: string[]): handle is Members {
   return methods.every((name) => typeof (handle as Record<string, unknown> | undefined)?.[name] === 'function');
 }

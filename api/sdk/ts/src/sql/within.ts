@@ -3,13 +3,13 @@ import { encodeValue, requiredText } from '../core/encoding.js';
 import { throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
 import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
-import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, schemaRelease, versionedCall } from '../core/older-releases.js';
+import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, requireSignals, schemaRelease, versionedCall } from '../core/older-releases.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
 import { outputRequest, reservesOutput, type OutputOptions } from '../operations/output.js';
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
-import { CAPTURED_LEASE, flushProgress, noteOwnAck } from '../worker/own-ack.js';
+import { CAPTURED_LEASE, flushProgress, noteOwnAck, requireOwnAckAllowed } from '../worker/own-ack.js';
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
 import { pushOneCall, pushStatement, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
 
@@ -120,6 +120,33 @@ export class DatabaseTransaction {
   }
 
   /**
+   * Records the result of a step, which is JSON text, and reports whether the job has been canceled.
+   * @internal
+   */
+  async recordResult(lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string, value: string): Promise<boolean> {
+    const [{ canceled }] = await this.run<{ canceled: boolean }>({
+      text: `SELECT queen.record_result_v1(i."partitionId", i."offset", i."leaseId", i.name, i.value::json, i."consumerGroup") AS canceled
+        FROM json_to_record($1::text::json) AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, name text, value text, "consumerGroup" text)`,
+      argument: JSON.stringify({ ...lease, name, value }),
+    });
+    return canceled;
+  }
+
+  /**
+   * Sends a signal whose value is JSON text, and reports whether it is a duplicate.
+   * @internal
+   */
+  async signalJob(reference: string, name: string, value: string): Promise<boolean> {
+    await requireSignals(this);
+    const [{ duplicate }] = await this.run<{ duplicate: boolean }>({
+      text: `SELECT queen.signal_job_v1(i.reference, i.name, i.value::json) AS duplicate
+        FROM json_to_record($1::text::json) AS i (reference text, name text, value text)`,
+      argument: JSON.stringify({ reference, name, value }),
+    });
+    return duplicate;
+  }
+
+  /**
    * Reports whether the schema has a function.
    * @internal
    */
@@ -159,6 +186,7 @@ export class DatabaseTransaction {
   async ack(message: Message<unknown>): Promise<void> {
     const { partitionId, offset, leaseId, consumerGroup } = message;
     if (!Number.isSafeInteger(offset)) throw new TypeError('ack needs a delivered message whose offset is an integer below 2^53');
+    requireOwnAckAllowed(message);
     if (leaseId === CAPTURED_LEASE) return;
     const flushing = flushProgress(message);
     if (flushing) await flushing;

@@ -1,13 +1,19 @@
+import { LeaseLost } from '../core/errors.js';
+import { JobCanceled } from '../core/outcome.js';
 import type { SchemaOptions } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
+import { reference } from '../operations/jobs.js';
 import { ownOutputs, type OwnOutput } from '../operations/output.js';
 import type { WorkerBase } from '../worker/base.js';
 import { singleCalls, type Calls } from '../worker/calls.js';
-import type { JobOutput } from '../worker/lease.js';
+import type { JobOutput, Span } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
+import { DatabaseJournal } from './journal.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { Progress } from './progress.js';
+import type { StepJob } from './step-run.js';
+import { StepDelivery, type StepHandler } from './steps.js';
 import { encodeHandlerValue } from './values.js';
 
 /** Handles one job. What it returns, unless undefined, is stored as the job's output. */
@@ -19,7 +25,7 @@ export type TaskHandler<T, R> = (payload: T, message: Delivered<T>) => R | Promi
 const MAX_OUTPUT_BYTES = 65536;
 
 /** Returns the calls of a task's handler. */
-export function taskCalls<T, R>(handler: JobHandler<T, R>, options: SchemaOptions<T>, definition: QueueDefinition): Calls {
+export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptions<T> & { steps?: boolean }, definition: QueueDefinition): Calls {
   return {
     batches: false,
     task: definition,
@@ -33,11 +39,15 @@ export function taskCalls<T, R>(handler: JobHandler<T, R>, options: SchemaOption
         span.lease.flushProgress = () => own.flush();
         await own.set(value);
       };
-      const calls = singleCalls<T>(async (message) => void (output = await handler(message.value, toTaskMessage(message, worker.queue, setProgress))), options);
+      const delivery = new StepDelivery(options.steps ? stepJob(worker, span) : undefined);
+      const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, worker.queue, setProgress))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
       ownOutputs.set(span.lease.id, ownOutput);
       try {
         await calls.handle(worker, span, undefined);
+        delivery.throwIfStopped();
+      } catch (error) {
+        throw delivery.errorAfter(error);
       } finally {
         ownOutputs.delete(span.lease.id);
         [ended, span.lease.flushProgress] = [true, undefined];
@@ -45,6 +55,21 @@ export function taskCalls<T, R>(handler: JobHandler<T, R>, options: SchemaOption
       }
       // This is outside the timeout and the middleware, so that only a successful attempt has an output.
       await deliverOutput(worker, span, encodeResult(worker, ownOutput.message.transactionId, output), ownOutput.isReserved);
+    },
+  };
+}
+
+function stepJob(worker: WorkerBase, { lease, start }: Span): StepJob {
+  const message = lease.messages[start];
+  return {
+    journal: new DatabaseJournal(worker.caller, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
+    isStopping: () => worker.stopping.signal.aborted,
+    throwIfLeaseLost() {
+      if (lease.hold === 'dropped') throw new LeaseLost('lease lost before the next step');
+    },
+    cancel() {
+      (lease.canceled ??= [])[start] = true;
+      if (lease.completed === start) lease.controller?.abort(new JobCanceled());
     },
   };
 }

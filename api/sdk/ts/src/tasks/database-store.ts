@@ -2,10 +2,12 @@ import type { Caller } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
 import { CURRENT_RELEASE, enqueueOnOlderServer, schemaRelease } from '../core/older-releases.js';
 import { enqueueJobs } from '../gen/sdk.gen.js';
-import type { EnqueueRequest, Job, QueueDefinition } from '../gen/types.gen.js';
+import type { EnqueueRequest, Job, JournalEntry, QueueDefinition } from '../gen/types.gen.js';
 import { callJob } from '../operations/jobs.js';
+import { readJournal, sendSignal } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { pushMessages } from '../operations/shared-push.js';
+import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import { QueueCreator } from './definition.js';
 import { groupedId, jobId } from './job-id.js';
@@ -62,6 +64,15 @@ export class DatabaseStore implements JobStore {
 
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Job> {
     return callJob(waiting ? this.caller.singleAttempts(waiting) : this.caller, action, reference, { group: this.group });
+  }
+
+  signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean> {
+    const { caller } = this;
+    return within === undefined ? sendSignal(caller, reference, name, text) : new DatabaseTransaction(caller, within).signalJob(reference, name, text);
+  }
+
+  journal(reference: string): Promise<JournalEntry[]> {
+    return readJournal(this.caller, reference);
   }
 
   ensureQueue(forPush = false): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { errorText } from '../core/errors.js';
+import { messageOf } from '../core/errors.js';
 import { copyHeaders } from '../core/headers.js';
 import type { Enqueuer } from './enqueue.js';
 import type { TaskJob } from './job.js';
@@ -6,9 +6,13 @@ import type { EncodedJob, EnqueueOptions } from './job-store.js';
 import { requireKnown } from './options.js';
 
 /** The limits of one request or statement. A job that is larger goes alone. */
-const CHUNK = { jobs: 1000, bytes: 1 << 20 };
+export const CHUNK = { jobs: 1000, bytes: 1 << 20 };
 /** Those for jobs with a key or id in a transaction. One statement takes its locks in order, whereas several can deadlock. */
 const LARGE_CHUNK = { jobs: 100_000, bytes: 64 << 20 };
+
+/** The options that one job can have, and those that several can share. */
+export const JOB_OPTIONS = ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers'];
+export const COMMON_OPTIONS = ['delayMs', 'at', 'expiresMs', 'expiresAt', 'priority', 'headers'];
 
 /** The key is global, because a bundler can give a program several copies of this module. */
 const PREPARED: unique symbol = Symbol.for('regent-client.prepared');
@@ -41,7 +45,7 @@ export class EnqueueFailed extends Error {
 }
 
 export function prepare(queue: string, payload: unknown, options: PrepareOptions = {}): PreparedJob {
-  requireKnown('prepare', options, ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers']);
+  requireKnown('prepare', options, JOB_OPTIONS);
   return { [PREPARED]: { queue, payload, options: { ...options } } };
 }
 
@@ -49,26 +53,36 @@ export function isPrepared(value: unknown): value is PreparedJob {
   return typeof value === 'object' && value !== null && PREPARED in value;
 }
 
+export function requireIterable(owner: string, items: unknown): void {
+  if (typeof items !== 'object' || items === null || !(Symbol.iterator in items || Symbol.asyncIterator in items)) {
+    throw new TypeError(`${owner} needs an array or another iterable of payloads`);
+  }
+}
+
+/** Checks a payload or a prepared job. */
+export async function encodeItem<T, R>(enqueuer: Enqueuer<T, R>, item: unknown, common: EnqueueManyOptions): Promise<EncodedJob> {
+  if (!isPrepared(item)) return enqueuer.encode(item, common);
+  const { queue, payload, options } = item[PREPARED];
+  if (queue !== enqueuer.queue) throw new TypeError(`it was prepared by task ${JSON.stringify(queue)}`);
+  return enqueuer.encode(payload, merge(common, options));
+}
+
+/** Returns about how many bytes a job takes in a request. */
+export function sizeOf({ text, members }: EncodedJob): number {
+  return Buffer.byteLength(text) + JSON.stringify(members).length;
+}
+
 /** Stores the items in chunks, and reads no further item while a chunk is under way. */
 export async function enqueueMany<T, R>(
   enqueuer: Enqueuer<T, R>, items: Iterable<unknown> | AsyncIterable<unknown>, common: EnqueueManyOptions = {},
 ): Promise<TaskJob<R>[]> {
-  requireKnown('enqueueMany', common, ['delayMs', 'at', 'expiresMs', 'expiresAt', 'priority', 'headers', 'within']);
-  if (typeof items !== 'object' || items === null || !(Symbol.iterator in items || Symbol.asyncIterator in items)) {
-    throw new TypeError('enqueueMany needs an array or another iterable of payloads');
-  }
+  requireKnown('enqueueMany', common, [...COMMON_OPTIONS, 'within']);
+  requireIterable('enqueueMany', items);
   const { store } = enqueuer;
   const jobs: TaskJob<R>[] = [];
   let chunk: EncodedJob[] = [];
   let bytes = 0;
   let keyedLimit: typeof CHUNK | undefined;
-
-  async function encode(item: unknown): Promise<EncodedJob> {
-    if (!isPrepared(item)) return enqueuer.encode(item, common);
-    const { queue, payload, options } = item[PREPARED];
-    if (queue !== enqueuer.queue) throw new TypeError(`it was prepared by task ${JSON.stringify(queue)}`);
-    return enqueuer.encode(payload, merge(common, options));
-  }
 
   async function send(): Promise<void> {
     const stored = await store.store(chunk).catch((cause: unknown) => {
@@ -82,10 +96,10 @@ export async function enqueueMany<T, R>(
 
   try {
     for await (const item of items) {
-      const job = await encode(item).catch((cause: unknown) => {
+      const job = await encodeItem(enqueuer, item, common).catch((cause: unknown) => {
         throw new EnqueueFailed(`jobs[${jobs.length + chunk.length}]: ${messageOf(cause)}`, jobs, { cause });
       });
-      const size = Buffer.byteLength(job.text) + JSON.stringify(job.members).length;
+      const size = sizeOf(job);
       const { unique, uniqueKey, transactionId, partition } = job.members;
       if (unique || uniqueKey || transactionId || partition) keyedLimit ??= (await store.needsLargeChunks?.(job)) ? LARGE_CHUNK : CHUNK;
       const limit = keyedLimit ?? CHUNK;
@@ -108,8 +122,4 @@ function merge(common: EnqueueManyOptions, own: PrepareOptions): EnqueueOptions 
   Object.assign(merged, Object.fromEntries(Object.entries(own).filter(([, value]) => value !== undefined && value !== null)));
   if (common.headers && own.headers) merged.headers = { ...copyHeaders(common.headers), ...copyHeaders(own.headers) };
   return merged;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : errorText(error);
 }

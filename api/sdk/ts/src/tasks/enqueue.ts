@@ -26,7 +26,7 @@ export class Enqueuer<T, R> {
   private hasWarned = false;
 
   constructor(
-    private readonly caller: Caller,
+    readonly caller: Caller,
     readonly queue: string,
     private readonly settings: TaskSettings<T>,
     /** parameters is the length of the handler, which leaves out those with a default. hasDefault means that it has only such. */

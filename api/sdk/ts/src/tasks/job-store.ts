@@ -1,5 +1,5 @@
 import type { MessageHeaders, Priority } from '../core/types.js';
-import type { Job, NewJob } from '../gen/types.gen.js';
+import type { Job, JournalEntry, NewJob } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 
 /** The options of Task.enqueue. */
@@ -52,4 +52,7 @@ export interface JobStore {
   needsLargeChunks?(job: EncodedJob): Promise<boolean>;
   /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
+  /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
+  signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
+  journal(reference: string): Promise<JournalEntry[]>;
 }

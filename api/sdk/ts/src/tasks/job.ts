@@ -1,10 +1,13 @@
 import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
-import type { Job } from '../gen/types.gen.js';
+import type { Job, JournalEntry } from '../gen/types.gen.js';
+import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
-import type { JobAction, JobStore } from './job-store.js';
+import type { EnqueueOptions, JobAction, JobStore } from './job-store.js';
+import { requireKnown } from './options.js';
+import { encodeEntryValue } from './values.js';
 
 const FIRST_POLL_MS = 20;
 const FIRST_WATCH_MS = 100;
@@ -120,6 +123,20 @@ export class TaskJob<R> {
   /** Ends the back-off after a failed attempt. */
   retry(): Promise<JobStatus<R>> {
     return this.call('retry');
+  }
+
+  /**
+   * Sends up to 1 MiB of JSON to the job's waitForSignal, even before the job has started. The first signal of each name counts,
+   * and later ones are duplicates. A new one is refused with the status 409 if the job is completed or canceled, and 404 if it is unknown.
+   */
+  async sendSignal(name: string, value?: unknown, options: Pick<EnqueueOptions, 'within'> = {}): Promise<{ duplicate: boolean }> {
+    requireKnown('sendSignal', options, ['within']);
+    return { duplicate: await this.#store.signal(this.reference, entryName(name), encodeEntryValue(value, 'value'), options.within) };
+  }
+
+  /** Returns the job's steps, waits, signals and spawns, in the order in which they were created. */
+  journal(): Promise<JournalEntry[]> {
+    return this.#store.journal(this.reference);
   }
 
   /**

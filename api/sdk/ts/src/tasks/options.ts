@@ -67,6 +67,8 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
    * the default options, whose name is this one's followed by .on_failure.
    */
   onFailure?: (failure: Failure<T>) => unknown;
+  /** Gives each job a journal, so that it can have steps, sleep, wait for signals and spawn children; see Steps. */
+  steps?: boolean;
 }
 
 /** Matches the names of the partitions for jobs without a key. */
@@ -75,6 +77,7 @@ const KEY_OPTIONS = ['orderBy', 'oneRunPer', 'partitionBy'] as const;
 const OTHER_OPTIONS = [
   'schema', 'retryLimit', 'backoffMs', 'concurrency', 'maxConcurrency', 'rateLimit', 'priority', 'partitionConcurrency', 'partitionRate',
   'timeoutMs', 'graceMs', 'leaseMs', 'onError', 'rolloutMs', 'onFailure', 'maxBackoffMs', 'retryOn', 'cron', 'timezone', 'unique', 'expiresMs',
+  'steps',
 ];
 /** The server does not conflate in queue mode. */
 const CONFLATING_GROUP = 'tasks';
@@ -133,6 +136,7 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
   };
   toSettings(worker);
   if (options.onFailure !== undefined && typeof options.onFailure !== 'function') throw new TypeError('onFailure must be a function');
+  if (typeof (options.steps ?? false) !== 'boolean') throw new TypeError('steps must be a boolean');
   const rolloutMs = toNumber('rolloutMs', options.rolloutMs ?? 600_000, { least: 0 });
   const settings = { definition, worker, key, unique, rolloutMs, expiresMs, priority: key ? undefined : priority, retryOn: retryFilter(options.retryOn) };
   return { ...settings, schedule: schedule(options, settings, parameters) };

@@ -5,8 +5,8 @@ import type { Delivered, MessageHeaders } from '../core/types.js';
 import type { PeriodicSchedule } from '../gen/types.gen.js';
 import type { Registration } from '../supervisor/supervisor.js';
 import { requireFunction } from '../worker/consumer.js';
-import { HOOK_SUFFIX, hookHandler } from '../worker/task-failure.js';
-import { taskCalls, type JobHandler } from './calls.js';
+import { HOOK_SUFFIX, hookHandler, type Failure } from '../worker/task-failure.js';
+import { taskCalls } from './calls.js';
 import { Enqueuer, type DebounceOptions, type EnqueueOptions } from './enqueue.js';
 import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
 import type { TaskJob } from './job.js';
@@ -15,6 +15,8 @@ import { toTaskMessage, type TaskMessage } from './message.js';
 import { toTaskSettings, type TaskOptions } from './options.js';
 import { findJob, TaskJobs, type FindOptions, type JobFilter, type JobStateCounts } from './query.js';
 import { setTaskSchedule, type TaskScheduleOptions } from './schedule.js';
+import { spawner, type TaskSpawner } from './spawn.js';
+import { withSteps, type StepHandler, type StepMessage } from './steps.js';
 import { message } from './unleased-message.js';
 import { NO_PAYLOAD, type Json } from './values.js';
 
@@ -54,6 +56,13 @@ export interface TaskQueries<T, R, Input = T> {
 /** A task whose jobs have the output that R becomes as JSON. A direct call still returns R. */
 export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) => Promise<R>) & Task<T, Json<R>, Input>;
 
+/** The options of a task whose handler receives a StepMessage. */
+export interface StepTaskOptions<T, Input = T> extends Omit<TaskOptions<T, Input>, 'steps' | 'onFailure'> {
+  steps: boolean;
+  /** Is TaskOptions.onFailure. With steps, it also receives the message of its own job, which has its own journal. */
+  onFailure?: (failure: Failure<T>, message: StepMessage) => unknown;
+}
+
 /** Any task, whatever its types. */
 export type AnyTask = Pick<Task<never, unknown>, 'name' | 'enqueue' | 'job'>;
 
@@ -63,7 +72,8 @@ export interface TaskRegistration extends Registration {
   /** With these, a test runs a job without a worker. decode returns the payload that the handler receives. */
   decode(data: unknown, headers?: MessageHeaders): Promise<unknown>;
   source(this: void): JobSource;
-  handler(this: void, payload: unknown, message: TaskMessage<unknown>): unknown;
+  handler(this: void, payload: unknown, message: StepMessage): unknown;
+  steps: boolean;
 }
 
 /** The key is global, because a bundler can give a task and its worker separate copies of this module. */
@@ -73,28 +83,30 @@ const ignore = async () => {};
 
 /** Checks a definition and returns its task. */
 export function defineTask<T, R, Input>(
-  caller: Caller, name: string, options: TaskOptions<T, Input>, handler: JobHandler<T, R>,
-): Task<T, R, Input> & TaskQueries<T, R, Input> {
+  caller: Caller, name: string, options: TaskOptions<T, Input> | StepTaskOptions<T, Input>, handler: StepHandler<T, R>,
+): Task<T, R, Input> & TaskQueries<T, R, Input> & TaskSpawner<R, Input> {
   if (typeof name !== 'string' || name === '') throw new TypeError('the name of a task must be a string that is not empty');
   const queue = toText('name', name);
   const parameters = requireFunction(handler).length;
-  const settings = toTaskSettings(options, parameters);
+  const settings = toTaskSettings(options as TaskOptions<T, Input>, parameters);
   const { definition, schedule, rolloutMs, retryOn } = settings;
-  const { schema, onFailure, graceMs, leaseMs, onError } = options;
+  const { schema, onFailure, graceMs, leaseMs, onError, steps = false } = options;
   validator(schema);
   // A job without a payload is stored with null.
   const revive = (data: T, headers?: MessageHeaders) => (data === null && (schedule || headers?.[NO_PAYLOAD]) ? (undefined as T) : data);
-  const handle = taskCalls<T, R>((data, m) => handler(revive(data, m.headers), m), { schema }, schedule ? { ...definition, schedules: [schedule] } : definition);
+  const handle = taskCalls<T, R>((data, m) => handler(revive(data, m.headers), m), { schema, steps }, schedule ? { ...definition, schedules: [schedule] } : definition);
   const calls = { ...handle, retryOn, failures: { rolloutMs, hasHook: onFailure !== undefined } };
-  const hook = onFailure && defineTask(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError }, hookHandler(onFailure, schema));
+  // Without steps, the hook gets one argument, because it may be a function such as console.error.
+  const report = steps ? onFailure : onFailure && ((failure: Failure<T>) => (onFailure as (failure: Failure<T>) => unknown)(failure));
+  const hook = report && defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError, steps }, hookHandler<T, StepMessage>(report, schema));
   const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));
   const source = (): JobSource => ({ store: enqueuer.store, decode });
   const scope = { caller, queue, source };
-  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, source, handler };
+  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, source, handler, steps };
   // Only its source tells a handler whose parameter has a default from one that has no parameter.
   const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
   const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, parameters, hasDefault });
-  const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), queue, ignore)) => handler(payload, asTaskMessage(given, queue));
+  const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), queue, ignore)) => handler(payload, asStepMessage(asTaskMessage(given, queue)));
   return Object.assign(Object.defineProperties(call, { name: { value: queue }, [REGISTRATION]: { value: registration } }), {
     enqueue: async (payload: Input, options?: EnqueueOptions) => enqueuer.enqueue(unprepared(payload), options),
     enqueueMany: (jobs: Iterable<unknown> | AsyncIterable<unknown>, options?: EnqueueManyOptions) => enqueueMany(enqueuer, jobs, options),
@@ -106,6 +118,7 @@ export function defineTask<T, R, Input>(
     jobs: (filter?: JobFilter<Input>) => new TaskJobs<T, R>(scope, filter as JobFilter | undefined),
     counts: () => new TaskJobs(scope).counts(),
     find: (options: FindOptions) => findJob<T, R>(scope, options),
+    ...spawner<T, R, Input>(enqueuer),
   });
 }
 
@@ -117,6 +130,10 @@ function unprepared(payload: unknown): unknown {
 /** A direct call can pass on the message of a plain handler, whose progress is ignored. */
 function asTaskMessage<T>(given: Delivered<T>, queue: string): TaskMessage<T> {
   return Object.isExtensible(given) && !('setProgress' in given) ? toTaskMessage(given, queue, ignore) : (given as TaskMessage<T>);
+}
+
+function asStepMessage<T>(given: TaskMessage<T>): StepMessage<T> {
+  return Object.isExtensible(given) && !('step' in given) ? withSteps(given) : (given as StepMessage<T>);
 }
 
 /** Returns what a worker needs to run a task. */

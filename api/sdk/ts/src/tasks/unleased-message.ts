@@ -3,9 +3,13 @@ import type { Delivered } from '../core/types.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { toMessage } from '../worker/calls.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
+import { withSteps, type StepMessage } from './steps.js';
 
-/** Returns a message for calling a handler directly. It has no lease, so it cannot be acknowledged, and by default it ignores progress. */
-export function message<T>(value: T, given: Partial<Omit<Delivered<T>, 'value'>> | Partial<Omit<TaskMessage<T>, 'value'>> = {}): TaskMessage<T> {
+/**
+ * Returns a message for calling a handler directly. It has no lease, so it cannot be acknowledged, and by default it ignores progress.
+ * Its steps simply run, and it cannot wait or spawn.
+ */
+export function message<T>(value: T, given: Partial<Omit<Delivered<T>, 'value'>> | Partial<Omit<TaskMessage<T>, 'value'>> = {}): StepMessage<T> {
   const fields: Partial<Omit<TaskMessage<T>, 'value'>> = given;
   const { attempt = fields.deliveryAttempt ?? 1, signal = new AbortController().signal, reference, setProgress = async () => {}, ...others } = fields;
   const defaults = {
@@ -13,6 +17,6 @@ export function message<T>(value: T, given: Partial<Omit<Delivered<T>, 'value'>>
     consumerGroup: QUEUE_MODE, leaseId: randomUUID(), deliveryAttempt: attempt,
     createdAt: new Date().toISOString().replace('Z', '000Z'), producerSub: null, traceId: null,
   };
-  const built = toTaskMessage(toMessage({ ...defaults, ...others, data: value }, attempt, { signal }) as Delivered<T>, 'test', setProgress);
+  const built = withSteps(toTaskMessage(toMessage({ ...defaults, ...others, data: value }, attempt, { signal }) as Delivered<T>, 'test', setProgress));
   return reference === undefined ? built : Object.defineProperty(built, 'reference', { value: reference });
 }

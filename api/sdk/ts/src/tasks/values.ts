@@ -51,8 +51,8 @@ export function encodeTaskValue(value: unknown, field: string, onConversion?: On
   return text;
 }
 
-/** Encodes an output or progress. Its errors quote no part of it, because they are logged and stored as plain text. */
-export function encodeHandlerValue(value: unknown, field: 'output' | 'progress'): string {
+/** Encodes an output, progress or a value of a journal. Its errors quote no part of it, because they are logged and stored as plain text. */
+export function encodeHandlerValue(value: unknown, field: 'output' | 'progress' | 'result' | 'value'): string {
   let problem = 'text that is not valid Unicode';
   try {
     const text = encodeTaskValue(value, field);
@@ -63,6 +63,11 @@ export function encodeHandlerValue(value: unknown, field: 'output' | 'progress')
     problem = 'a circular structure';
   }
   throw new TypeError(`${field} holds ${problem}`);
+}
+
+/** Returns the JSON of a step's result or a signal's value, in which undefined is null. */
+export function encodeEntryValue(value: unknown, field: 'result' | 'value'): string {
+  return value === undefined ? 'null' : encodeHandlerValue(value, field);
 }
 
 function place(field: string, key: string): string {

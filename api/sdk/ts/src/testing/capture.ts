@@ -30,7 +30,10 @@ export function capture(regent: Regent): Capture {
   return new Capture(regent);
 }
 
-/** The result of capture. The handles of its jobs work as usual, except that wait runs its job, and retries it without delay. */
+/**
+ * The result of capture. The handles of its jobs work as usual, except that wait runs its job, and retries it without delay. It also
+ * runs the job's children, and skips the time of its sleeps and timeouts.
+ */
 export class Capture implements Iterable<CapturedJob>, Disposable {
   readonly #jobs: MemoryJob[] = [];
   readonly #redirection: Redirection;
@@ -66,13 +69,18 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
    * Runs the jobs that are due, one at a time, and then those that they have enqueued. It returns the number that have
    * completed, or throws the first error of a handler, after onFailure if the job has become a dead letter. With scheduled it
    * also runs the jobs that are delayed, or that wait for another attempt after an earlier call.
+   *
+   * A job with steps is resumed when its signal has arrived or its children have ended. scheduled also ends its sleeps, and
+   * lets a wait time out when nothing else can run.
    */
   async run(options: { scheduled?: boolean } = {}): Promise<number> {
     requireKnown('run', options, ['scheduled']);
     const tried = new Set<MemoryJob>();
     let completed = 0;
     for (let round = 0; ; round++) {
-      const due = this.#jobs.filter((job) => !tried.has(job) && job.isWaiting && (options.scheduled || job.isDue));
+      const waiting = this.#jobs.filter((job) => !tried.has(job) && job.isWaiting && (options.scheduled ? job.canSkipAhead : job.isDue));
+      let due = waiting.filter((job) => !job.isBlocked);
+      if (due.every((job) => job.store.isHeldBack(job))) due = waiting.filter((job) => job.isBlocked).sort((a, b) => a.dueAt - b.dueAt).slice(0, 1);
       if (due.every((job) => job.store.isHeldBack(job))) return completed;
       if (round === MAX_ROUNDS) throw new Error(`task ${JSON.stringify(due[0].store.task.name)} still has new jobs after ${MAX_ROUNDS} rounds`);
       const now = Date.now();
@@ -80,6 +88,7 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
         if (job.store.isHeldBack(job)) continue;
         tried.add(job);
         if (await job.store.run(job)) completed++;
+        if (job.journal.awaiting) tried.delete(job);
       }
     }
   }

@@ -4,22 +4,28 @@ import { chainHandler } from '../core/chain.js';
 import { DeadLetter, errorText } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
-import type { Job } from '../gen/types.gen.js';
+import type { Job, JournalEntry } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
 import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
+import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
+import { StepDelivery } from '../tasks/steps.js';
 import { registrationOf, type AnyTask, type TaskRegistration } from '../tasks/task.js';
 import { message } from '../tasks/unleased-message.js';
 import { encodeTaskValue } from '../tasks/values.js';
 import { CAPTURED_LEASE } from '../worker/own-ack.js';
 import { applicationHeaders, mayRetry } from '../worker/task-failure.js';
 import { withTimeout } from '../worker/timeout.js';
+import { MemoryJournal, refuse } from './memory-journal.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
 
 /** The deduplication window of a task's new queue. */
 const ID_WINDOW_MS = 3_600_000;
+
+/** How often TaskJob.wait resumes a job before it lets timers run, such as that of its own timeout. */
+const MAX_RESUMPTIONS = 100;
 
 let sequence = 0;
 
@@ -50,6 +56,11 @@ export class MemoryJob {
   predecessor?: MemoryJob;
   /** Aborts the signal of the current attempt. */
   controller?: AbortController;
+  readonly journal: MemoryJournal<MemoryJob> = new MemoryJournal({
+    conflates: () => this.store.conflates,
+    enqueue: (task, job) => this.store.enqueueChild(this, task, job),
+    restartAttempts: () => void (this.status.attempts = 1),
+  });
 
   constructor(
     readonly store: MemoryStore,
@@ -69,7 +80,17 @@ export class MemoryJob {
   }
 
   get isDue(): boolean {
-    return this.dueAt <= Date.now();
+    return this.dueAt <= Date.now() || this.journal.isReady;
+  }
+
+  /** It is postponed until a signal arrives or its children end, or else until that wait times out. */
+  get isBlocked(): boolean {
+    return this.isWaiting && this.journal.awaiting !== undefined && this.journal.awaiting.kind !== 'sleep' && !this.isDue;
+  }
+
+  /** It has a time at which it runs, to which a test can skip. */
+  get canSkipAhead(): boolean {
+    return !this.isBlocked || this.journal.awaiting?.until !== undefined;
   }
 
   get isWaiting(): boolean {
@@ -100,9 +121,9 @@ export class MemoryJob {
   /** Applies the passing of time. */
   stateAt(time: number): Job['state'] {
     const { status } = this;
-    if (!status.attempts && !status.finishedAt && this.expiresAt <= time) {
+    if (!status.attempts && !status.finishedAt && this.expiresAt <= time && !this.journal.hasBegun) {
       this.end({ state: 'canceled', expired: true, lastError: 'the job expired before it started' });
-    } else if (['scheduled', 'retrying'].includes(status.state) && this.dueAt <= time) {
+    } else if (['scheduled', 'retrying'].includes(status.state) && (this.dueAt <= time || this.journal.isReady)) {
       status.state = 'pending';
     }
     return status.state;
@@ -117,6 +138,8 @@ export class MemoryJob {
   end(status: Status): void {
     this.wasTimer = this.status.state === 'scheduled' && !this.isDue;
     Object.assign(this.status, status, { finishedAt: new Date().toISOString() });
+    this.journal.awaiting = undefined;
+    if (status.state === 'canceled') for (const { job, duplicate } of this.journal.spawned) if (!duplicate) job.store.change('cancel', job);
   }
 }
 
@@ -138,6 +161,10 @@ export class MemoryStore implements JobStore {
     this.registration = registrationOf(task);
   }
 
+  get conflates(): boolean {
+    return this.registration.options.conflation ?? false;
+  }
+
   async store(jobs: EncodedJob[]): Promise<StoredJob[]> {
     const messages = jobs.map(({ members }) => ({ ...members, queue: this.task.name }));
     const payloads = await Promise.all(jobs.map((job) => this.decode(job)));
@@ -156,6 +183,25 @@ export class MemoryStore implements JobStore {
     }
     this.change(action, job);
     return { ...structuredClone(job.status), runAt: job.runAt, details: { task: this.task.name, postponed: job.isPostponed } };
+  }
+
+  async signal(reference: string, name: string, text: string): Promise<boolean> {
+    const job = await this.known(reference);
+    return job.journal.signal(name, text, job.stateAt(Date.now()));
+  }
+
+  async journal(reference: string): Promise<JournalEntry[]> {
+    return (await this.known(reference)).journal.list();
+  }
+
+  /** Stores a child of one of this task's jobs. */
+  async enqueueChild(parent: MemoryJob, { queue, store }: ChildTask, encoded: EncodedJob): Promise<{ job: MemoryJob; duplicate: boolean }> {
+    if (!(store instanceof MemoryStore)) throw refuse(400, `task ${JSON.stringify(queue)} belongs to a client that is not captured`);
+    const { partition, transactionId, headers } = encoded.members;
+    const priority = (partition ?? transactionId) === undefined ? parent.encoded.members.headers?.['regent-priority'] : undefined;
+    const members = { ...encoded.members, headers: { ...(priority && { 'regent-priority': priority }), ...headers, 'regent-parent': parent.reference } };
+    const { reference, duplicate } = store.add({ ...encoded, members }, await store.decode(encoded));
+    return { job: await store.known(reference!), duplicate };
   }
 
   /** Cancels, retries or redrives a job, and reports whether that applies to it. */
@@ -180,7 +226,9 @@ export class MemoryStore implements JobStore {
 
   /** Makes one attempt at a job, as if its time had come. It reports whether the job has completed, and throws its handler's error. */
   async run(job: MemoryJob): Promise<boolean> {
-    if (!job.isWaiting || job.stateAt(Math.max(job.dueAt, Date.now())) !== 'pending') return false;
+    if (!job.isWaiting || !job.canSkipAhead) return false;
+    if (!job.isDue) job.journal.skipWait();
+    if (job.stateAt(Math.max(job.dueAt, Date.now())) !== 'pending') return false;
     const { status } = job;
     const others = this.registration.options.conflation ? this.sameKey(job) : [];
     const later = others.filter((other) => other.sequence > job.sequence);
@@ -193,12 +241,14 @@ export class MemoryStore implements JobStore {
     // A delayed job that was due after this request runs after it, unless it is debounced.
     const replaced = others.filter((other) => other.isInLine && (other.isDebounced || byPlace(other, job) < 0));
     const controller = (job.controller = new AbortController());
+    job.journal.awaiting = undefined;
     Object.assign(status, { state: 'running', attempts: (status.attempts ?? 0) + 1, startedAt: new Date().toISOString() });
     try {
       job.end({ state: 'completed', ...storable(await this.handle(job, controller)) });
       return true;
     } catch (error) {
       job.isPostponed = error instanceof Postpone;
+      if (!job.isPostponed) job.journal.awaiting = undefined;
       if (status.state === 'canceling') job.end({ state: 'canceled' });
       else if (!(error instanceof Postpone)) await this.fail(job, error);
       else [status.state, status.attempts, job.dueAt] = ['retrying', status.attempts! - 1, Date.now() + error.delayMs];
@@ -236,6 +286,7 @@ export class MemoryStore implements JobStore {
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
+    if (replaced) job.journal.takeSignals(replaced.journal);
     this.all[job.offset] = job;
     this.byReference.set(job.reference, job);
     if (transactionId ?? debounceKey) this.byName.set(name, [...namesakes.filter((other) => other !== replaced), job]);
@@ -254,6 +305,11 @@ export class MemoryStore implements JobStore {
     return others.includes(holder) && (holder.controller || others.some(follows)) ? undefined : holder;
   }
 
+  private known(reference: string): Promise<MemoryJob> {
+    const job = this.byReference.get(reference);
+    return job ? Promise.resolve(job) : Promise.reject(refuse(404, 'the job is unknown'));
+  }
+
   private decode({ text, members }: EncodedJob): Promise<unknown> {
     return this.registration.decode(JSON.parse(text), members.headers);
   }
@@ -267,15 +323,29 @@ export class MemoryStore implements JobStore {
     return this.sameKey(job).filter((other) => other.isInLine);
   }
 
-  /** Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. */
+  /**
+   * Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. It also runs the children for
+   * which the job waits, and skips its sleeps. A wait times out only at the next call, so that a concurrent signal can arrive first.
+   */
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
+    for (let resumptions = 0; resumptions < MAX_RESUMPTIONS && !waiting.aborted; resumptions++) {
+      const children = job.journal.awaitedChildren.filter((child) => child.isWaiting && child.canSkipAhead);
+      for (const child of children) await child.store.finish(child, waiting);
+      if (job.isBlocked && (resumptions > 0 || children.some((child) => child.isWaiting && child.canSkipAhead))) return;
+      await this.attempt(job, waiting);
+      if (!job.journal.awaiting) return;
+    }
+  }
+
+  /** Retries a job without delay. */
+  private async attempt(job: MemoryJob, waiting: AbortSignal): Promise<void> {
     const newest = (this.registration.options.conflation && job.isWaiting && this.waitingWith(job).filter((other) => other.sequence > job.sequence).sort((a, b) => a.sequence - b.sequence).at(-1)) || job;
     for (let failed = true; failed && !waiting.aborted; ) failed = await this.run(newest).then(() => false, () => true);
   }
 
   /** Calls the handler as a worker does, inside the middleware and the timeout. */
   private async handle(job: MemoryJob, controller: AbortController): Promise<unknown> {
-    const { queue, options: { timeoutMs, group }, handler } = this.registration;
+    const { queue, options: { timeoutMs, group }, handler, steps } = this.registration;
     const { status, encoded } = job;
     const { partition = 'Default', headers } = encoded.members;
     const fields = { transactionId: job.id, partition, offset: job.offset, headers, attempt: status.attempts!, lastAttempt: this.isLastAttempt(job) };
@@ -287,10 +357,15 @@ export class MemoryStore implements JobStore {
     // The handler gets a payload of its own, which it may change.
     const delivered = toTaskMessage(message(await this.decode(encoded), { ...fields, leaseId: CAPTURED_LEASE, signal: controller.signal }), queue, setProgress);
     let output: unknown;
-    const call = async () => void (output = await handler(delivered.value, delivered));
+    // A cancellation has already aborted the signal.
+    const stepDelivery = new StepDelivery(steps ? { journal: job.journal, isStopping: () => false, throwIfLeaseLost() {}, cancel() {} } : undefined);
+    const call = async () => void (output = await stepDelivery.call(handler, delivered));
     const timed = Number(timeoutMs) > 0 ? () => withTimeout(Number(timeoutMs), controller, call) : call;
     const delivery = { queue, group, messages: [delivered], attempt: delivered.attempt };
-    await chainHandler(this.caller.middleware.handlerMiddleware ?? [], delivery, timed, console.warn);
+    await chainHandler(this.caller.middleware.handlerMiddleware ?? [], delivery, timed, console.warn).catch((error: unknown) => {
+      throw stepDelivery.errorAfter(error);
+    });
+    stepDelivery.throwIfStopped();
     return output;
   }
 

@@ -6,6 +6,22 @@ export const CAPTURED_LEASE = 'regent-captured-job';
 /** The leases of this process whose handlers are running, by id. A handler may pass a copy of its message to ack. */
 export const runningLeases = new Map<string, Lease>();
 
+type Acknowledged = { leaseId?: string | null; transactionId: string };
+
+/** For each running job with steps, a function that refuses its own ack, after which the rest of the job would be lost. */
+const refusals = new Map<string, () => never>();
+
+/** Makes requireOwnAckAllowed call refuse for a message. Returns a function that undoes this. */
+export function forbidOwnAck({ leaseId, transactionId }: Acknowledged, refuse: () => never): () => void {
+  refusals.set(`${leaseId} ${transactionId}`, refuse);
+  return () => refusals.delete(`${leaseId} ${transactionId}`);
+}
+
+/** Precedes a handler's own ack. */
+export function requireOwnAckAllowed({ leaseId, transactionId }: Acknowledged): void {
+  refusals.get(`${leaseId} ${transactionId}`)?.();
+}
+
 /** Sends the latest progress of a handler that is about to end its lease. It returns undefined if there is none. */
 export function flushProgress({ leaseId }: { leaseId?: string | null }): Promise<void> | undefined {
   return runningLeases.get(leaseId ?? '')?.flushProgress?.();

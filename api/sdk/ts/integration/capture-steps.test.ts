@@ -1,0 +1,182 @@
+// Steps, waits and children in unit tests. These need no server.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ChildFailed, ChildTimeout, Regent, SignalTimeout, Transaction, type Failure, type StepMessage } from 'regent-client';
+import { capture, message } from 'regent-client/testing';
+import { states, toArray } from './support.js';
+
+const client = () => new Regent('http://localhost');
+const STEPS = { steps: true };
+const HOUR_MS = 3_600_000;
+
+/** Stands for the application's database, which needs no schema of Regent. */
+function fakeDatabase() {
+  const rows: string[] = [];
+  return {
+    rows,
+    async transaction(run: (pending: string[]) => Promise<unknown>) {
+      const pending: string[] = [];
+      await run(pending);
+      rows.push(...pending);
+    },
+  };
+}
+
+await test('outside a job a step simply runs, and other calls point to capture', async () => {
+  const db = fakeDatabase();
+  const task = client().task('a', STEPS, async (n: number, { step }) =>
+    [await step('a', () => new Date(n)), await step('a', (tx, { key }) => tx.push(key), { transaction: db })]);
+  assert.deepEqual(await task(0), ['1970-01-01T00:00:00.000Z', 1]);
+  assert.match(db.rows[0], /^[0-9a-f-]{36}$/);
+  const given = message(1);
+  for (const call of [given.sleep('a', 1), given.waitForSignal('a'), task.spawn(given, 'a', 1), task.spawnMany(given, 'a', [])]) await assert.rejects(call, /use capture/);
+  given.step = () => Promise.resolve('mocked' as never);
+  assert.deepEqual(await task(0, given), ['mocked', 'mocked']);
+});
+
+await test('run replays from memory, runs children, and ends sleeps only with scheduled', async () => {
+  const [regent, db] = [client(), fakeDatabase()];
+  const pack = regent.task('pack', {}, (item: string, { headers = {} }) => `${item} ${headers['regent-priority']}`);
+  const fulfill = regent.task('orders', STEPS, async (_: void, m) => {
+    const items = await m.step('reserve', (tx) => (tx.push('reserved'), ['a', 'b']), { transaction: db });
+    await m.sleep('cool-off', HOUR_MS);
+    return [await m.waitForSignal('approved'), await (await pack.spawnMany(m, 'pack', items)).results()];
+  });
+  using jobs = capture(regent);
+  const job = await fulfill.enqueue(undefined, { priority: 'high' });
+  assert.deepEqual([await jobs.run(), await jobs.run(), (await fulfill.counts()).postponed], [0, 0, 1]);
+  await job.retry();
+  await jobs.run();
+  assert.equal((await job.journal()).at(-1)?.name, 'cool-off');
+  assert.equal(await jobs.run({ scheduled: true }), 0);
+  assert.deepEqual([await job.sendSignal('approved', 'ada'), await job.sendSignal('approved', 'bob')], [{ duplicate: false }, { duplicate: true }]);
+  assert.equal(await jobs.run(), 3);
+  assert.deepEqual([(await job.status()).output, db.rows, jobs.of(pack).map(({ payload }) => payload)], [['ada', ['a high', 'b high']], ['reserved'], ['a', 'b']]);
+  assert.deepEqual((await job.journal()).map(({ kind }) => kind), ['step', 'sleep', 'signal_wait', 'signal', 'spawn', 'child_wait']);
+  await assert.rejects(job.sendSignal('late'), { status: 409 });
+});
+
+await test('a sleep ends when a mocked clock reaches its time', async (t) => {
+  t.mock.timers.enable({ apis: ['Date' as never] });
+  const regent = client();
+  const task = regent.task('a', STEPS, (_: void, { sleep }) => sleep('nap', HOUR_MS));
+  using jobs = capture(regent);
+  await task.enqueue();
+  for (const [ms, completed] of [[0, 0], [HOUR_MS - 1, 0], [1, 1]]) {
+    t.mock.timers.tick(ms);
+    assert.equal(await jobs.run(), completed);
+  }
+});
+
+await test('a wait times out only when nothing else can run', async () => {
+  const regent = client();
+  const child = regent.task('child', STEPS, async (signal: string, { sleep, waitForSignal }) => {
+    await sleep('a', 1000).then(() => sleep('b', 1000));
+    return signal ? waitForSignal(signal) : 'slept';
+  });
+  const task = regent.task('parent', STEPS, async (signal: string, m) =>
+    (await child.spawn(m, 'one', signal)).result({ timeoutMs: HOUR_MS }).catch((error: unknown) => error instanceof ChildTimeout && 'timeout'));
+  using jobs = capture(regent);
+  const ran = await task.enqueueMany(['', 'never']);
+  await jobs.run({ scheduled: true });
+  assert.deepEqual(await Promise.all(ran.map(async (job) => (await job.status()).output)), ['slept', 'timeout']);
+  const awaited = await task.enqueueMany(['', 'never']);
+  assert.deepEqual([await awaited[0].wait(), await awaited[1].wait()], ['slept', 'timeout']);
+});
+
+await test('wait runs a tree of children with retries, takes a concurrent signal, and can give up', async () => {
+  const regent = client();
+  const tree = regent.task('tree', STEPS, async (depth: number, m): Promise<number> => {
+    await m.step('flaky', () => assert.ok(m.attempt > 1));
+    return (await (await tree.spawnMany(m, 'parts', depth > 0 ? [depth - 1, depth - 1] : [])).results()).reduce((sum, n) => sum + n, 1);
+  });
+  const ask = regent.task('ask', STEPS, (timeoutMs: number | null, { waitForSignal }) => waitForSignal('go', { timeoutMs: timeoutMs ?? undefined }));
+  using jobs = capture(regent);
+  assert.equal(await (await tree.enqueue(3)).wait(), 15);
+  assert.equal(jobs.of(tree).length, 15);
+  const [answered, ignored, endless] = await ask.enqueueMany([HOUR_MS, HOUR_MS, null]);
+  assert.equal((await Promise.all([answered.wait(), answered.sendSignal('go', 1)]))[0], 1);
+  await assert.rejects(ignored.wait(), /dead letter: SignalTimeout/);
+  await assert.rejects(endless.wait({ timeoutMs: 50 }), { name: 'WaitTimeout' });
+});
+
+await test('failures reach the parent and its hook, and a redrive repeats only the failed wait', async () => {
+  const regent = client();
+  const ran: unknown[] = [];
+  const child = regent.task('child', { retryLimit: 0 }, (n: number) => (ran.push(n) === 2 ? Promise.reject(new Error('broken')) : n));
+  const onFailure = ({ error }: Failure<void>, { step, sleep }: StepMessage) => step('a', () => ran.push(error)).then(() => sleep('nap', HOUR_MS));
+  const task = regent.task('parent', { steps: true, onFailure }, async (_: void, m) => (await child.spawnMany(m, 'a', [1, 2])).results());
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  await assert.rejects(jobs.run(), /broken/);
+  await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof ChildFailed);
+  for (const each of [child, task]) await each.jobs({ state: 'dead_letter' }).redrive();
+  assert.equal(await jobs.run({ scheduled: true }), 3);
+  assert.deepEqual([(await job.status()).output, ran], [[1, 2], [1, 2, 'ChildFailed: 1 of 2 children of "a" failed', 2]]);
+});
+
+await test('retries count anew after each wait, and a job that has begun cannot expire', async (t) => {
+  t.mock.timers.enable({ apis: ['Date' as never] });
+  const regent = client();
+  const task = regent.task('a', { steps: true, retryLimit: 1, expiresMs: 1000 }, async (_: void, { step, sleep, attempt }) => {
+    for (const i of [0, 1, 2]) await step(`try-${i}`, () => assert.equal(attempt, 2)).then(() => sleep(`nap-${i}`, HOUR_MS));
+  });
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  await jobs.run().catch(() => jobs.run({ scheduled: true })).catch(() => {});
+  t.mock.timers.tick(HOUR_MS);
+  await job.wait();
+});
+
+await test('an interrupted spawn makes one child of each item, and a cancellation reaches all but duplicates', async () => {
+  const regent = client();
+  const child = regent.task('child', STEPS, (_: number, { waitForSignal }) => waitForSignal('go'));
+  async function* items(m: StepMessage) {
+    yield* [1, 1, child.prepare(2, { uniqueKey: 'taken' })];
+    await m.sleep('polite', HOUR_MS);
+    yield 1;
+  }
+  const task = regent.task('parent', STEPS, async (_: void, m) => (await child.spawnMany(m, 'parts', items(m))).wait());
+  using jobs = capture(regent);
+  await child.enqueue(0, { uniqueKey: 'taken' });
+  const job = await task.enqueue();
+  await jobs.run({ scheduled: true });
+  assert.deepEqual(jobs.of(child).map(({ payload }) => payload), [0, 1, 1, 1]);
+  await job.cancel();
+  assert.deepEqual(await states(jobs.of(child).map(({ reference }) => child.job(reference))), ['retrying', 'canceled', 'canceled', 'canceled']);
+});
+
+await test('a delayed job that is replaced keeps its signals, and outcomes does not wait', async () => {
+  const regent = client();
+  const child = regent.task('child', {}, () => {});
+  const task = regent.task('a', STEPS, async (n: number, m) =>
+    [n, await m.waitForSignal('go'), (await toArray((await child.spawn(m, 'one', undefined)).outcomes())).map(({ state }) => state)]);
+  using jobs = capture(regent);
+  const job = await task.enqueue(1, { id: 'a', delayMs: HOUR_MS });
+  await job.sendSignal('go', 'kept');
+  await task.enqueue(2, { id: 'a', delayMs: HOUR_MS });
+  await jobs.run({ scheduled: true });
+  assert.deepEqual((await job.status()).output, [2, 'kept', ['unfinished']]);
+});
+
+await test('misuse and limits make a dead letter, as with a server', async () => {
+  const regent = client();
+  const misuses: [RegExp, (m: StepMessage) => Promise<unknown>][] = [
+    [/used twice/, ({ step }) => Promise.all([step('a', () => 1), step('a', () => 1)])],
+    [/larger than 1 MiB/, ({ step }) => step('a', () => 'x'.repeat(1 << 20))],
+    [/16 MiB/, ({ step }) => Promise.all(Array.from({ length: 17 }, (_, i) => step(`s${i}`, () => 'x'.repeat(1_000_000))))],
+    [/10000 entries/, async ({ step }) => { for (let i = 0; ; i++) await step(`s${i}`, () => {}); }],
+    [/cannot acknowledge itself/, async (m) => regent.commit(new Transaction().ack(m))],
+    [/has not committed/, ({ step }) => step('a', () => 1, { transaction: { transaction() {} } })],
+  ];
+  const task = regent.task('a', STEPS, (i: number, m) => misuses[i][1](m).catch(() => {}));
+  const plain = regent.task('b', {}, (_: void, m) => (m as StepMessage).sleep('a', 1).catch(() => {}));
+  const replaced = regent.task('c', { steps: true, oneRunPer: () => 'k' }, (_: void, m) => m.sleep('a', 1));
+  const timed = regent.task('d', STEPS, (_: void, m) => m.waitForSignal('a', { timeoutMs: 0 }));
+  using jobs = capture(regent);
+  for (const [i, [text]] of misuses.entries()) await assert.rejects((await task.enqueue(i)).wait(), text);
+  await assert.rejects((await plain.enqueue()).wait(), /dead letter: sleep "a" needs a task with the option steps/);
+  await assert.rejects((await replaced.enqueue()).wait(), /cannot wait/);
+  await timed.enqueue();
+  await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof SignalTimeout);
+});

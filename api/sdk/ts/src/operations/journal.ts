@@ -1,0 +1,32 @@
+// What any program can do with the journal of a job: read it, and send a signal.
+import { inspect } from 'node:util';
+import type { Caller } from '../core/caller.js';
+import { explainMissingSteps } from '../core/older-releases.js';
+import { getJournal, signalJob } from '../gen/sdk.gen.js';
+import type { JournalEntry } from '../gen/types.gen.js';
+
+const ENTRY_NAME = /^[^\p{Cc}\p{Surrogate}]{1,255}$/u;
+
+/** Returns the name of a step, wait, signal or spawn if the server would accept it. */
+export function entryName(name: string): string {
+  if (typeof name === 'string' && ENTRY_NAME.test(name)) return name;
+  throw new TypeError(`name must be a string of 1 to 255 characters without a control character, not ${inspect(name, { maxStringLength: 60 })}`);
+}
+
+/** Returns the entries of all pages. */
+export async function readJournal(caller: Caller, reference: string): Promise<JournalEntry[]> {
+  const entries: JournalEntry[] = [];
+  let after: string | undefined;
+  do {
+    const page = await caller.read((client) => getJournal({ client, path: { reference }, query: { after } })).catch(explainMissingSteps);
+    entries.push(...page.entries);
+    after = page.next;
+  } while (after);
+  return entries;
+}
+
+/** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
+export async function sendSignal(caller: Caller, reference: string, name: string, text: string): Promise<boolean> {
+  const body = { name, value: JSON.parse(text) as unknown };
+  return (await caller.read((client) => signalJob({ client, path: { reference }, body })).catch(explainMissingSteps)).duplicate;
+}

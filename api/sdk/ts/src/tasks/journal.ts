@@ -1,0 +1,95 @@
+import type { Caller } from '../core/caller.js';
+import { explainMissingSteps } from '../core/older-releases.js';
+import { awaitEntry, listChildren, openJournal, recordResult, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
+import type { AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, SpawnRequest, SpawnResponse } from '../gen/types.gen.js';
+import type { TransactionHandle } from '../sql/adapters.js';
+import { DatabaseTransaction } from '../sql/within.js';
+import type { EncodedJob, JobStore } from './job-store.js';
+
+/** Identifies a wait. number counts the earlier waits of its run for the same kind and name. */
+export interface WaitKey {
+  kind: 'sleep' | 'signal_wait' | 'child_wait';
+  name: string;
+  number: number;
+}
+
+/** When a sleep ends or a wait times out. A wait with neither member has no timeout. */
+export interface WaitLimit {
+  timeoutMs?: number;
+  until?: string;
+}
+
+/** The task of the children of a spawn. */
+export interface ChildTask {
+  queue: string;
+  store: JobStore;
+  database: { ensureQueue(): Promise<unknown> };
+}
+
+/** Some children of a spawn. position is the number that this run has sent before. */
+export interface Chunk {
+  name: string;
+  position: number;
+  last: boolean;
+  jobs: EncodedJob[];
+}
+
+/** The journal of a running job, in the database or in a test's capture. Values are passed as JSON text. */
+export interface Journal {
+  /** Returns the entries that have ended, or only that of one step. */
+  open(step?: string): Promise<OpenJournalResponse>;
+  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse>;
+  /** Returns a function that records a step in a transaction, and reports whether the job is canceled. A capture lacks it. */
+  within?(transaction: unknown): (name: string, text: string) => Promise<boolean>;
+  wait(key: WaitKey, limit: WaitLimit): Promise<AwaitResponse>;
+  reopen(key: WaitKey): Promise<unknown>;
+  spawn(task: ChildTask, chunk: Chunk): Promise<SpawnResponse>;
+  children(name: string, after?: string): Promise<ChildPage>;
+}
+
+/** The journal of a job that a worker has leased. */
+export class DatabaseJournal implements Journal {
+  private readonly lease: Required<Pick<PoppedMessage, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>>;
+
+  constructor(
+    private readonly caller: Caller,
+    { partitionId, offset = 0, leaseId, consumerGroup }: PoppedMessage,
+    private readonly reference: string,
+  ) {
+    this.lease = { partitionId, offset, leaseId, consumerGroup };
+  }
+
+  open(step?: string): Promise<OpenJournalResponse> {
+    return this.caller.read((client) => openJournal({ client, body: { ...this.lease, step } })).catch(explainMissingSteps);
+  }
+
+  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse> {
+    const body = { ...this.lease, name, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
+    return this.caller.read((client) => recordResult({ client, body })).catch(explainMissingSteps);
+  }
+
+  within(handle: unknown): (name: string, text: string) => Promise<boolean> {
+    const transaction = new DatabaseTransaction(this.caller, handle as TransactionHandle);
+    return (name, text) => transaction.recordResult(this.lease, name, text);
+  }
+
+  wait(key: WaitKey, limit: WaitLimit): Promise<AwaitResponse> {
+    return this.caller.read((client) => awaitEntry({ client, body: { ...this.lease, ...key, ...limit } })).catch(explainMissingSteps);
+  }
+
+  reopen(key: WaitKey): Promise<unknown> {
+    const body = { ...this.lease, ...key, kind: key.kind as 'signal_wait' | 'child_wait' };
+    return this.caller.read((client) => reopenEntry({ client, body })).catch(explainMissingSteps);
+  }
+
+  async spawn({ queue, database }: ChildTask, { jobs, ...chunk }: Chunk): Promise<SpawnResponse> {
+    await database.ensureQueue();
+    const children = jobs.map(({ text, members }) => ({ ...members, payload: JSON.parse(text) as unknown }));
+    const body: SpawnRequest = { ...this.lease, ...chunk, queue, jobs: children };
+    return this.caller.read((client) => spawnJobs({ client, body })).catch(explainMissingSteps);
+  }
+
+  children(name: string, after?: string): Promise<ChildPage> {
+    return this.caller.read((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } })).catch(explainMissingSteps);
+  }
+}

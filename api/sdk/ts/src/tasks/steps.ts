@@ -1,0 +1,156 @@
+import { randomUUID } from 'node:crypto';
+import { toNumber } from '../core/numbers.js';
+import { refusal } from '../core/schema.js';
+import { entryName } from '../operations/journal.js';
+import { timeText } from '../operations/timers.js';
+import { toTransactor, type TransactionOf, type TransactionSource } from '../sql/transactions.js';
+import type { WaitLimit } from './journal.js';
+import type { TaskMessage } from './message.js';
+import { requireKnown } from './options.js';
+import { SignalTimeout } from './step-errors.js';
+import { StepRun, type Step, type StepJob } from './step-run.js';
+import { encodeEntryValue, type Json } from './values.js';
+
+/** What a value of type R is after it has been stored in a journal: its JSON form, with null for undefined. */
+export type Recorded<R> = R extends void ? null : Json<R>;
+
+/** What the function of a step receives. */
+export interface StepContext {
+  /** A UUID that is unique to the job and the step, and survives retries and redrives. Use it as an idempotency key. */
+  readonly key: string;
+}
+
+/** The options of a wait for a signal or for children. */
+export interface StepWaitOptions {
+  /** It counts from the first run that reaches the wait. By default there is no limit. */
+  timeoutMs?: number;
+}
+
+/**
+ * The calls that a job records in its journal. After a retry or a wait, its function runs again from the top, and they return
+ * their stored results. A name identifies a call within its job. A call inside a step, two waits at once, or a repeated
+ * name of a step or sleep makes a dead letter.
+ */
+export interface Steps {
+  /**
+   * Calls run unless the job has recorded its result, which has up to 1 MiB of JSON. Steps may run concurrently, and each runs
+   * at least once. An error is thrown as usual, and a retry repeats the step. Once the job has reached a wait, a replay throws StepFailed instead.
+   */
+  step<R>(this: void, name: string, run: (context: StepContext) => R | PromiseLike<R>): Promise<Recorded<R>>;
+  /** Calls run in a new transaction on Regent's database, and records its result there, so that its writes commit exactly once. */
+  step<R, D extends TransactionSource>(
+    this: void, name: string, run: (transaction: TransactionOf<D>, context: StepContext) => R | PromiseLike<R>, options: { transaction: D },
+  ): Promise<Recorded<R>>;
+  /** Postpones the job for some milliseconds, or until a time by the database's clock. Text must be RFC 3339, with a zone. */
+  sleep(this: void, name: string, until: number | Date | string): Promise<void>;
+  /** Postpones the job until it has a signal from TaskJob.sendSignal, and resolves to its value. It throws SignalTimeout after timeoutMs. */
+  waitForSignal<V = unknown>(this: void, name: string, options?: StepWaitOptions): Promise<V>;
+}
+
+/** The message that the handler of a task with the option steps receives. */
+export type StepMessage<T = unknown> = TaskMessage<T> & Steps;
+
+/** Handles one job of a task with the option steps. What it returns, unless undefined, is stored as the job's output. */
+export type StepHandler<T, R> = (payload: T, message: StepMessage<T>) => R | Promise<R>;
+
+/** The key is global, because a bundler can give a parent and its child task separate copies of this module. */
+const DELIVERY = Symbol.for('regent-client.steps');
+
+type Holder = { [DELIVERY]?: StepDelivery };
+
+/** Calls the handler for one delivery of a job. Middleware can call it more than once. */
+export class StepDelivery {
+  private latest?: StepRun;
+
+  /** A task without the option steps has no job. */
+  constructor(private readonly job?: StepJob) {}
+
+  get run(): StepRun {
+    return (this.latest ??= new StepRun());
+  }
+
+  call<T, R>(handler: StepHandler<T, R>, given: TaskMessage<T>): R | Promise<R> {
+    const message = withSteps(given, this);
+    if (this.job) return (this.latest = new StepRun(this.job)).execute(message, () => handler(message.value, message));
+    if (message.hasJournal) throw refusal('the job has recorded steps, but this version of the task has none');
+    return handler(message.value, message);
+  }
+
+  /** Returns the error that counts if the call and its middleware have failed. Without a job, no run has surrounded the handler. */
+  errorAfter(error: unknown): unknown {
+    return (!this.job && this.latest?.verdict?.error) || error;
+  }
+
+  /** Throws if the call and its middleware have succeeded, but the job must not complete. */
+  throwIfStopped(): void {
+    const verdict = this.latest?.verdict;
+    if (verdict) throw verdict.error;
+  }
+}
+
+/** Makes a call in the run of a message. */
+export function inRun<R>(message: object, what: string, call: (run: StepRun) => Promise<R>): Promise<R> {
+  const run = (message as Holder | undefined)?.[DELIVERY]?.run;
+  if (run) return run.track(call(run));
+  return Promise.reject(new Error(`${what} needs the message of a running job; in a unit test, use capture from regent-client/testing`));
+}
+
+/** Checks the options of a wait. */
+export function waitLimit(options: StepWaitOptions = {}): WaitLimit {
+  requireKnown('a wait', options, ['timeoutMs']);
+  const timeoutMs = toNumber('timeoutMs', options.timeoutMs ?? Infinity);
+  return timeoutMs === Infinity ? {} : { timeoutMs: Math.max(Math.ceil(timeoutMs), 0) };
+}
+
+function sleepLimit(until: number | Date | string): WaitLimit {
+  if (typeof until !== 'number') return { until: timeText('until', until ?? String(until)) };
+  return waitLimit({ timeoutMs: toNumber('until', until, { finite: true }) });
+}
+
+function toStep(name: string, run: (...parameters: unknown[]) => unknown, options: { transaction?: unknown } = {}): Step {
+  entryName(name);
+  if (typeof run !== 'function') throw new TypeError('run must be a function');
+  requireKnown('a step', options, ['transaction']);
+  if (!('transaction' in options)) return { name, call: (key) => run({ key }) };
+  return { name, transactor: toTransactor(options.transaction), call: (key, transaction) => run(transaction, { key }) };
+}
+
+async function stepOutsideJob(...parameters: Parameters<typeof toStep>): Promise<unknown> {
+  const step = toStep(...parameters);
+  let text = 'null';
+  const call = async (transaction?: unknown) => void (text = encodeEntryValue(await step.call(randomUUID(), transaction), 'result'));
+  await (step.transactor ? step.transactor.run(call) : call());
+  return JSON.parse(text) as unknown;
+}
+
+const METHODS = {
+  step(this: Holder, ...parameters: Parameters<typeof toStep>): Promise<unknown> {
+    if (!this[DELIVERY]) return stepOutsideJob(...parameters);
+    return inRun(this, 'step', async (run) => run.step(run.checked('step', () => toStep(...parameters))));
+  },
+  sleep(this: Holder, name: string, until: number | Date | string): Promise<void> {
+    return inRun(this, 'sleep', async (run) => void (await run.wait('sleep', name, run.checked('sleep', () => sleepLimit(until)))));
+  },
+  waitForSignal(this: Holder, name: string, options?: StepWaitOptions): Promise<unknown> {
+    return inRun(this, 'waitForSignal', async (run) =>
+      run.wait('signal_wait', name, run.checked('waitForSignal', () => waitLimit(options)), ({ state }) =>
+        state === 'timed_out' ? new SignalTimeout(`the signal ${JSON.stringify(name)} has not arrived in time`) : undefined));
+  },
+};
+
+/** All messages share these getters, so that a job that uses none pays for no closure. A test can assign its own method. */
+const DESCRIPTORS = Object.entries(METHODS).map(([name, method]): [string, PropertyDescriptor] => [name, {
+  configurable: true,
+  get(this: Holder) {
+    return (method as () => unknown).bind(this);
+  },
+  set(this: Holder, value: unknown) {
+    Object.defineProperty(this, name, { configurable: true, writable: true, value });
+  },
+}]);
+
+/** Adds the methods of Steps to a message; they are not enumerable. Without a delivery, a step simply runs. */
+export function withSteps<T>(message: TaskMessage<T>, delivery?: StepDelivery): StepMessage<T> {
+  for (const [name, descriptor] of DESCRIPTORS) Object.defineProperty(message, name, descriptor);
+  return Object.defineProperty(message, DELIVERY, { configurable: true, value: delivery }) as StepMessage<T>;
+}

@@ -1,0 +1,187 @@
+import { randomUUID } from 'node:crypto';
+import { RegentError } from '../core/errors.js';
+import type { AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, SpawnResponse } from '../gen/types.gen.js';
+import type { EncodedJob } from '../tasks/job-store.js';
+import type { ChildTask, Chunk, Journal, WaitKey, WaitLimit } from '../tasks/journal.js';
+
+const MAX_ENTRIES = 10_000;
+const MAX_VALUE_BYTES = 1 << 20;
+const MAX_JOURNAL_BYTES = 16 << 20;
+/** The server's longest delay for a job that waits. */
+const MAX_POSTPONE_MS = 365 * 86_400_000;
+
+/** What a journal needs to know about a captured child. */
+export interface ChildJob {
+  reference: string;
+  status: Partial<Job>;
+  stateAt(time: number): Job['state'];
+}
+
+/** What a journal needs of the store of its job. */
+export interface Parent<J> {
+  /** Reports whether its task has the option oneRunPer. */
+  conflates(): boolean;
+  /** Returns the new child, or the job whose duplicate it is. */
+  enqueue(task: ChildTask, job: EncodedJob): Promise<{ job: J; duplicate: boolean }>;
+  /** Is called when a new wait postpones the job. */
+  restartAttempts(): void;
+}
+
+interface Spawn<J> {
+  task: string;
+  children: { job: J; duplicate: boolean }[];
+  /** How many children there are for each id or payload, and how often the current run has sent it. */
+  stored: Map<string, number>;
+  sent: Map<string, number>;
+}
+
+/** The journal of a captured job. It follows the stored functions in 099_journal. Times are those of Date.now, which a test can mock. */
+export class MemoryJournal<J extends ChildJob> implements Journal {
+  private readonly id = randomUUID();
+  private readonly entries = new Map<string, JournalEntry>();
+  private readonly spawns = new Map<string, Spawn<J>>();
+  private bytes = 0;
+  /** The wait for which the job is postponed. */
+  awaiting?: JournalEntry;
+  /** A wait whose time a test has skipped. */
+  private skipped?: JournalEntry;
+
+  constructor(private readonly parent: Parent<J>) {}
+
+  /** The children of all spawns. */
+  get spawned(): { job: J; duplicate: boolean }[] {
+    return [...this.spawns.values()].flatMap((spawn) => spawn.children);
+  }
+
+  /** The children for which the job is postponed. */
+  get awaitedChildren(): J[] {
+    return this.awaiting?.kind === 'child_wait' ? this.spawns.get(this.awaiting.name)!.children.map(({ job }) => job) : [];
+  }
+
+  /** Whether the job has a step, wait or spawn, after which it cannot expire. */
+  get hasBegun(): boolean {
+    return [...this.entries.values()].some(({ kind }) => kind !== 'signal');
+  }
+
+  /** Whether the signal or the children for which the job waits have arrived. */
+  get isReady(): boolean {
+    return this.awaiting !== undefined && this.resultOf(this.awaiting) !== undefined;
+  }
+
+  open(step?: string): Promise<OpenJournalResponse> {
+    const ended = [...this.entries.values()].filter(({ kind, state }) => kind !== 'signal' && state !== 'waiting' && state !== 'started');
+    const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
+    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries) });
+  }
+
+  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse> {
+    const earlier = structuredClone(this.find('step', name));
+    if (!earlier && 'text' in result) this.add({ kind: 'step', name, state: 'completed' }, result.text);
+    else if (!earlier) this.add({ kind: 'step', name, state: 'failed', ...result });
+    return Promise.resolve({ earlier });
+  }
+
+  wait(key: WaitKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
+    if (this.parent.conflates()) throw refuse(400, 'a job of a task with oneRunPer cannot wait, because a newer job would replace it');
+    const earlier = this.find(key.kind, key.name, key.number);
+    const entry = earlier ?? this.add({ ...key, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
+    const leftMs = entry === this.skipped ? 0 : entry.until ? Date.parse(entry.until) - Date.now() : Infinity;
+    const result = this.resultOf(entry) ?? (leftMs <= 0 ? { state: key.kind === 'sleep' ? 'completed' : 'timed_out' } : undefined);
+    if (result) Object.assign(entry, result, { endedAt: new Date().toISOString() });
+    else this.awaiting = entry;
+    if (!result && !earlier) this.parent.restartAttempts();
+    return Promise.resolve({ entry: structuredClone(entry), postponeMs: Math.min(leftMs, MAX_POSTPONE_MS) });
+  }
+
+  reopen({ kind, name, number }: WaitKey): Promise<unknown> {
+    return Promise.resolve(this.entries.delete(JSON.stringify([kind, name, number])));
+  }
+
+  async spawn(task: ChildTask, { name, position, last, jobs }: Chunk): Promise<SpawnResponse> {
+    const entry = this.find('spawn', name) ?? this.add({ kind: 'spawn', name, state: 'started' });
+    const spawn: Spawn<J> = this.spawns.get(name) ?? { task: task.queue, children: [], stored: new Map(), sent: new Map() };
+    this.spawns.set(name, spawn);
+    if (position === 0) spawn.sent.clear();
+    for (const job of jobs) {
+      const item = job.members.transactionId === undefined ? job.text : `id ${job.members.transactionId}`;
+      const count = (spawn.sent.get(item) ?? 0) + 1;
+      spawn.sent.set(item, count);
+      if (count <= (spawn.stored.get(item) ?? 0)) continue;
+      spawn.children.push(await this.parent.enqueue(task, job));
+      spawn.stored.set(item, count);
+    }
+    if (last) Object.assign(entry, { state: 'completed', endedAt: new Date().toISOString() });
+    return {};
+  }
+
+  children(name: string): Promise<ChildPage> {
+    return Promise.resolve({ children: structuredClone(this.outcomes(name)) });
+  }
+
+  /** Stores a signal, and reports whether it is a duplicate. */
+  signal(name: string, text: string, state: Job['state']): boolean {
+    if (this.find('signal', name)) return true;
+    if (state === 'completed' || state === 'canceled') throw refuse(409, `the job is ${state}, and takes no further signals`);
+    this.add({ kind: 'signal', name, state: 'completed' }, text);
+    return false;
+  }
+
+  /** Makes the next run find that the time of the current wait has passed. */
+  skipWait(): void {
+    this.skipped = this.awaiting;
+  }
+
+  /** Copies the signals of a delayed job that this journal's job replaces. */
+  takeSignals(replaced: MemoryJournal<J>): void {
+    for (const [key, entry] of replaced.entries) this.entries.set(key, entry);
+  }
+
+  /** Returns all entries, with the counts of children. */
+  list(): JournalEntry[] {
+    return structuredClone([...this.entries.values()]).map((entry) =>
+      entry.kind === 'spawn' ? { ...entry, children: { task: this.spawns.get(entry.name)!.task, ...this.counts(entry.name) } } : entry);
+  }
+
+  /** Returns how a wait ends before its time. */
+  private resultOf({ kind, name }: JournalEntry): Pick<JournalEntry, 'state' | 'value'> | undefined {
+    if (kind === 'sleep') return undefined;
+    if (kind === 'signal_wait') return this.find('signal', name) && { state: 'completed', value: this.find('signal', name)!.value };
+    const { completed, failed, unfinished } = this.counts(name);
+    return unfinished > 0 ? undefined : { state: 'completed', value: { completed, failed } };
+  }
+
+  private counts(name: string): { total: number; completed: number; failed: number; unfinished: number } {
+    const outcomes = this.outcomes(name);
+    const [completed, unfinished] = ['completed', 'unfinished'].map((state) => outcomes.filter((child) => child.state === state).length);
+    return { total: outcomes.length, completed, failed: outcomes.length - completed - unfinished, unfinished };
+  }
+
+  private outcomes(name: string): Child[] {
+    return (this.spawns.get(name)?.children ?? []).map(({ job }, index) => {
+      const state = job.stateAt(Date.now());
+      const { reference, status: { output = null, outputError, lastError } } = job;
+      if (state === 'completed') return { index, reference, state, ...(outputError ? { outputLost: true, error: outputError } : { output }) };
+      if (state === 'dead_letter' || state === 'canceled') return { index, reference, state, ...(lastError && { error: lastError }) };
+      return { index, reference, state: 'unfinished' };
+    });
+  }
+
+  private find(kind: string, name: string, number = 0): JournalEntry | undefined {
+    return this.entries.get(JSON.stringify([kind, name, number]));
+  }
+
+  private add(fields: Pick<JournalEntry, 'kind' | 'name' | 'state'> & Partial<JournalEntry>, text?: string): JournalEntry {
+    const bytes = Buffer.byteLength(text ?? '');
+    if (bytes > MAX_VALUE_BYTES) throw refuse(413, `the value of ${JSON.stringify(fields.name)} is larger than 1 MiB`);
+    if (this.entries.size === MAX_ENTRIES || this.bytes + bytes > MAX_JOURNAL_BYTES) throw refuse(413, 'a job can have 10000 entries, with 16 MiB in all');
+    const entry = { number: 0, createdAt: new Date().toISOString(), ...fields, ...(text !== undefined && { value: JSON.parse(text) as unknown }) };
+    this.entries.set(JSON.stringify([entry.kind, entry.name, entry.number]), entry);
+    this.bytes += bytes;
+    return entry;
+  }
+}
+
+/** Returns the error with which the server would answer. */
+export function refuse(status: number, text: string): RegentError {
+  return new RegentError(text, status, `QN${status}`, false, 0);
+}
