@@ -40,6 +40,10 @@ from ._tasks._task import BaseTask, PreparedJob, define
 from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
 from ._worker._task_failure import Failure
 from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
+from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
+from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
+from ._tasks._journal_step import astep, step, step_key
+from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
 from ._tasks._kinds import ArgumentTask, AsyncArgumentTask, AsyncTask, Task
 from ._tasks._filter import JobFilter
 from ._tasks._listed_job import AsyncListedJob, ListedJob
@@ -68,6 +72,8 @@ __all__ = [
     "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
     "Failure", "NoOutput", "ArgumentTask", "AsyncArgumentTask", "PreparedJob", "CurrentJob", "current_job",
     "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges",
+    "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
+    "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
 ]
 
 
@@ -255,6 +261,8 @@ class Regent:
             rollout: How long a job whose payload cannot be decoded waits for a newer worker, by default 600.
             on_failure: Receives a Failure at least once for each dead letter, also after a crash, in any worker that
                 has it. It runs as a task with the default options, whose name is this one's followed by .on_failure.
+            steps: Lets the function and on_failure use step, sleep, wait_for_signal and the spawn methods of tasks.
+                After a retry or a wait the function runs from the top, and those calls return their recorded results.
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
 
@@ -322,6 +330,13 @@ class Regent:
     canceled = staticmethod(canceled)
     job_canceled = staticmethod(job_canceled)
     current_job = staticmethod(current_job)
+    step = staticmethod(step)
+    astep = staticmethod(astep)
+    step_key = staticmethod(step_key)
+    sleep = staticmethod(sleep)
+    asleep = staticmethod(asleep)
+    wait_for_signal = staticmethod(wait_for_signal)
+    await_for_signal = staticmethod(await_for_signal)
 
     commit = _steps.blocking(_transaction.commit)
     set_output = _steps.blocking(_output.set_output)

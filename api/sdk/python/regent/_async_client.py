@@ -20,6 +20,8 @@ from ._sql._within import AsyncDatabaseTransaction
 from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
 from ._tasks._filter import JobFilter
+from ._tasks._journal_step import astep, step, step_key
+from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
 from ._tasks._kinds import AsyncArgumentTask, AsyncTask
 from ._tasks._options import TaskOptions
 from ._tasks._query import AsyncJobs, Scope
@@ -257,6 +259,13 @@ class AsyncRegent:
     canceled = staticmethod(canceled)
     job_canceled = staticmethod(job_canceled)
     current_job = staticmethod(current_job)
+    step = staticmethod(step)
+    astep = staticmethod(astep)
+    step_key = staticmethod(step_key)
+    sleep = staticmethod(sleep)
+    asleep = staticmethod(asleep)
+    wait_for_signal = staticmethod(wait_for_signal)
+    await_for_signal = staticmethod(await_for_signal)
 
     commit = _steps.awaitable(_transaction.commit)
     set_output = _steps.awaitable(_output.set_output)

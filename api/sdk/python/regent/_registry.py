@@ -77,8 +77,7 @@ class _Registry:
             raise TypeError(f"a worker cannot set the option {min(unknown)!r} for a task")
         if any(other.name == task.name for other in self._tasks.values()):
             raise ValueError(f"the worker already has a task {_quote(task.name)}")
-        handle = task_handler(task._function, task._original, task._settings.rollout)
-        name = self._register(task.name, handle, task._settings.loop_options() | dict(options), batches=False)
+        name = self._register(task.name, task_handler(task), task._settings.loop_options() | dict(options), batches=False)
         self._tasks[name] = task
         if "concurrency" in options or task._sets_concurrency:
             self._concurrencies[name] = int(options.get("concurrency", task._settings.concurrency))
@@ -182,6 +181,7 @@ class _Registry:
             if task := self._tasks.get(name):
                 task._function.check_types()
                 options.read, blocks = task._function.read, not task._function.is_async
+                options.refuses_journals = not (task._settings.steps or task._manages_steps)
             if self._lifetime:  # only a call with a timeout is abandoned after a cancellation
                 options.timeout = options.timeout or math.inf
             consumers.append(Consumer(name, options, Calls(options, batches=batches), blocks))

@@ -12,7 +12,7 @@ from ._core._types import Item, Message, Priority, RolledBack
 from ._operations._kv import expiry, numbers
 from ._operations._output import request_reservation
 from ._operations._timers import schedule_operation
-from ._worker._own_ack import note_own_ack
+from ._worker._own_ack import check_own_ack, note_own_ack
 from .rest.models.popped_message import PoppedMessage
 from .rest.models.transaction_result import TransactionResult
 
@@ -100,6 +100,7 @@ def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResu
 
 def _send(body: object, acked: list[PoppedMessage]) -> Steps[list[TransactionResult]]:
     for message in acked:
+        check_own_ack(message)
         yield from request_reservation(message)
         note_own_ack(message)
     response = yield Request("/api/v1/transaction", body)

@@ -9,7 +9,8 @@ import unittest
 import regent
 
 RELEASED = {
-    "regent": "HandlerTimeout HandlersAbandoned JobCanceled JobFailed NoOutput RetryAfter StopForced",
+    "regent": "ChildFailed ChildOutcome ChildTimeout HandlerTimeout HandlersAbandoned JobCanceled JobFailed NoOutput "
+    "RetryAfter SignalTimeout StepFailed StopForced Suspended",
     "regent._enqueue": "GeneratedId _Unsupported",
     "regent._kv": "Entry WriteResult",
     "regent._middleware": "Delivery Outgoing",

@@ -19,7 +19,7 @@ from .._core._items import Encoded, copy_headers
 from .._core._reference import build_reference
 from .._core._statement import Operation as Operation
 from .._core._statement import Statement as Statement
-from .._core._statement import query
+from .._core._statement import query, sqlstate
 from .._core._types import Item, Message
 from ..rest.models.job import Job
 
@@ -86,6 +86,14 @@ FROM json_to_record(CAST($1 AS text)::json)
          AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text,
                "ttlSeconds" integer),
      queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")"""
+
+_RECORD_RESULT = """
+SELECT queen.record_result_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
+                              CAST($5 AS text)::json, CAST($6 AS text))::text"""
+
+_SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
+
+_JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
 
 
 @dataclass(frozen=True)
@@ -223,6 +231,30 @@ def ack(message: Message, reserves_output: bool) -> Operation[None]:
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
     yield from query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+
+
+def record_result(lease: dict[str, Any], name: str, value: str | None) -> Operation[bool]:
+    """Return whether the job has been canceled."""
+    place = lease["partitionId"], str(lease["offset"]), lease["leaseId"]
+    return (yield Statement(_RECORD_RESULT, (*place, _plain_text(name), value, lease["consumerGroup"]))) == "true"
+
+
+def signal(reference: str, name: str, value: str) -> Operation[bool]:
+    """Return whether it is a duplicate."""
+    return (yield Statement(_SIGNAL, (reference, _plain_text(name), value))) == "true"
+
+
+def journal_page(reference: str, after: str | None) -> Operation[Any]:
+    return json.loads((yield Statement(_JOURNAL, (reference, after))))
+
+
+def message_of(error: BaseException) -> str:
+    """Return the database's message in a driver's error, without the statement and arguments that SQLAlchemy adds."""
+    return message_of(error.__cause__) if sqlstate(error.__cause__) else str(error).partition("\n")[0]
+
+
+def _plain_text(name: str) -> str | None:
+    return to_text("name", name)  # psycopg would send the name of an enum's member, not its value
 
 
 def _partition(message: Encoded) -> str:

@@ -14,7 +14,7 @@ from .._core._steps import Caller, P, T, drive, drive_async
 from .._core._types import Item, Message, Priority
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
-from .._worker._own_ack import CAPTURED_LEASE, note_own_ack
+from .._worker._own_ack import CAPTURED_LEASE, check_own_ack, note_own_ack
 from ..rest.models.job import Job
 from ..rest.types import Unset
 from . import _first_use, _statements
@@ -79,6 +79,7 @@ def _ack(self: _Within, message: Message) -> Operation[None]:
     If the lease is lost or the message is already completed, the driver raises SQLSTATE QN409 and the transaction
     cannot commit.
     """
+    check_own_ack(message.info)
     if message.info.lease_id != CAPTURED_LEASE:
         yield from _statements.ack(message, reserve_output(message.info))
         note_own_ack(message.info)

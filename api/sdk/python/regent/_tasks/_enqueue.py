@@ -149,7 +149,7 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
     generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]
 
     def request() -> Steps[Any]:
-        body = encode_json({"queue": queue, "jobs": _without(messages, "queue")})
+        body = encode_json({"queue": queue, "jobs": without(messages, "queue")})
         return (yield from _older_servers.send_jobs(Request("/api/v1/jobs", body, repeatable=True), queue, messages))
 
     results = yield from with_middleware(client._middleware, messages, request())
@@ -165,7 +165,7 @@ def insert(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob]) 
     messages = as_messages(queue, jobs)
 
     def statement() -> Operation[Any]:
-        given = queue, definition, [encode_json(j.data).decode() for j in jobs], _without(messages, "queue", "payload")
+        given = queue, definition, [encode_json(j.data).decode() for j in jobs], without(messages, "queue", "payload")
         return (yield from _older_servers.insert_jobs(client._checks, _statements.enqueue(*given), *given))
 
     rows = yield from with_middleware(client._middleware, messages, statement())
@@ -177,5 +177,5 @@ def as_messages(queue: str, jobs: list[NewJob]) -> list[Encoded]:
     return [{"queue": queue, **job.members()} for job in jobs]
 
 
-def _without(messages: list[Encoded], *names: str) -> list[Encoded]:
+def without(messages: list[Encoded], *names: str) -> list[Encoded]:
     return [{name: value for name, value in m.items() if name not in names} for m in messages]

@@ -117,12 +117,8 @@ class TaskFunction(abc.ABC):
     def _evaluate(self, annotation: Any) -> Any:
         if annotation is inspect.Parameter.empty:
             return Any
-        # Each is evaluated alone, because Message may have been imported only for the type checker.
-        holder = types.SimpleNamespace(__annotations__={"value": annotation})
-        function = inspect.unwrap(getattr(self._function, "func", self._function))
-        names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
         try:
-            return typing.get_type_hints(holder, names)["value"]
+            return evaluate(self._function, annotation)
         except (NameError, AttributeError, SyntaxError) as error:
             raise TypeError(f"the annotations of task {self._task!r} cannot be evaluated: {error}") from error
 
@@ -131,6 +127,14 @@ class TaskFunction(abc.ABC):
             return decoder(target)
         except TypeError as error:
             raise TypeError(f"the {what} of task {self._task!r} has an unsupported type: {error}") from error
+
+
+def evaluate(function: Any, annotation: Any) -> Any:
+    """Evaluate one annotation of a function. Others, such as Message, may be imported only for the type checker."""
+    holder = types.SimpleNamespace(__annotations__={"value": annotation})
+    function = inspect.unwrap(getattr(function, "func", function))
+    names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
+    return typing.get_type_hints(holder, names)["value"]
 
 
 def is_callable(function: object) -> bool:

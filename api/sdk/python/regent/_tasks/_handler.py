@@ -12,12 +12,14 @@ from .._operations._output import result_of
 from .._worker._output import warn_of_loss
 from .._worker._task_failure import current_rollout
 from ._function import TaskFunction
+from ._task import BaseTask
 
 _MAX_OUTPUT = 65536
 
 
-def task_handler(function: TaskFunction, original: Callable[..., object], rollout: float) -> Handler:
-    """Return a handler of the same kind as the function. original is what the application has given the task."""
+def task_handler(task: BaseTask[Any, Any]) -> Handler:
+    """Return a handler of the same kind as the task's function."""
+    function, original, rollout = task._function, task._original, task._settings.rollout
     may_have_value = function._signature.return_annotation not in (None, "None")
 
     def keep(message: Message, value: object) -> None:
@@ -31,7 +33,7 @@ def task_handler(function: TaskFunction, original: Callable[..., object], rollou
     def handle(message: Message) -> Awaitable[None] | None:
         current_rollout.set(math.ceil(rollout))
         result_of(message.info).may_have_value = may_have_value
-        if inspect.isawaitable(value := function.call(message)):
+        if inspect.isawaitable(value := task._call(message)):
             return finish(message, value)  # the worker awaits it on its event loop
         keep(message, value)
         return None

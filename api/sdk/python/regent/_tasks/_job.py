@@ -17,10 +17,12 @@ from .._core._numbers import check_numbers
 from .._core._steps import Caller, Resource, Steps, drive, drive_async, run, run_async
 from .._core._types import RegentError
 from .._django_support import _django_slots
-from .._operations import _jobs
+from .._operations import _jobs, _journal
+from .._sql import _first_use, _statements
 from .._worker._slots import Loan, current_loan
 from .._worker._worker import canceled, raise_if_canceled
 from ..rest.models.job import Job
+from ..rest.models.journal_entry import JournalEntry
 from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
 from ._enqueue import Enqueued, NewJob
@@ -239,6 +241,24 @@ class JobHandle(_Handle[R]):
         """End the job's back-off and return its status."""
         return run(self._task.client, self._call(_jobs.retry))
 
+    def send_signal(self, name: str, value: object = None, *, within: object = None) -> bool:
+        """Send a signal for the job's wait_for_signal, which it may call before or afterward.
+
+        The first signal of each name counts. For a later one, the result is True, which means a duplicate. value is up
+        to 1 MiB of JSON. within is a handle that Regent.within accepts; on an encrypted task, value must then be None.
+
+        If the job is unknown, RegentError has the status 404, and if it is completed or canceled, 409. With within, the
+        driver raises SQLSTATE QN404 or QN409.
+        """
+        client, text = self._task.client, _journal.signal_value(name, value)
+        if within is None or capture_of(client):
+            return run(client, _journal.send_signal(self.reference, name, text))
+        return drive(_statements.signal(self.reference, name, text), _first_use.synchronous(client, within))
+
+    def journal(self) -> list[JournalEntry]:
+        """Return the job's steps, waits, signals and spawns in the order of their creation, with values as JSON."""
+        return run(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))
+
     def wait(self, timeout: float | None = None) -> R:
         """Return the job's output when it has completed, or None if it has none.
 
@@ -316,6 +336,16 @@ class AsyncJobHandle(_Handle[R]):
 
     async def retry(self) -> JobStatus[R]:
         return await run_async(self._task.client, self._call(_jobs.retry))
+
+    async def send_signal(self, name: str, value: object = None, *, within: object = None) -> bool:
+        client, text = self._task.client, _journal.signal_value(name, value)
+        if within is None or capture_of(client):
+            return await run_async(client, _journal.send_signal(self.reference, name, text))
+        execute = _first_use.asynchronous(client, within)
+        return await drive_async(_statements.signal(self.reference, name, text), execute)
+
+    async def journal(self) -> list[JournalEntry]:
+        return await run_async(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))
 
     async def watch(self, timeout: float | None = None) -> AsyncIterator[JobStatus[R]]:
         watch = Watch(self._task.name, timeout, self._unseen_for)

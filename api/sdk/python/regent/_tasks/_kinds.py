@@ -11,9 +11,11 @@ from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _enqueue, _query, _schedule
 from ._arguments import ArgumentFunction
 from ._bulk import Bulk
+from ._children import AsyncChild, AsyncChildren, Child, Children
 from ._enqueue import EnqueueOptions, NewJob
 from ._filter import JobFilter
 from ._job import AsyncJobHandle, JobHandle, capture_of
+from ._journal_spawn import Source, source_of, source_of_call, spawn, spawn_async
 from ._listed_job import AsyncListedJob, ListedJob
 from ._options import TaskOptions
 from ._payload import PayloadFunction
@@ -78,6 +80,36 @@ class _Payload(BaseTask[V, R]):
         """Check a job as enqueue does, and return it for enqueue_many."""
         return self._split(payload, more, options)
 
+    def spawn(self, name: str, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> Child[R]:
+        """Enqueue a child of the running job, unless an earlier run has done so. The job's task needs steps=True.
+
+        name identifies the spawn in that job, which can use it only once. The rest is what enqueue takes, except
+        within. The child inherits the job's priority, and is canceled with it.
+        """
+        return Child(*spawn(self._one(payload, more, options), name, [None]))
+
+    async def aspawn(self, name: str, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> AsyncChild[R]:
+        """Do the same as spawn in an async function."""
+        return AsyncChild(*await spawn_async(self._one(payload, more, options), name, [None]))
+
+    def spawn_many(self, name: str, jobs: Iterable[V | PreparedJob], /) -> Children[R]:
+        """Do the same as spawn for each payload or job from prepare. The options come from using.
+
+        The iterable can have any length, because it is sent in chunks, and a generator can use steps and waits. Only a
+        spawn that was interrupted reads it again. It then recognizes the items in any order by their id, or else by
+        their arguments, so give an id to those that contain a time or a random value.
+        """
+        return Children(*spawn(source_of(self), name, jobs))
+
+    async def aspawn_many(
+        self, name: str, jobs: Iterable[V | PreparedJob] | AsyncIterable[V | PreparedJob], /
+    ) -> AsyncChildren[R]:
+        """Do the same as spawn_many in an async function."""
+        return AsyncChildren(*await spawn_async(source_of(self), name, jobs))
+
+    def _one(self, payload: object, more: tuple[Any, ...], options: dict[str, Any]) -> Source:
+        return source_of_call(self, lambda: self._split(payload, more, options))
+
 
 class _Arguments(BaseTask[Any, R], Generic[P, R]):
     _function_kind = ArgumentFunction
@@ -89,6 +121,25 @@ class _Arguments(BaseTask[Any, R], Generic[P, R]):
     def prepare(self, /, *args: P.args, **kwargs: P.kwargs) -> PreparedJob:
         """Check a job as enqueue does, and return it for enqueue_many."""
         return self._prepare_call(args, kwargs)
+
+    def spawn(self, name: str, /, *args: P.args, **kwargs: P.kwargs) -> Child[R]:
+        """Enqueue a child with these arguments, as Task.spawn does. The options come from using."""
+        return Child(*spawn(source_of_call(self, lambda: self._prepare_call(args, kwargs)), name, [None]))
+
+    async def aspawn(self, name: str, /, *args: P.args, **kwargs: P.kwargs) -> AsyncChild[R]:
+        """Do the same as spawn in an async function."""
+        source = source_of_call(self, lambda: self._prepare_call(args, kwargs))
+        return AsyncChild(*await spawn_async(source, name, [None]))
+
+    def spawn_many(self, name: str, jobs: Iterable[PreparedJob], /) -> Children[R]:
+        """Enqueue jobs from prepare as children, as Task.spawn_many does."""
+        return Children(*spawn(source_of(self), name, jobs))
+
+    async def aspawn_many(
+        self, name: str, jobs: Iterable[PreparedJob] | AsyncIterable[PreparedJob], /
+    ) -> AsyncChildren[R]:
+        """Do the same as spawn_many in an async function."""
+        return AsyncChildren(*await spawn_async(source_of(self), name, jobs))
 
 
 class BlockingTask(BaseTask[V, R]):

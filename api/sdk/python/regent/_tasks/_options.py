@@ -49,6 +49,7 @@ class TaskOptions(TypedDict, total=False):
     cron: str | None
     timezone: str | None
     supplied: list[str] | tuple[str, ...] | None
+    steps: bool
 
 
 @dataclass(kw_only=True)
@@ -76,6 +77,7 @@ class TaskSettings:
     cron: str | None = None
     timezone: str | None = None
     supplied: list[str] | tuple[str, ...] | None = None
+    steps: bool = False
 
     def __post_init__(self) -> None:
         keys = [name for name in KEY_OPTIONS if getattr(self, name) is not None]
@@ -104,6 +106,8 @@ class TaskSettings:
         supplied = () if self.supplied is None else self.supplied
         if not isinstance(supplied, list | tuple) or not all(isinstance(name, str) for name in supplied):
             raise TypeError(f'supplied must be a list of names, such as ["db"], not {supplied!r}')
+        if not isinstance(self.steps, bool):
+            raise TypeError(f"steps must be True or False, not {self.steps!r}")
         self._check_job_options()
         test = None if self.retry_on is None else retry_test(self.retry_on)
         self.retries = Retries(test, self.retry_limit, self.backoff, self.max_backoff)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack, cast
 
 from .._core._steps import Caller, members
+from .._core._types import Message
 from .._operations import _jobs
 from .._worker._task_failure import HOOK_SUFFIX
 from ._celery_names import METHODS, no_option
@@ -14,6 +15,7 @@ from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_op
 from ._function import Bound, TaskFunction
 from ._guesses import task_function
 from ._hook import hook_function
+from ._journal_run import call_function
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
 from ._payload import PayloadFunction
 
@@ -41,6 +43,7 @@ class BaseTask(Generic[V, R]):
     """The name of the task and of its queue."""
 
     _function_kind: ClassVar[type[TaskFunction]] = PayloadFunction
+    _manages_steps: ClassVar[bool] = False  # its function begins runs, and refuses the jobs that need one
     _within: object = None
 
     def __init__(
@@ -60,7 +63,8 @@ class BaseTask(Generic[V, R]):
         self._sets_concurrency = "concurrency" in options
         self._hook: BaseTask[Any, Any] | None = None  # the task that runs on_failure
         if on_failure := self._settings.on_failure:
-            self._hook = BaseTask(client, name + HOOK_SUFFIX, hook_function(self._function, on_failure), {})
+            hook = hook_function(self._function, on_failure)
+            self._hook = BaseTask(client, name + HOOK_SUFFIX, hook, {"steps": self._settings.steps})
         self._worker_definition = self._settings.definition  # a producer leaves the schedule to the workers
         if self._settings.cron:
             schedule = members(name="cron", cron=self._settings.cron, timezone=self._settings.timezone)
@@ -89,6 +93,12 @@ class BaseTask(Generic[V, R]):
         task._options = merge_options(self._options, check_options(options))
         task._within = self._within if within is None else within
         return task
+
+    def _call(self, message: Message) -> Any:
+        """Call the function for the current job, and return its result or an awaitable for that."""
+        if self._manages_steps:
+            return self._function.call(message)
+        return call_function(self._settings.steps, self._function.call, message)
 
     def _in_transaction(self) -> bool:
         return self._within is not None

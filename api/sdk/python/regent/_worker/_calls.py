@@ -11,7 +11,7 @@ from ._controls import HOLD_TIME
 from ._lease import Lease
 from ._options import Options
 from ._output import deliver
-from ._task_failure import Undecodable
+from ._task_failure import NO_STEPS_ERROR, Undecodable
 
 
 class Calls:
@@ -30,6 +30,8 @@ class Calls:
         messages = self._messages(lease, start, end, attempt)
         if not worker.options.retries:  # it is no task
             return await self._call(worker, lease, start, messages, messages if self.batches else messages[0])
+        if worker.options.refuses_journals and lease.messages[start].get("hasJournal"):
+            raise self._mismatch(NO_STEPS_ERROR)
         with collecting_result(lease.id, messages[0].info.offset) as result:
             failure = await self._call(worker, lease, start, messages, messages[0])
         if failure is None:

@@ -7,6 +7,7 @@ import functools
 import logging
 import weakref
 from collections.abc import Callable, Iterator
+from typing import Any
 
 import httpx
 
@@ -37,9 +38,12 @@ class CurrentJob:
     """Its message, which within(...).ack takes. For a batch handler, it is the first."""
 
     _has_warned = False
+    # These belong to _tasks/_journal_run.py.
+    _run: Any = None  # if its task has steps
+    _misuse: Exception | None = None  # it has made a call that needs steps, but its task has none
 
-    def __init__(self, message: Message, store: "_Store"):
-        self.message, self._store = message, store
+    def __init__(self, message: Message, store: "_Store", link: Any = None):
+        self.message, self._store, self._link = message, store, link  # the link leads to the journal in a test
 
     @property
     def reference(self) -> str:

@@ -9,6 +9,7 @@ from collections.abc import Coroutine, Sequence
 from datetime import datetime
 from typing import Any, Literal
 
+from .._core._journal_errors import RecordedFailure
 from .._core._older_servers import LeaseTerms
 from .._core._tracebacks import format_from_application
 from .._core._types import DeadLetter
@@ -216,7 +217,8 @@ class RunningCall:
 
 def error_text(error: BaseException) -> str:
     """Return an exception's type and message in a form that PostgreSQL can store."""
-    text = str(error) if isinstance(error, DeadLetter) else "".join(traceback.format_exception_only(error)).strip()
+    is_plain = isinstance(error, DeadLetter) and not isinstance(error, RecordedFailure)
+    text = str(error) if is_plain else "".join(traceback.format_exception_only(error)).strip()
     return _storable(text[:_MAX_ERROR_LENGTH])
 
 

@@ -100,6 +100,7 @@ class Options:
     rollout: int | None = None
     retries: Retries | None = None
     read: Callable[[Any, Mapping[str, str]], Any] | None = None
+    refuses_journals: bool = False
 
     def __post_init__(self) -> None:
         handle = self.handle

@@ -30,6 +30,8 @@ REFUSAL_RETRY_MS = 1000
 WITHHELD_ERROR = "the payload cannot be decrypted, because a worker's server lacks its encryption key"
 """The text by which the database recognizes a job that waits for its key."""
 
+NO_STEPS_ERROR = "the job has recorded steps, but this version of the task has none"
+
 current_rollout = contextvars.ContextVar("regent.rollout", default=0)
 """The option rollout of the task that a worker is running, for a function that refuses jobs itself."""
 
@@ -76,7 +78,7 @@ def capture(error: BaseException) -> None:
 
 
 class Undecodable(DeadLetter):
-    """The payload of a job does not match its task's type."""
+    """The payload of a job does not match its task's type, or the job has steps and its task has none."""
 
 
 class Refused(Postpone):

@@ -58,6 +58,11 @@ def raise_if_canceled() -> None:
         raise Interrupted("the consumer is stopping")
 
 
+def current_worker() -> "Worker":
+    """Return the worker of the running handler."""
+    return _current.get()
+
+
 def is_stopping_after(seconds: float | None) -> bool:
     """Report, in the thread of a handler, whether its worker is stopping after a result of Retries.wait_for_stop."""
     if seconds is None or (worker := _current.get(None)) is None:

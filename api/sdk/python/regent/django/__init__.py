@@ -12,9 +12,9 @@ from ._client import regent
 
 if TYPE_CHECKING:
     from ._backend import Backend
-    from ._extensions import enqueue_many, find_job, job_of, jobs_of, options, set_schedule
+    from ._extensions import aspawn, aspawn_many, enqueue_many, find_job, job_of, jobs_of, options, set_schedule, spawn, spawn_many
 
-__all__ = ["Backend", "enqueue_many", "find_job", "job_of", "jobs_of", "options", "regent", "set_schedule"]
+__all__ = ["Backend", "aspawn", "aspawn_many", "enqueue_many", "find_job", "job_of", "jobs_of", "options", "regent", "set_schedule", "spawn", "spawn_many"]
 
 
 def __getattr__(name: str) -> object:

@@ -15,14 +15,15 @@ from django.db import connections
 from .._core import _outcome
 from .._core._encoding import encode_json
 from .._core._outcome import HandlerTimeout, JobCanceled, Postpone
-from .._core._types import Message
+from .._core._types import DeadLetter, Message
 from .._operations._output import leased_members, result_of
 from .._sql import _statements
 from .._tasks._handler import require_started, warn_of_output
 from .._tasks._job import capture_of
+from .._tasks._journal_run import call_function
 from .._worker._options import default_name
 from .._worker._scope import name_task
-from .._worker._task_failure import REPORTED, capture
+from .._worker._task_failure import NO_STEPS_ERROR, REPORTED, capture
 from .._worker._task_retries import Retries
 from .._worker._worker import is_stopping_after
 from ._calls import Call, Record, task_of, task_result
@@ -52,6 +53,9 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     except LookupError as error:
         refuse(message, error)
         raise
+    if not (has_steps := source._has_steps(task)) and message.info.has_journal:
+        refuse(message, DeadLetter(NO_STEPS_ERROR))
+        raise DeadLetter(NO_STEPS_ERROR)
     record = _earlier_record(message)
     record.last_attempted_at = datetime.now(UTC)
     record.started_at = record.started_at or record.last_attempted_at
@@ -70,7 +74,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     _outcome.deadline.set(_outcome.deadline.get() + time.monotonic() - began)  # the timeout covers only the function
     token = _running.set((id, message, record))
     try:
-        _keep(framework, message, record, _call(task, *context, *call.args, **call.kwargs))
+        value = call_function(has_steps, functools.partial(_call, task, *context, *call.args, **call.kwargs))
+        _keep(framework, message, record, value)
     except (Postpone, KeyboardInterrupt):  # neither counts as a failure
         raise
     except BaseException as error:
@@ -134,7 +139,7 @@ def _store(message: Message, record: Record) -> None:
 
 
 def _earlier_record(message: Message) -> Record:
-    if message.attempt == 1:
+    if message.attempt == 1 and not message.info.has_journal:  # attempts count anew after a wait
         return Record()
     if capture := capture_of(regent):
         return decode_record(capture.stored(message.reference)[0])

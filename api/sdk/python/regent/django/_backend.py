@@ -22,10 +22,7 @@ from ._calls import Call, Record, add_tasks_of_other_backends, declared, task_re
 from ._client import aware, priority_of, recall_transaction, remember_transaction
 from ._database import alias
 from ._framework import BaseTaskBackend, calling, framework_of
-from ._queue_task import QueueTask, check_options, dotted_paths, queue_task
-
-OPTIONS_ATTRIBUTE = "_regent_options"
-"""Where the decorator options leaves them on a task's function."""
+from ._queue_task import OPTIONS_ATTRIBUTE, QueueTask, check_options, dotted_paths, queue_task
 
 # The others depend on the parameters of one task.
 _OPTIONS = (

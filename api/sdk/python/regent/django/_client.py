@@ -17,7 +17,7 @@ from .._core._steps import Steps, drive, run
 from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
-from .._operations import _jobs
+from .._operations import _jobs, _journal
 from .._operations._output import output_members
 from .._sql import _statements
 from .._sql._drivers import Autocommit
@@ -31,6 +31,7 @@ from .._tasks._query import Row, Scope
 from .._tasks._schedule import ScheduleOptions
 from .._tasks._task import define
 from ..rest.models.job import Job
+from ..rest.models.journal_entry import JournalEntry
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.types import Unset
 from . import _queries
@@ -54,6 +55,16 @@ class _Job(JobHandle[R]):
     def watch(self, timeout: float | None = None) -> Iterator[JobStatus[R]]:
         self._require_commit()
         return super().watch(timeout)
+
+    def send_signal(self, name: str, value: object = None, *, within: object = None) -> bool:
+        if within is not None or capture_of(self._task.client):
+            return super().send_signal(name, value, within=within)
+        return _as_request(_statements.signal(self.reference, name, _journal.signal_value(name, value)))
+
+    def journal(self) -> list[JournalEntry]:
+        if capture_of(self._task.client):
+            return super().journal()
+        return _as_request(_journal.read_journal(self.reference, _statements.journal_page))
 
     def _require_commit(self) -> None:
         is_uncommitted = self._commit_hooks is connections[alias()].run_on_commit

@@ -1,9 +1,11 @@
 """What Regent adds to the tasks of django.tasks."""
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import AsyncIterable, Callable, Iterable, Mapping, Sequence
 from typing import Any, TypeVar, Unpack
 
-from .._tasks import _query
+from .._tasks import _journal_spawn, _query
+from .._tasks._children import AsyncChild, AsyncChildren, Child, Children
+from .._tasks._enqueue import NewJob
 from .._tasks._filter import JobFilter
 from .._tasks._job import JobHandle
 from .._tasks._listed_job import ListedJob
@@ -11,11 +13,13 @@ from .._tasks._options import TaskOptions
 from .._tasks._schedule import ScheduleOptions, arguments_of
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _result_ids
-from ._backend import OPTIONS_ATTRIBUTE, Backend
-from ._queue_task import check_options
+from ._backend import Backend
+from ._queue_task import OPTIONS_ATTRIBUTE, check_options
 from ._task_scope import TaskScope
 
 F = TypeVar("F")
+
+Arguments = Sequence[Any] | Mapping[str, Any]
 
 
 def options(**options: Unpack[TaskOptions]) -> Callable[[F], F]:
@@ -36,7 +40,7 @@ def options(**options: Unpack[TaskOptions]) -> Callable[[F], F]:
     return decorate
 
 
-def enqueue_many(task: Any, calls: Iterable[Sequence[Any] | Mapping[str, Any]]) -> list[Any]:
+def enqueue_many(task: Any, calls: Iterable[Arguments]) -> list[Any]:
     """Enqueue a task of django.tasks once for each tuple of arguments or dict of keywords, and return the results.
 
     It works as Task.enqueue_many does, so the attribute jobs of an error has the results of the jobs that are stored.
@@ -45,6 +49,49 @@ def enqueue_many(task: Any, calls: Iterable[Sequence[Any] | Mapping[str, Any]]) 
     if isinstance(backend := task.get_backend(), Backend):
         return backend._enqueue_many(task, map(_split, calls))
     return [task.enqueue(*args, **kwargs) for args, kwargs in map(_split, calls)]
+
+
+def spawn(task: Any, name: str, /, *args: Any, **kwargs: Any) -> Child[Any]:
+    """Do the same as Task.spawn for a task of django.tasks. The child's result is its return value.
+
+    Django's signal task_enqueued is not sent for a child.
+    """
+    return Child(*_journal_spawn.spawn(_source_of(task, lambda _: (args, kwargs)), name, [None]))
+
+
+async def aspawn(task: Any, name: str, /, *args: Any, **kwargs: Any) -> AsyncChild[Any]:
+    """Do the same as spawn in an async function."""
+    return AsyncChild(*await _journal_spawn.spawn_async(_source_of(task, lambda _: (args, kwargs)), name, [None]))
+
+
+def spawn_many(task: Any, name: str, calls: Iterable[Arguments]) -> Children[Any]:
+    """Do the same as Task.spawn_many for a task of django.tasks, with the calls that enqueue_many takes."""
+    return Children(*_journal_spawn.spawn(_source_of(task, _split), name, calls))
+
+
+async def aspawn_many(
+    task: Any, name: str, calls: Iterable[Arguments] | AsyncIterable[Arguments]
+) -> AsyncChildren[Any]:
+    """Do the same as spawn_many in an async function."""
+    return AsyncChildren(*await _journal_spawn.spawn_async(_source_of(task, _split), name, calls))
+
+
+def _source_of(task: Any, split: Callable[[Any], tuple[Sequence[Any], Mapping[str, Any]]]) -> _journal_spawn.Source:
+    backend = _backend_of(task)
+    source = backend._source(task)
+
+    def new_job(item: object) -> NewJob:
+        call, job_options = backend._call(source, task, *split(item))
+        job = source.prepare(call, **job_options)
+        return job._task._new_job(job)
+
+    def identify(job: NewJob) -> object:  # the payload also has times, and the id of a delayed job is generated
+        return [job.data["task"], job.data["args"], job.data["kwargs"]]
+
+    def return_value(output: Any) -> Any:
+        return output and source._function.decode_output(output).return_value
+
+    return _journal_spawn.Source(source, new_job, return_value, identify)
 
 
 def _split(call: object) -> tuple[Sequence[Any], Mapping[str, Any]]:

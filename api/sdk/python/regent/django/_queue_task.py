@@ -24,6 +24,9 @@ from ._calls import Call, Record, find_task
 from ._client import DjangoTask, priority_of, regent
 from ._result_ids import short_partition
 
+OPTIONS_ATTRIBUTE = "_regent_options"
+"""Where the decorator options leaves them on a task's function."""
+
 _FUNCTIONS = ("on_failure", "unique", *KEY_OPTIONS)
 
 
@@ -47,6 +50,7 @@ class QueueTask(DjangoTask[Call, Record]):
     """Its payload names the function."""
 
     _function_kind = _CallFunction
+    _manages_steps = True
 
     def __init__(self, backend: str, sender: type, queue: str, options: dict[str, Any], owner: Any = None):
         """queue is Django's name. owner is the task of django.tasks that has this one for itself."""
@@ -90,6 +94,13 @@ class QueueTask(DjangoTask[Call, Record]):
             options["unique"] = adapt("unique", str)
         elif options.get("unique") is True:  # the payload also has the time, so the server cannot compute the key
             options["unique"] = lambda call: payload_key(parameters.without_defaults(by_name(call, needs_names=False)))
+
+    def _has_steps(self, task: Any) -> bool:
+        """Report whether a task of django.tasks has steps. The jobs from before it had options are in a shared queue."""
+        if self._owner:
+            return self._settings.steps
+        configured = getattr(settings, "TASKS", {}).get(self.backend, {}).get("TASK_OPTIONS", {})
+        return bool((getattr(task.func, OPTIONS_ATTRIBUTE, {}) | configured.get(task.module_path, {})).get("steps"))
 
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments

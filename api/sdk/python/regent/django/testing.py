@@ -25,6 +25,7 @@ from ..testing import message as new_message
 from ._client import regent
 from ._database import alias, execute, in_transaction
 from ._discovery import discover
+from ._test_journal import DatabaseLink, check_jobs, end_waits, timed_waits
 
 __all__ = ["run_tasks"]
 
@@ -83,14 +84,29 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     They run one at a time on the test's connection, without a server or a timeout, so it also works in a TestCase. The
     first error is raised after it has been recorded, and the next call makes the retry, if the queue allows one, or
     calls on_failure. A job that is not understood fails at once.
-    scheduled makes the jobs due that are waiting for their time when the call begins.
+    scheduled makes the jobs due that are waiting for their time when the call begins. It also ends the sleeps and
+    timeouts that have begun by then, those of waits for children last.
     """
-    tasks, succeeded = discover(queues), 0
+    tasks = discover(queues)
     tasks = [task._hook for task in tasks if task._hook] + tasks  # the queue of a hook must exist before a failure
-    if scheduled:
-        execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+    if not scheduled:
+        return _run_due(tasks)
+    execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+    waits = timed_waits([task for task in tasks if task._settings.steps])
+    end_waits(tasks, [wait for wait in waits if wait["kind"] != "child_wait"])
+    succeeded = _run_due(tasks)
+    if for_children := [wait for wait in waits if wait["kind"] == "child_wait"]:
+        end_waits(tasks, for_children)
+        succeeded += _run_due(tasks)
+    return succeeded
+
+
+def _run_due(tasks: list[BaseTask[Any, Any]]) -> int:
+    succeeded = 0
     while True:
         _fire_timers()
+        if any(task._settings.steps for task in tasks):
+            check_jobs()
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:
             return succeeded
@@ -151,7 +167,7 @@ def _call(task: BaseTask[Any, Any], message: Message) -> None:
         for layer in regent._middleware.handler:
             manager: Any = layer(Delivery(task.name, message.info.consumer_group, [message], message.attempt))
             stack.enter_context(manager)
-        if inspect.isawaitable(output := task._function.call(message)):
+        if inspect.isawaitable(output := task._call(message)):
             output = async_to_sync(wait)(output)
     if result.is_reserved or (output is not None and _is_leased(message)):
         members = {} if output is None else encode_result(task._function, message, output)
@@ -172,7 +188,7 @@ def _keeping_progress(message: Message) -> Iterator[None]:
     """Store the last progress when the block ends, because an async function cannot use the connection."""
     reported = collections.deque[bytes](maxlen=1)
     try:
-        with as_current_job(CurrentJob(message, reported.append)):
+        with as_current_job(CurrentJob(message, reported.append, DatabaseLink())):
             yield
     finally:
         if reported and _is_leased(message):

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import inspect
+import itertools
 import json
 import sys
 from collections.abc import Awaitable, Iterator, Sequence
@@ -19,7 +20,9 @@ from .._django_support import _django
 from .._worker._call import current_cancellation
 from .._worker._current_job import CurrentJob, as_current_job
 from ._captured_job import CapturedJob
+from ._journal import end_wait
 from ._memory import Memory
+from ._memory_link import MemoryLink
 from ._redirect import replacing
 
 
@@ -43,7 +46,10 @@ class _Runner(Memory):
             return
         if job.state == "scheduled":
             job._due = datetime.now(UTC)
-        while (job._replaced_by or job)._is_waiting() and (following := self.next_job(self.same_key(job))):
+        while (job._replaced_by or job)._is_waiting():
+            related = itertools.chain([job], job._descendants())
+            if not (following := self.next_job(other for each in related for other in self.same_key(each))):
+                return
             yield following
 
     def run(self, job: CapturedJob) -> None:
@@ -53,7 +59,7 @@ class _Runner(Memory):
         with self._running(job) as message, contextlib.ExitStack() as stack:
             for manager in _managers(job, message):
                 stack.enter_context(manager)
-            if inspect.isawaitable(output := job._source._function.call(message)):
+            if inspect.isawaitable(output := job._source._call(message)):
                 output = _block_on(_result, output)
             if output is not None:
                 self.store_output(job, message, output)
@@ -69,15 +75,18 @@ class _Runner(Memory):
                         stack.enter_context(manager)
                     else:
                         await stack.enter_async_context(manager)
-                if (output := await job._source._function.call(message)) is not None:
+                if (output := await job._source._call(message)) is not None:
                     self.store_output(job, message, output)
 
     @contextlib.contextmanager
     def _running(self, job: CapturedJob) -> Iterator[Message]:
+        def keep_progress(text: bytes) -> None:
+            job._members["progress"] = json.loads(text)
+
         with self.attempt(job) as message:
-            cancellation = current_cancellation.set(self.cancellations[job])
+            cancellation = current_cancellation.set(job._cancellation)
             try:
-                with as_current_job(CurrentJob(message, lambda text: job._members.update(progress=json.loads(text)))):
+                with as_current_job(CurrentJob(message, keep_progress, MemoryLink(self, job))):
                     yield message
             finally:
                 current_cancellation.reset(cancellation)
@@ -137,7 +146,8 @@ class CapturedJobs(Sequence[CapturedJob]):
 
         Priorities, order and handler middleware apply, but timeouts, limits and cron do not. The first error is raised
         after it has been recorded. The next call makes the retry, if the task allows one, or calls on_failure.
-        scheduled makes the jobs due that are waiting for their time when the call begins.
+        scheduled makes the jobs due that are waiting for their time when the call begins. It also ends the sleeps and
+        timeouts that have begun by then, those of waits for children last.
         """
         succeeded = 0
         for job in self._due(scheduled):
@@ -154,10 +164,16 @@ class CapturedJobs(Sequence[CapturedJob]):
         return succeeded
 
     def _due(self, scheduled: bool) -> Iterator[CapturedJob]:
+        waits = [wait for job in self if scheduled and (wait := job._journal.waiting) and "until" in wait]
         for waiting in self if scheduled else ():
-            waiting._due = min(waiting._due, datetime.now(UTC))
-        while job := self._runner.next_job(self._runner.unfinished()):
-            yield job
+            if not waiting._journal.waiting:
+                waiting._due = min(waiting._due, datetime.now(UTC))
+        for is_for_children in False, True:
+            for wait in waits:
+                if (wait["kind"] == "child_wait") == is_for_children:
+                    end_wait(wait)
+            while job := self._runner.next_job(self._runner.unfinished()):
+                yield job
 
 
 def _identity(task: Any) -> object:
@@ -170,8 +186,8 @@ def capture(client: Regent | AsyncRegent) -> Iterator[CapturedJobs]:
     """Keep the jobs of a client's tasks in memory, also those that are enqueued within a transaction.
 
     Payloads are checked as usual, and handles, unique keys, ids and progress work. A handle's wait runs its job, with
-    any retries. A rollback does not remove a job. The client makes no connection and starts no server, so its other
-    requests raise RuntimeError.
+    any retries and children. Jobs with steps replay from memory, and take signals. A rollback does not remove a job.
+    The client makes no connection and starts no server, so its other requests raise RuntimeError.
     """
     runner = _Runner()
     settings: Any = {"base_url": "http://localhost", "transport": httpx.MockTransport(runner.respond)}

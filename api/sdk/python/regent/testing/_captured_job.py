@@ -3,6 +3,7 @@
 import itertools
 import json
 import uuid
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -14,8 +15,10 @@ from .._tasks._arguments import ARGUMENTS_HEADER
 from .._tasks._enqueue import NewJob
 from .._tasks._payload_key import payload_key
 from .._tasks._task import BaseTask
+from .._worker._lease import Cancellation
 from .._worker._own_ack import CAPTURED_LEASE
 from .._worker._task_failure import application_headers
+from ._journal import Journal
 from ._message import message as new_message
 
 _Source = BaseTask[Any, Any]
@@ -63,6 +66,8 @@ class CapturedJob:
         self._members: dict[str, Any] = {"lastError": None}  # of its status
         self._skipped: list[CapturedJob] = []  # by one_run_per, in its latest attempt
         self._replaced_by: CapturedJob | None = None
+        self._journal = Journal()
+        self._parent: CapturedJob | None = None
 
     def __repr__(self) -> str:
         arguments = ", ".join(f"{name}={value!r}" for name, value in self.arguments.items())
@@ -78,6 +83,14 @@ class CapturedJob:
             self._end("canceled", expired=True, lastError="the job expired before it started")
             return False
         return waiting
+
+    def _is_due(self, now: datetime) -> bool:
+        return self._due <= now or self._journal.is_ready()
+
+    def _descendants(self) -> Iterator["CapturedJob"]:
+        for child in (child for spawn in list(self._journal.spawns.values()) for child in spawn.children):
+            yield child
+            yield from child._descendants() if child._parent is self else ()
 
     def _is_unfinished(self) -> bool:
         return self._is_waiting() or self.state in ("running", "canceling")
@@ -98,6 +111,15 @@ class CapturedJob:
         for other in self._skipped:
             if state != "canceled" and other._is_waiting():
                 other.state, other._replaced_by = "completed", self
+        for child in self._descendants() if state == "canceled" else ():
+            if child._parent is self:  # a duplicate continues
+                child._cancel()
+
+    def _cancel(self) -> None:
+        if self._is_waiting():
+            self._end("canceled")
+        elif self.state == "running":
+            self.state, self._cancellation.found = "canceling", True
 
     def _redrive(self) -> None:
         """Make a dead letter a new pending job."""
@@ -107,7 +129,7 @@ class CapturedJob:
         self._members, self._skipped = {"lastError": None}, []
 
     def _start(self) -> Message:
-        self._is_postponed = False
+        self._is_postponed, self._cancellation, self._journal.waiting = False, Cancellation(), None
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()
         limit = self._source._settings.retry_limit
@@ -117,6 +139,7 @@ class CapturedJob:
             queue=self._source.name,
             headers=self._headers,
             consumer_group=self._source._settings.group,
+            has_journal=self._journal.has_steps(),
             last_attempt=self._failures >= (DEFAULT_RETRY_LIMIT if limit is None else limit),
             lease_id=CAPTURED_LEASE,
             offset=self._offset,

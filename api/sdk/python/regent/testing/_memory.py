@@ -19,20 +19,20 @@ from .._operations import _jobs
 from .._tasks._enqueue import Enqueued, NewJob, as_messages
 from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
-from .._worker._lease import Cancellation, error_text
+from .._worker._lease import error_text
 from ..rest.models.job import Job
 from . import _queries
 from ._captured_job import CapturedJob, unknown_status
 
 _ID_WINDOW = timedelta(hours=1)
 _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
-_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry)?")
+_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/signals|/journal)?")
 
 
 class Memory:
     def __init__(self) -> None:
         self.jobs: list[CapturedJob] = []  # each at its offset
-        self.cancellations: dict[CapturedJob, Cancellation] = {}  # of the running ones
+        self.running: set[CapturedJob] = set()
         self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
@@ -68,11 +68,12 @@ class Memory:
         if replaced and new.is_timer:
             replaced._end("canceled")
         holder = self._holder(job)
-        if holder and not (debounce and holder in self.cancellations):
+        if holder and not (debounce and holder in self.running):
             return Enqueued(holder.reference, duplicate=True, canceling=holder.state == "canceling")
         if replaced:
             self._by_priority[replaced._priority].remove(replaced)
-            vars(replaced).update(vars(job), _id=replaced._id, _offset=replaced._offset, reference=replaced.reference)
+            kept = {name: vars(replaced)[name] for name in ("_id", "_offset", "reference", "_journal", "_parent")}
+            vars(replaced).update(vars(job), **kept)
             job = replaced
         else:
             for jobs in self.jobs, self._partitions[task.name, job._partition], namesakes:
@@ -93,7 +94,7 @@ class Memory:
             may_replace = other._was_requested_after(holder) and (other._is_scheduled() or holder._is_debounced)
             return not other._was_timer and (may_replace or holder._place < other._place < job._place)
 
-        return None if holder in self.cancellations or any(map(follows, self.same_key(job))) else holder
+        return None if holder in self.running or any(map(follows, self.same_key(job))) else holder
 
     def find(self, reference: str) -> CapturedJob | None:
         if _jobs.queue_of(reference) is None:
@@ -119,7 +120,7 @@ class Memory:
         """Return the first job that a worker could start."""
         now = datetime.now(UTC)
         with self._lock:
-            for job in (job for job in candidates if job._is_waiting() and job._due <= now):
+            for job in (job for job in candidates if job._is_waiting() and job._is_due(now)):
                 predecessor = self._predecessors.get((job._source.name, job._key))
                 if job._is_debounced and predecessor and predecessor is not job and predecessor._is_unfinished():
                     continue
@@ -157,7 +158,8 @@ class Memory:
     @contextlib.contextmanager
     def attempt(self, job: CapturedJob) -> Iterator[Message]:
         """Record how the block ends, and raise its error."""
-        message, self.cancellations[job] = job._start(), Cancellation()
+        message = job._start()
+        self.running.add(job)
         try:
             yield message
         except BaseException as error:
@@ -173,7 +175,7 @@ class Memory:
         else:
             job._end("completed")
         finally:
-            del self.cancellations[job]
+            self.running.remove(job)
 
     def _fail(self, job: CapturedJob, message: Message, error: BaseException) -> None:
         verdict = job._source._settings.retries.verdict(error, message.attempt, message.last_attempt)
@@ -193,7 +195,7 @@ class Memory:
         """Answer the requests of job handles, of queries and of set_output."""
         if request.url.path == "/api/v1/outputs":
             body = json.loads(request.content)
-            if body["offset"] >= len(self.jobs) or (job := self.jobs[body["offset"]]) not in self.cancellations:
+            if body["offset"] >= len(self.jobs) or (job := self.jobs[body["offset"]]) not in self.running:
                 return httpx.Response(409, json={"error": "the job is not running", "code": "QN409"})
             job._members["output"] = body["output"]
             return httpx.Response(204)
@@ -204,11 +206,25 @@ class Memory:
                 f"a captured client has only tasks and their jobs, and cannot {request.method} {request.url.path}; "
                 "use redirect with a Server"
             )
+        if route[2] in ("/signals", "/journal"):
+            return self._answer_journal(self.find(route[1]), json.loads(request.content or "null"))
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
         self._change((route[2] or "/")[1:], found)
         details = {"details": {"postponed": found._is_postponed}} if "explain" in request.url.params else {}
         return httpx.Response(200, json=found._status() | details)
+
+    def _answer_journal(self, job: CapturedJob | None, signal: dict[str, Any] | None) -> httpx.Response:
+        if job is None:
+            return httpx.Response(404, json={"error": "the job is unknown", "code": "QN404"})
+        with self._lock:
+            if signal is None:
+                return httpx.Response(200, json=job._journal.page())
+            is_known = ("signal", signal["name"], 0) in job._journal.entries
+            if not (is_known or job._is_unfinished() or job.state == "dead_letter"):
+                return httpx.Response(409, json={"error": f"the job is {job.state}", "code": "QN409"})
+            job._journal.add("signal", signal["name"], value=signal["value"])
+        return httpx.Response(200, json={"duplicate": is_known})
 
     def _answer_query(self, action: str, request: dict[str, Any]) -> httpx.Response:
         found = _queries.select(self.jobs, request)
@@ -228,10 +244,8 @@ class Memory:
 
     def _change(self, action: str, job: CapturedJob) -> bool:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
-        if action == "cancel" and job._is_waiting():
-            job._end("canceled")
-        elif action == "cancel" and job in self.cancellations:
-            job.state, self.cancellations[job].found = "canceling", True
+        if action == "cancel" and job._is_unfinished():
+            job._cancel()
         elif action == "retry" and job.state == "retrying":
             job._due = datetime.now(UTC)
         elif action == "redrive" and not self._holder(job):

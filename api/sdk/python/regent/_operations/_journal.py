@@ -1,0 +1,51 @@
+"""Sends signals to a job, and reads its journal."""
+
+import json
+import re
+from collections.abc import Callable, Generator
+from typing import Any
+
+from .._core._encoding import encode_typed
+from .._core._older_servers import route_of
+from .._core._steps import R, Request, Steps, members, segment
+from ..rest.models.journal_entry import JournalEntry
+
+_NAME = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,255}")
+
+
+def check_name(name: object) -> None:
+    """Check the name of a step, sleep, signal or spawn."""
+    if not isinstance(name, str):
+        raise TypeError(f"name must be a string, not {type(name).__name__}")
+    if not _NAME.fullmatch(name):
+        raise ValueError(f"name must have 1 to 255 characters and no control character, not {name[:300]!r}")
+
+
+def signal_value(name: str, value: object) -> str:
+    """Check a signal, and return its value as JSON."""
+    check_name(name)
+    return encode_typed(value).decode()
+
+
+def send_signal(reference: str, name: str, value: str) -> Steps[bool]:
+    body = {"name": name, "value": json.loads(value)}
+    with route_of("signals"):
+        return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
+
+
+def journal_page(reference: str, after: str | None) -> Steps[Any]:
+    with route_of("journals"):
+        return (yield Request(f"/api/v1/jobs/{segment(reference)}/journal", None, members(after=after), True))
+
+
+def read_journal(
+    reference: str, page_of: Callable[[str, str | None], Generator[R, Any, Any]]
+) -> Generator[R, Any, list[JournalEntry]]:
+    """Return the entries of all pages."""
+    entries: list[JournalEntry] = []
+    after = None
+    while True:
+        page = yield from page_of(reference, after)
+        entries += map(JournalEntry.from_dict, page["entries"])
+        if not (after := page.get("next")):
+            return entries

@@ -1,0 +1,90 @@
+"""Finds the connection of a step's transaction, and refuses one that would not commit the step by itself."""
+
+import sys
+from collections.abc import Callable
+from typing import Any
+
+from ._drivers import _IDLE, _is
+
+# The libraries' own functions whose context managers are known to commit, by package and name.
+_COMMITTING = {
+    ("sqlalchemy", "begin"),
+    ("psycopg", "transaction"),
+    ("psycopg_pool", "connection"),
+    ("asyncpg", "transaction"),
+    ("django", "atomic"),
+}
+
+# The attribute that leads from a library's transaction to its session or connection.
+_HANDLES = {
+    "psycopg.Transaction": "connection",
+    "psycopg.AsyncTransaction": "connection",
+    "asyncpg.transaction.Transaction": "_connection",
+    "sqlalchemy.engine.Transaction": "connection",
+    "sqlalchemy.orm.SessionTransaction": "session",
+    "sqlalchemy.ext.asyncio.AsyncTransaction": "connection",
+    "sqlalchemy.ext.asyncio.AsyncSessionTransaction": "session",
+}
+
+_NESTED = "a step with transaction cannot run inside another transaction"
+
+
+def is_known_to_commit(transaction: Callable[[], object]) -> bool:
+    """Any other function may make a savepoint, end with a rollback or suppress the error of its commit."""
+    package = str(getattr(transaction, "__module__", "")).partition(".")[0]
+    return (package, getattr(transaction, "__name__", "")) in _COMMITTING
+
+
+def require_outermost(transaction: object) -> None:
+    """Check the function that begins a transaction, before it is called."""
+    if not callable(transaction):
+        raise TypeError(f"transaction must be a function, such as Session.begin, not {type(transaction).__name__}")
+    if _in_transaction(getattr(transaction, "__self__", None)):
+        raise ValueError(_NESTED)
+
+
+def check_manager(manager: object, is_async: bool) -> None:
+    """Check what that function has returned, before it is entered."""
+    if not hasattr(manager, "__aenter__" if is_async else "__enter__"):
+        if hasattr(manager, "__enter__"):
+            raise TypeError("transaction is synchronous: call step in a thread, with asyncio.to_thread or sync_to_async")
+        if hasattr(manager, "__aenter__"):
+            raise TypeError("transaction is asynchronous: use await astep")
+        raise TypeError(f"transaction must return a context manager, not {type(manager).__name__}")
+    if _in_transaction(_django_connection(manager) or manager):
+        raise ValueError(_NESTED)
+
+
+def handle_of(manager: object, entered: object) -> Any:
+    """Return the handle for within, from a context manager and the value with which it has been entered."""
+    source = manager if entered is None else entered
+    if (connection := _django_connection(source)) is not None:
+        return connection
+    handle = next((getattr(source, attribute) for name, attribute in _HANDLES.items() if _is(source, name)), entered)
+    if handle is None:
+        raise TypeError("the context manager of transaction must yield its session or connection")
+    commits_each = _is(handle, "asyncpg.Connection") or getattr(handle, "autocommit", None) is True
+    # psycopg2 begins the transaction of a "with" block only at its first statement.
+    if commits_each and not _in_transaction(handle) and not _is(handle, "psycopg2.extensions.connection"):
+        raise ValueError("transaction has not begun a transaction: use that of the connection, connection.transaction")
+    return handle
+
+
+def _django_connection(manager: Any) -> Any:
+    if not _is(manager, "django.db.transaction.Atomic"):
+        return None
+    return sys.modules["django.db.transaction"].get_connection(manager.using)
+
+
+def _in_transaction(handle: Any) -> bool:
+    if _is(handle, "django.db.backends.base.base.BaseDatabaseWrapper"):
+        if handle.in_atomic_block:  # the transaction of a TestCase stands for none
+            return not all(block._from_testcase for block in handle.atomic_blocks)
+        return not handle.get_autocommit()
+    if _is(handle, "psycopg.BaseConnection") or _is(handle, "psycopg2.extensions.connection"):
+        return bool(handle.info.transaction_status != _IDLE)
+    if _is(handle, "asyncpg.Connection"):
+        return bool(handle.is_in_transaction())
+    if _is(handle, "sqlalchemy.orm.scoped_session") or _is(handle, "sqlalchemy.ext.asyncio.async_scoped_session"):
+        handle = handle()
+    return hasattr(handle, "in_transaction") and bool(handle.in_transaction())  # SQLAlchemy

@@ -1,0 +1,84 @@
+"""The way from a running job to its journal."""
+
+import abc
+import asyncio
+import itertools
+import json
+from typing import Any
+
+import httpx
+
+from .._core import _http
+from .._core._items import Encoded
+from .._core._steps import Request, Steps
+from .._core._types import Message, RegentError
+from .._worker._base import WorkerBase
+from .._worker._own_ack import note_cancellation
+from . import _definition
+from ._enqueue import NewJob
+
+
+class Link(abc.ABC):
+    """Answers the requests of one run. The helpers for tests have their own, which need no server."""
+
+    loop: asyncio.AbstractEventLoop | None = None
+    """An event loop that must keep running while a request is made."""
+
+    is_in_database = True
+    """The application's transaction can record a step."""
+
+    @abc.abstractmethod
+    def send(self, request: Request) -> Any:
+        """Return the decoded response, or raise RegentError."""
+
+    @abc.abstractmethod
+    async def send_async(self, request: Request) -> Any: ...
+
+    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
+        """Store a chunk of children. body has the jobs as the push middleware has left them."""
+        yield from _definition.ensure(task.client, task.name, task._settings.definition)
+        return (yield Request("/api/v1/journal/spawn", body))
+
+    def is_stopping(self) -> bool:
+        return False
+
+    def note_cancellation(self, message: Message) -> None:  # noqa: B027 - only a worker needs to know
+        """Report that the job ends because it has been canceled."""
+
+
+def items_of(body: Encoded) -> list[str]:
+    """Return for each job of a spawn's request the text by which a later run recognizes it, as a server would."""
+    items = body.get("items") or [job.get("transactionId") or [job["payload"]] for job in body["jobs"]]
+    return [json.dumps(item, sort_keys=True) for item in items]
+
+
+class WorkerLink(Link):
+    """Uses the worker's connections, which lead to the server of the lease and cost less than those of httpx."""
+
+    def __init__(self, worker: WorkerBase):
+        self._worker, self.loop = worker, worker.loop
+
+    def send(self, request: Request) -> Any:
+        return asyncio.run_coroutine_threadsafe(self._send(request), self._worker.loop).result()
+
+    async def send_async(self, request: Request) -> Any:
+        if asyncio.get_running_loop() is self.loop:
+            return await self._send(request)
+        return await asyncio.wrap_future(asyncio.run_coroutine_threadsafe(self._send(request), self._worker.loop))
+
+    async def _send(self, request: Request) -> Any:
+        worker, method = self._worker, request.method or ("GET" if request.body is None else "POST")
+        for attempt in itertools.count(1):
+            try:
+                response = await worker.request(method, request.path, params=request.params, json=request.body)
+                return json.loads(response.content) if response.content else None
+            except (RegentError, httpx.TransportError) as error:
+                may_repeat = _http.transient(error) and attempt < (worker.options.tries or _http.PUSH_TRIES)
+                if not (may_repeat and await worker.canceled.sleep(_http.retry_delay(attempt, error))):
+                    raise
+
+    def is_stopping(self) -> bool:
+        return self._worker.is_stopping()
+
+    def note_cancellation(self, message: Message) -> None:
+        note_cancellation(message.info)

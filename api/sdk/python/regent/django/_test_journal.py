@@ -1,0 +1,101 @@
+"""Does for run_tasks what a server does for jobs with steps, on the test's connection."""
+
+import json
+from typing import Any
+from urllib.parse import unquote
+
+from asgiref.sync import sync_to_async
+
+from .._core._items import Encoded
+from .._core._statement import query
+from .._core._steps import Request, Steps
+from .._tasks._enqueue import NewJob, without
+from .._tasks._journal_link import Link, items_of
+from .._tasks._query import Jobs
+from .._tasks._task import BaseTask
+from ._client import DjangoScope, _as_request, regent
+from ._database import execute, in_transaction
+
+_LEASE = 'i."partitionId", i."offset", i."leaseId"'
+_GROUP = 'p_group => i."consumerGroup"'
+_CALLS = {
+    "open": f"log_open_journal_v1({_LEASE}, p_step => i.step, {_GROUP})",
+    "record": f"log_record_result_v1({_LEASE}, i.name, i.value::json, i.error, {_GROUP})",
+    "await": f'log_await_entry_v1({_LEASE}, i.kind, i.name, i.number, i."timeoutMs", i.until, {_GROUP})',
+    "reopen": f"log_reopen_entry_v1({_LEASE}, i.kind, i.name, i.number, {_GROUP})",
+    "spawn": f"log_spawn_jobs_v1({_LEASE}, i.name, i.position, i.last, i.queue, i.payloads, i.jobs, i.items, {_GROUP})",
+    "define": "ensure_job_queue_v1(i.queue, i.definition)",
+    "children": "list_children_v1(i.reference, i.name, i.after)",
+}
+_REQUEST = """
+SELECT coalesce(nullif(queen.{call}::text, ''), 'null')
+FROM json_to_record(CAST($1 AS text)::json)
+         AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, "consumerGroup" text, step text, kind text,
+               name text, number integer, value text, error text, "timeoutMs" bigint, until timestamptz,
+               position integer, last boolean, queue text, payloads text[], jobs jsonb, items text[],
+               definition jsonb, reference text, after text)"""
+
+# The step would do nothing while a server is running one.
+_LOCK_CHECKS = "SELECT count(pg_advisory_xact_lock(queen._lock_id(CAST($1 AS text)::json ->> 'name')))::text"
+
+_CHECK = """
+SELECT s.worked::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (rows integer), queen.log_check_jobs_step_v1(i.rows) AS s"""
+
+_WAITS = """
+SELECT coalesce(json_agg(json_build_object('queue', q.name, 'partition_id', e.partition_id, 'offset', e."offset",
+                                           'kind', e.kind, 'name', e.name, 'number', e.number)), '[]')::text
+FROM queen.job_journal AS e
+JOIN queen.log_partitions AS p ON p.id = e.partition_id
+JOIN queen.queues AS q ON q.id = p.queue_id
+WHERE e.state = 'waiting' AND e.until IS NOT NULL
+  AND q.name IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues'))"""
+
+_END_WAITS = """
+WITH ended AS (
+    UPDATE queen.job_journal AS e SET until = least(e.until, clock_timestamp())
+    FROM json_to_recordset(CAST($1 AS text)::json -> 'waits')
+             AS w (partition_id uuid, "offset" bigint, kind text, name text, number integer)
+    WHERE (e.partition_id, e."offset", e.kind, e.name, e.number, e.state)
+        = (w.partition_id, w."offset", w.kind, w.name, w.number, 'waiting'))
+SELECT 'null'"""
+
+
+class DatabaseLink(Link):
+    def send(self, request: Request) -> Any:
+        *_, reference, action = request.path.split("/")
+        members: Any = request.body or {"reference": unquote(reference), **(request.params or {})}
+        if action == "record":
+            members = members | {"value": json.dumps(members.get("value"))}
+        return _as_request(query(_REQUEST.format(call=_CALLS[action]), **members))
+
+    async def send_async(self, request: Request) -> Any:
+        return await sync_to_async(self.send)(request)
+
+    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
+        yield Request("/define", {"queue": task.name, "definition": task._settings.definition})
+        payloads = [json.dumps(job.data) for job in jobs]
+        arguments = {"payloads": payloads, "jobs": without(body["jobs"], "payload"), "items": items_of(body)}
+        return (yield Request("/spawn", body | arguments))
+
+
+def check_jobs() -> None:
+    """Copy the results of children, wake the jobs whose waits are over, and cancel the children of canceled ones."""
+    with in_transaction():
+        execute(query(_LOCK_CHECKS, name="job_checks"))
+        while execute(query(_CHECK, rows=1000)):
+            pass
+
+
+def timed_waits(tasks: list[BaseTask[Any, Any]]) -> list[Encoded]:
+    """Return the current sleeps of the tasks' jobs, and their waits that have a timeout."""
+    return list(execute(query(_WAITS, queues=[task.name for task in tasks]))) if tasks else []
+
+
+def end_waits(tasks: list[BaseTask[Any, Any]], waits: list[Encoded]) -> None:
+    """Let the time of some waits pass. Other jobs of their tasks replay too, and then continue to wait."""
+    queues = {wait["queue"] for wait in waits}
+    if waits:
+        execute(query(_END_WAITS, waits=waits))
+    for task in (task for task in tasks if task.name in queues):
+        Jobs[Any, Any](DjangoScope(regent, {task.name: task}, task.name), {"state": "postponed"}).retry()

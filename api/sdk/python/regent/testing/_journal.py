@@ -1,0 +1,130 @@
+"""The journal of a job in memory. It follows the stored functions in 099_journal."""
+
+import collections
+import math
+import uuid
+from datetime import UTC, datetime, timedelta
+from typing import Any
+
+from .._core._encoding import encode_json
+from .._core._types import RegentError
+
+Entry = dict[str, Any]
+
+_MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
+_MAX_DELAY = timedelta(days=365)
+
+
+class Spawn:
+    def __init__(self, task: str):
+        self.task = task
+        self.children: list[Any] = []  # of CapturedJob
+        self.enqueued = collections.Counter[str]()  # how many children each item has
+        self.read = collections.Counter[str]()  # how often the latest run has sent it
+
+    def is_new(self, item: str) -> bool:
+        self.read[item] += 1
+        if is_new := self.read[item] > self.enqueued[item]:
+            self.enqueued[item] += 1
+        return is_new
+
+    def has_ended(self) -> bool:
+        return all(_outcome(child)["state"] != "unfinished" for child in reversed(self.children))
+
+    def outcomes(self) -> list[dict[str, Any]]:
+        return [_outcome(child) | {"index": i} for i, child in enumerate(self.children)]
+
+    def counts(self) -> dict[str, Any]:
+        states, total = collections.Counter(outcome["state"] for outcome in self.outcomes()), len(self.children)
+        counts = {name: states[name] for name in ("completed", "unfinished")}
+        return {"task": self.task, "total": total, "failed": total - sum(counts.values()), **counts}
+
+
+def _outcome(child: Any) -> dict[str, Any]:
+    status = child._status()
+    outcome = {"reference": child.reference, "state": status["state"]}
+    if status["state"] in ("dead_letter", "canceled"):
+        return outcome | {"error": status["lastError"]}
+    if status["state"] != "completed":
+        return outcome | {"state": "unfinished"}
+    if lost := status.get("outputError"):
+        return outcome | {"outputLost": True, "error": lost}
+    return outcome | {"output": status.get("output")}
+
+
+class Journal:
+    def __init__(self) -> None:
+        self.entries: dict[tuple[str, str, int], Entry] = {}
+        self.spawns: dict[str, Spawn] = {}
+        self.waiting: Entry | None = None  # the wait for which the job has been postponed
+        self._id, self._size = uuid.uuid4(), 0
+
+    def has_steps(self) -> bool:
+        return any(kind != "signal" for kind, _, _ in self.entries)
+
+    def add(self, kind: str, name: str, number: int = 0, **members: Any) -> tuple[Entry, bool]:
+        """Return an entry, and whether it is new."""
+        if earlier := self.entries.get((kind, name, number)):
+            return earlier, False
+        size = len(encode_json(members.get("value")))
+        if size > _MAX_VALUE or self._size + size > _MAX_SIZE or len(self.entries) >= _MAX_ENTRIES:
+            text = "a journal can have at most 10,000 entries, 1 MiB for each value and 16 MiB in all"
+            raise RegentError(f"{name!r} cannot be recorded: {text}", 413, "QN413")
+        self._size += size
+        entry = {"kind": kind, "name": name, "number": number, "state": "completed", "createdAt": _now()} | members
+        return self.entries.setdefault((kind, name, number), entry), True
+
+    def open(self, step: str | None) -> dict[str, Any]:
+        ended = [e for e in self.entries.values() if e["state"] not in ("waiting", "started") and e["kind"] != "signal"]
+        found = [e for e in ended if step is None or (e["kind"], e["name"]) == ("step", step)]
+        return {"journalId": str(self._id), "entries": found}
+
+    def record(self, request: dict[str, Any]) -> dict[str, Any]:
+        result = {"state": "failed", "error": request["error"]} if "error" in request else {"value": request["value"]}
+        entry, is_new = self.add("step", request["name"], **result)
+        return {} if is_new else {"earlier": entry}
+
+    def wait(self, request: dict[str, Any]) -> tuple[dict[str, Any], bool]:
+        """Return the response, and whether the job is postponed for a new wait."""
+        now, limit = datetime.now(UTC), {"until": request["until"]} if "until" in request else {}
+        if "timeoutMs" in request:
+            limit["until"] = (now + timedelta(milliseconds=request["timeoutMs"])).isoformat()
+        entry, is_new = self.add(request["kind"], request["name"], request["number"], state="waiting", **limit)
+        if entry["state"] == "waiting" and (ending := self._ending(entry)):
+            entry |= ending | {"endedAt": _now()}
+        self.waiting = entry if entry["state"] == "waiting" else None
+        delay = min(datetime.fromisoformat(entry["until"]) - now, _MAX_DELAY) if "until" in entry else _MAX_DELAY
+        return {"entry": entry, "postponeMs": math.ceil(delay.total_seconds() * 1000)}, is_new and bool(self.waiting)
+
+    def reopen(self, request: dict[str, Any]) -> None:
+        del self.entries[request["kind"], request["name"], request["number"]]
+
+    def is_ready(self) -> bool:
+        """Report whether the job's wait is over."""
+        return bool(self.waiting and self._ending(self.waiting))
+
+    def _ending(self, wait: Entry) -> Entry | None:
+        if wait["kind"] == "signal_wait" and (signal := self.entries.get(("signal", wait["name"], 0))):
+            return {"state": "completed", "value": signal["value"]}
+        if wait["kind"] == "child_wait" and (spawn := self.spawns[wait["name"]]).has_ended():
+            counts = spawn.counts()
+            return {"state": "completed", "value": {name: counts[name] for name in ("completed", "failed")}}
+        if "until" in wait and datetime.fromisoformat(wait["until"]) <= datetime.now(UTC):
+            return {"state": "completed" if wait["kind"] == "sleep" else "timed_out"}
+        return None
+
+    def page(self) -> dict[str, Any]:
+        def shown(entry: Entry) -> Entry:
+            return entry | ({"children": self.spawns[entry["name"]].counts()} if entry["kind"] == "spawn" else {})
+
+        return {"entries": list(map(shown, self.entries.values()))}
+
+
+def end_wait(wait: Entry) -> None:
+    """Let the time of a sleep or a timeout pass."""
+    if wait["state"] == "waiting":
+        wait["until"] = _now()
+
+
+def _now() -> str:
+    return datetime.now(UTC).isoformat()
