@@ -77,7 +77,9 @@ class _Registry:
             raise TypeError(f"a worker cannot set the option {min(unknown)!r} for a task")
         if any(other.name == task.name for other in self._tasks.values()):
             raise ValueError(f"the worker already has a task {_quote(task.name)}")
-        name = self._register(task.name, task_handler(task), task._settings.loop_options() | dict(options), batches=False)
+        name = self._register(
+            task.name, task_handler(task), task._settings.loop_options() | dict(options), batches=False
+        )
         self._tasks[name] = task
         if "concurrency" in options or task._sets_concurrency:
             self._concurrencies[name] = int(options.get("concurrency", task._settings.concurrency))

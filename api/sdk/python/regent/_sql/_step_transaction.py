@@ -47,7 +47,9 @@ def check_manager(manager: object, is_async: bool) -> None:
     """Check what that function has returned, before it is entered."""
     if not hasattr(manager, "__aenter__" if is_async else "__enter__"):
         if hasattr(manager, "__enter__"):
-            raise TypeError("transaction is synchronous: call step in a thread, with asyncio.to_thread or sync_to_async")
+            raise TypeError(
+                "transaction is synchronous: call step in a thread, with asyncio.to_thread or sync_to_async"
+            )
         if hasattr(manager, "__aenter__"):
             raise TypeError("transaction is asynchronous: use await astep")
         raise TypeError(f"transaction must return a context manager, not {type(manager).__name__}")

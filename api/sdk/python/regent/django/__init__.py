@@ -12,9 +12,33 @@ from ._client import regent
 
 if TYPE_CHECKING:
     from ._backend import Backend
-    from ._extensions import aspawn, aspawn_many, enqueue_many, find_job, job_of, jobs_of, options, set_schedule, spawn, spawn_many
+    from ._extensions import (
+        aspawn,
+        aspawn_many,
+        enqueue_many,
+        find_job,
+        job_of,
+        jobs_of,
+        options,
+        set_schedule,
+        spawn,
+        spawn_many,
+    )
 
-__all__ = ["Backend", "aspawn", "aspawn_many", "enqueue_many", "find_job", "job_of", "jobs_of", "options", "regent", "set_schedule", "spawn", "spawn_many"]
+__all__ = [
+    "Backend",
+    "aspawn",
+    "aspawn_many",
+    "enqueue_many",
+    "find_job",
+    "job_of",
+    "jobs_of",
+    "options",
+    "regent",
+    "set_schedule",
+    "spawn",
+    "spawn_many",
+]
 
 
 def __getattr__(name: str) -> object:

@@ -1,0 +1,99 @@
+"""The tests that a project would write for tasks with steps."""
+
+import contextlib
+import time
+from typing import Any
+
+from django.db import connection, transaction
+from django.test import TestCase, TransactionTestCase
+from shop.tests import listen, notes
+
+from regent import DeadLetter, RegentError, SignalTimeout
+from regent.django import job_of, regent
+from regent.django.testing import run_tasks
+from regent.testing import capture
+
+from . import tasks
+
+
+class InDatabase(TestCase):
+    def run_jobs(self, scheduled: bool = False) -> int:
+        return run_tasks(scheduled=scheduled)
+
+    def finished(self, result: Any) -> Any:
+        while result.refresh() or not result.is_finished:
+            time.sleep(0.05)
+            self.run_jobs()
+        return result
+
+    def test_a_wait_is_no_failure(self) -> None:
+        seen, result = listen(self), tasks.summarize.enqueue("a")
+        self.assertEqual(self.run_jobs(), 1)  # the first child
+        result.refresh()
+        self.assertEqual((result.status, result.errors), ("READY", []))
+        self.assertFalse(job_of(result).send_signal("number", 2))
+        self.assertEqual((self.finished(result).return_value, result.errors, notes()), ([1, 0.5, 0.25], [], ["a"]))
+        self.assertEqual([status for name, status, _ in seen if name == "finished"], ["SUCCESSFUL"] * 4)
+        self.assertEqual([e.children.total for e in job_of(result).journal() if e.kind == "spawn"], [2, 1])
+        self.assertRaisesRegex(RegentError, "409", job_of(result).send_signal, "late")
+        self.assertEqual(notes(), ["a"])  # the transaction is still usable
+
+    def test_a_failed_child(self) -> None:
+        result = tasks.summarize.enqueue("a")
+        job_of(result).send_signal("number", 0)
+        with self.assertLogs(level="ERROR"):
+            self.assertRaises(ZeroDivisionError, self.run_jobs)
+            self.assertRaises(DeadLetter, self.run_jobs)
+        result.refresh()
+        self.assertEqual([error.exception_class_path for error in result.errors], ["regent.ChildFailed"])
+
+    def test_an_async_task_and_a_lost_result(self) -> None:
+        with self.assertLogs("regent", "WARNING"):
+            *parts, text = self.finished(tasks.summarize_async.enqueue()).return_value
+        self.assertEqual(parts, [1, 0.5])
+        self.assertRegex(text, "is lost.*64 KiB")
+
+    def test_scheduled_ends_a_sleep_and_then_a_timeout(self) -> None:
+        result = tasks.nap.enqueue()
+        self.assertEqual([self.run_jobs(), self.run_jobs(), self.run_jobs(scheduled=True)], [0, 0, 0])
+        self.assertEqual([entry.state for entry in job_of(result).journal()], ["completed", "waiting"])
+        with self.assertLogs(level="ERROR"):
+            self.assertRaises(SignalTimeout, self.run_jobs, scheduled=True)
+        result.refresh()
+        self.assertEqual(result.status, "FAILED")
+
+    def test_a_task_without_the_option(self) -> None:
+        tasks.lacks_steps.enqueue()
+        with self.assertLogs(level="ERROR"):
+            self.assertRaisesRegex(DeadLetter, "steps=True", self.run_jobs)
+        self.assertEqual(notes(), [])
+
+    def test_a_task_of_regent(self) -> None:
+        job = tasks.sum_of_squares.enqueue([2, 3])
+        self.assertEqual(self.run_jobs(), 2)
+        job.send_signal("more", 100)
+        self.assertEqual((self.run_jobs(), job.wait(0), notes()), (1, 113, ["typed"]))
+
+
+class InMemory(InDatabase):
+    def setUp(self) -> None:
+        self.jobs = self.enterContext(capture(regent))
+
+    def run_jobs(self, scheduled: bool = False) -> int:
+        return self.jobs.run(scheduled=scheduled)
+
+
+class Commits(TransactionTestCase):
+    def test_a_signal_is_part_of_the_transaction(self) -> None:
+        job = tasks.sum_of_squares.enqueue([2])
+        with contextlib.suppress(KeyError), transaction.atomic():
+            job.send_signal("more", 1)
+            raise KeyError
+        self.assertFalse(job.send_signal("more", 2))
+        self.assertEqual((run_tasks(), job.wait(0)), (2, 6))
+
+    def test_a_job_from_before_its_task_had_options(self) -> None:
+        with connection.cursor() as cursor:
+            cursor.execute("""SELECT queen.enqueue_v1('default', '{"task": "pipeline.tasks.summarize_async"}')""")
+        with self.assertLogs("regent", "WARNING"):
+            self.assertEqual(run_tasks(), 4)

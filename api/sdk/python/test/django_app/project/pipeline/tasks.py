@@ -1,0 +1,76 @@
+"""Tasks with steps, of both kinds."""
+
+from collections.abc import Iterator
+from datetime import timedelta
+from typing import Any
+
+from django.db import transaction
+from django.utils import timezone
+from shop.models import Note
+from shop.tasks import task
+
+from regent import ChildFailed
+from regent.django import aspawn, aspawn_many, options, regent, spawn, spawn_many
+
+HOUR = 3600
+
+
+def write(text: str) -> str:
+    return str(regent.step(text, lambda: Note.objects.create(text=text).text, transaction=transaction.atomic))
+
+
+@task
+def invert(number: int) -> float:
+    return 1 / number
+
+
+@task
+def oversized() -> str:
+    return "x" * 70_000
+
+
+@task
+@options(steps=True)
+def summarize(name: str) -> list[Any]:
+    def calls() -> Iterator[Any]:
+        yield (1,)
+        yield {"number": regent.wait_for_signal("number", int, timeout=HOUR)}
+
+    write(name)
+    parts = spawn_many(invert, "parts", calls()).results()
+    later = invert.using(run_after=timezone.now() + timedelta(milliseconds=50))
+    return [*parts, spawn(later, "last", number=4).result()]
+
+
+@task
+@options(steps=True)
+async def summarize_async() -> list[Any]:
+    await regent.astep("note", lambda: Note.objects.acount())
+    parts = await (await aspawn_many(invert, "parts", [(1,), (2,)])).results()
+    try:
+        return [*parts, await (await aspawn(oversized, "large")).result()]
+    except ChildFailed as error:
+        return [*parts, str(error)]
+
+
+@task
+@options(steps=True)
+def nap() -> str:
+    regent.sleep("nap", HOUR)
+    return str(regent.wait_for_signal("never", timeout=HOUR))
+
+
+@task
+def lacks_steps() -> None:
+    write("never")
+
+
+@regent.task("square")
+def square(number: int) -> int:
+    return number * number
+
+
+@regent.task("sum-of-squares", steps=True)
+def sum_of_squares(numbers: list[int]) -> int:
+    write("typed")
+    return sum(square.spawn_many("squares", numbers).results(timeout=HOUR)) + regent.wait_for_signal("more", int)

@@ -1,0 +1,182 @@
+"""Steps, sleeps, signals and child jobs in unit tests, which need no server."""
+
+import asyncio
+import contextlib
+import unittest
+import uuid
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from regent import (
+    AsyncRegent,
+    ChildFailed,
+    ChildTimeout,
+    DeadLetter,
+    Regent,
+    RegentError,
+    SignalTimeout,
+    StepFailed,
+    astep,
+    current_job,
+    sleep,
+    step,
+    step_key,
+    wait_for_signal,
+)
+from regent.testing import capture
+
+URL, HOUR = "http://127.0.0.1:1", 3600
+
+
+@dataclass
+class Approval:
+    by: str
+
+
+class OutsideAJob(unittest.TestCase):
+    def test_a_step_runs_and_its_result_passes_through_json(self) -> None:
+        self.assertEqual([step("a", lambda: (1, Approval("ada"))) for _ in "12"], [[1, {"by": "ada"}]] * 2)
+        self.assertEqual(asyncio.run(astep("a", lambda: {"by": "ada"}, result_type=Approval)), Approval("ada"))
+        self.assertEqual(uuid.UUID(step("a", step_key)).version, 4)
+        self.assertRaisesRegex(TypeError, "cannot be encoded", step, "a", object)
+
+    def test_other_calls_point_to_capture(self) -> None:
+        task = Regent(URL).task("child")(lambda number: number)
+        calls: list[Callable[[], object]] = [
+            lambda: sleep("a", 1),
+            lambda: wait_for_signal("a"),
+            lambda: task.spawn("a", 1),
+        ]
+        for call in calls:
+            self.assertRaisesRegex(RuntimeError, "only in a job.*regent.testing.capture", call)
+
+
+class Captured(unittest.TestCase):
+    def setUp(self) -> None:
+        self.regent = Regent(URL)
+        self.jobs = self.enterContext(capture(self.regent))
+        self.ran: list[object] = []
+
+    def task(self, function: Callable[[Any], Any], name: str = "parent", **options: Any) -> Any:
+        return self.regent.task(name, steps=True, **options)(function)
+
+    def test_a_job_replays_through_a_sleep_a_signal_and_children(self) -> None:
+        child = self.task(lambda n: [n, current_job().message.headers["regent-parent"]], "child")
+
+        def body(order: int) -> object:
+            step("charge", lambda: self.ran.append(step_key()))
+            sleep("cool-off", HOUR)
+            approval = wait_for_signal("approved", Approval, timeout=HOUR)
+            return approval.by, child.spawn_many("parts", [order, 2]).results()
+
+        job = self.task(body, expires=HOUR).enqueue(1)
+        self.assertEqual([self.jobs.run(), self.jobs.run(), self.jobs.run(scheduled=True)], [0, 0, 0])
+        self.assertEqual([job.send_signal("approved", Approval(by), within=object()) for by in "ab"], [False, True])
+        self.assertEqual(self.jobs.run(), 3)
+        self.assertEqual((job.wait(), len(self.ran)), (["a", [[1, job.reference], [2, job.reference]]], 1))
+        journal = job.journal()
+        self.assertEqual([e.kind for e in journal], ["step", "sleep", "signal_wait", "signal", "spawn", "child_wait"])
+        self.assertEqual(
+            journal[4].children.to_dict(), dict(task="child", total=2, completed=2, failed=0, unfinished=0)
+        )
+        self.assertRaisesRegex(RegentError, "409", job.send_signal, "late")
+
+    def test_a_timeout_is_final_and_a_redrive_waits_again(self) -> None:
+        job = (task := self.task(lambda _: wait_for_signal("go", timeout=HOUR))).enqueue(1)
+        self.jobs.run()
+        self.assertRaises(SignalTimeout, self.jobs.run, scheduled=True)
+        self.assertEqual(job.status().state, "dead_letter")
+        task.jobs(state="dead_letter").redrive()
+        self.jobs.run()
+        job.send_signal("go", 7)
+        self.assertEqual(job.wait(), 7)
+
+    def test_children_get_their_time_before_the_parent_times_out(self) -> None:
+        sleeper, stuck = self.task(lambda n: sleep("nap", n), "sleeper"), self.task(wait_for_signal, "stuck")
+        task = self.task(lambda n: (sleeper if n else stuck).spawn("child", n or "never").wait(timeout=HOUR))
+        jobs = task.enqueue_many([0, 60])
+        self.jobs.run()
+        with self.assertRaises(ChildTimeout):
+            self.jobs.run(scheduled=True)
+        self.assertEqual([job.status().state for job in jobs], ["dead_letter", "completed"])
+
+    def test_retries_count_anew_after_a_wait_which_makes_a_failure_final(self) -> None:
+        def body(_: int) -> None:
+            try:
+                step("card", lambda: 1 / 0)
+            except (ZeroDivisionError, StepFailed) as error:
+                self.ran.append(type(error))
+            for i in range(2):
+                step(f"flaky {i}", lambda: 1 / (current_job().attempt - 1))
+                sleep(f"nap {i}", HOUR)
+
+        job = self.task(body, retry_limit=1).enqueue(1)
+        for _ in range(2):
+            self.assertRaises(ZeroDivisionError, self.jobs.run, scheduled=True)
+            self.jobs.run()
+        self.jobs.run(scheduled=True)
+        self.assertEqual((job.status().state, self.ran), ("completed", [ZeroDivisionError] * 2 + [StepFailed] * 3))
+
+    def test_wait_runs_a_tree_with_failures_and_an_interrupted_spawn(self) -> None:
+        def items() -> Iterator[int]:
+            yield from [1, 0]
+            sleep("pause", 0)
+            yield wait_for_signal("more")
+
+        def body(_: int) -> object:
+            children = child.spawn_many("parts", items())
+            with contextlib.suppress(ChildFailed):
+                children.wait()
+            return [(each.state, each.output) for each in children.outcomes()]
+
+        leaf = self.task(lambda n: 1 // n, "leaf", retry_limit=0)
+        child = self.task(lambda n: leaf.spawn("leaf", n).result(), "child")
+        job = self.task(body).enqueue(1)
+        self.assertRaises(TimeoutError, job.wait)
+        job.send_signal("more", 1)
+        self.assertEqual(job.wait(), [["completed", 1], ["dead_letter", None], ["completed", 1]])
+
+    def test_a_cancellation_reaches_descendants_except_duplicates(self) -> None:
+        leaf = self.task(wait_for_signal, "leaf", unique=True)
+        child = self.task(lambda _: leaf.spawn_many("leaves", ["shared", "own"]).wait(), "child")
+        leaf.enqueue("shared")
+        job = self.task(lambda n: child.spawn("child", n).wait()).enqueue(1)
+        self.jobs.run()
+        job.cancel()
+        self.assertEqual([each.state for each in self.jobs], ["retrying", "canceled", "canceled", "canceled"])
+
+    def test_what_a_server_refuses(self) -> None:
+        cases = {
+            "one run for each key": self.task(lambda _: sleep("nap", 1), "a", one_run_per=str),
+            "ancestor": (own := self.task(lambda n: own.spawn("same", n), "b", unique=True)),
+            "1 MiB": self.task(lambda _: step("large", lambda: "x" * 2**20), "c"),
+            "steps=True": self.regent.task("d")(lambda _: step("a", int)),
+        }
+        for text, task in cases.items():
+            job = task.enqueue(1)
+            self.assertRaisesRegex(DeadLetter, text, self.jobs.run)
+            self.assertEqual(job.status().state, "dead_letter")
+
+    def test_async_functions(self) -> None:
+        regent = AsyncRegent(URL)
+
+        @regent.task("double", steps=True)
+        async def double(number: int) -> int:
+            return await regent.astep("double", lambda: 2 * number)
+
+        @regent.task("parent", steps=True)
+        async def parent(at_once: bool) -> list[int]:
+            children = await double.aspawn_many("parts", [1, 2])
+            if at_once:
+                await asyncio.gather(children.wait(), regent.asleep("nap", 1))
+            return await children.results()
+
+        async def main() -> None:
+            with capture(regent) as jobs:
+                self.assertEqual(await (await parent.enqueue(False)).wait(), [2, 4])
+                await parent.enqueue(True)
+                with self.assertRaisesRegex(DeadLetter, "two things at once"):
+                    await jobs.arun()
+
+        asyncio.run(main())

@@ -1,0 +1,192 @@
+"""Steps that commit with the application's writes. Runs against the server at REGENT_URL and its database."""
+
+import contextlib
+import functools
+from collections.abc import AsyncIterator, Callable, Iterator
+from typing import Any
+
+import asyncpg  # type: ignore[import-untyped]
+import django.db  # type: ignore[import-untyped]
+import psycopg
+import psycopg2  # type: ignore[import-untyped]
+import psycopg_pool
+import sqlalchemy
+from libraries import DSN, engine
+from patience import PATIENCE
+from sqlalchemy import orm
+from sqlalchemy.ext import asyncio as aio
+from test_steps import StepsCase
+
+from regent import astep, current_job, step
+
+Way = tuple[Any, Callable[..., Any]]
+"""The argument transaction, and a function that takes SQL and what the step's function receives."""
+
+
+def in_sqlalchemy(sql: str, handle: Any) -> Any:
+    return handle.execute(sqlalchemy.text(sql))
+
+
+def in_django(sql: str) -> None:
+    django.db.connection.cursor().execute(sql)
+
+
+def directly(sql: str, connection: Any) -> Any:
+    return connection.execute(sql)
+
+
+class Transactions(StepsCase):
+    def setUp(self) -> None:
+        super().setUp()
+        self.database.execute("CREATE TABLE IF NOT EXISTS step_effects (test text, way text)")
+        self.engine = engine("psycopg", False)
+        self.sessions = orm.sessionmaker(self.engine)
+
+    def insert(self, way: str) -> str:
+        return f"INSERT INTO step_effects VALUES ('{self.name}', '{way}')"
+
+    def effects(self) -> list[str]:
+        return [row[0] for row in self.database.execute("SELECT way FROM step_effects WHERE test = %s", [self.name])]
+
+    def check_ways(self, body: Callable[[str], Any], ways: list[str]) -> None:
+        """In each job, the first attempt fails inside the step, and the second after it."""
+        jobs = self.task(body, retry_limit=2, concurrency=1).enqueue_many(ways)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            self.assertEqual([job.wait(PATIENCE) for job in jobs], [2] * len(ways))
+        self.assertCountEqual(self.effects(), ways)
+
+    def test_each_library_commits_once(self) -> None:
+        @contextlib.contextmanager
+        def own_scope() -> Iterator[orm.Session]:
+            with self.sessions() as session:
+                yield session
+                session.commit()
+
+        pool = self.enterContext(psycopg_pool.ConnectionPool(DSN, min_size=1))
+        connection, old = self.enterContext(psycopg.connect(DSN)), psycopg2.connect(DSN)
+        self.addCleanup(old.close)
+        session, scoped = self.enterContext(self.sessions()), orm.scoped_session(self.sessions)
+        ways: dict[str, Way] = {
+            "sessionmaker": (self.sessions.begin, in_sqlalchemy),
+            "engine": (self.engine.begin, in_sqlalchemy),
+            "session": (session.begin, lambda sql, _: in_sqlalchemy(sql, session)),
+            "scoped_session": (scoped.begin, lambda sql, _: in_sqlalchemy(sql, scoped)),
+            "own": (own_scope, in_sqlalchemy),
+            "pool": (pool.connection, directly),
+            "connect": (functools.partial(psycopg.connect, DSN), directly),
+            "psycopg": (connection.transaction, lambda sql, tx: directly(sql, tx.connection)),
+            "psycopg2": (lambda: old, lambda sql, c: c.cursor().execute(sql)),
+            "Django": (django.db.transaction.atomic, in_django),
+            "Django alias": (lambda: django.db.transaction.atomic("default"), in_django),
+        }
+
+        def body(way: str) -> int:
+            def write(*handle: object) -> int:
+                ways[way][1](self.insert(way), *handle)
+                return 2 // (current_job().attempt - 1)
+
+            return step("write", write, transaction=ways[way][0]) // (current_job().attempt - 2)
+
+        self.check_ways(body, list(ways))
+
+    def test_each_async_library_commits_once(self) -> None:
+        @contextlib.asynccontextmanager
+        async def opened(way: str) -> AsyncIterator[Way]:
+            if way == "asyncpg":
+                c = await asyncpg.connect(DSN)
+                try:
+                    yield c.transaction, c.execute
+                finally:
+                    await c.close()
+            elif way == "psycopg":
+                async with await psycopg.AsyncConnection.connect(DSN) as connection:
+                    yield connection.transaction, lambda sql, tx: directly(sql, tx.connection)
+            elif way == "pool":
+                async with psycopg_pool.AsyncConnectionPool(DSN, min_size=1, open=False) as pool:
+                    yield pool.connection, directly
+            elif way == "session":
+                async with aio.AsyncSession(engine("psycopg", True)) as session:
+                    yield session.begin, lambda sql, _: in_sqlalchemy(sql, session)
+            else:
+                source = engine("asyncpg", True)
+                yield (source if way == "engine" else aio.async_sessionmaker(source)).begin, in_sqlalchemy
+
+        async def body(way: str) -> int:
+            async def write(*handle: object) -> int:
+                await execute(self.insert(way), *handle)
+                return 2 // (current_job().attempt - 1)
+
+            async with opened(way) as (transaction, execute):
+                return await astep("write", write, transaction=transaction) // (current_job().attempt - 2)
+
+        self.check_ways(body, ["asyncpg", "psycopg", "pool", "session", "engine", "sessionmaker"])
+
+    def test_the_entry_counts_after_a_lost_commit_or_if_another_run_was_first(self) -> None:
+        @contextlib.contextmanager
+        def loses_reply() -> Iterator[Any]:
+            with psycopg.connect(DSN) as connection:
+                yield connection
+            raise OSError("the connection was lost")
+
+        def write(way: str, connection: Any) -> str:
+            connection.execute(self.insert(way))
+            if way == "second":
+                info, sql = current_job().message.info, "SELECT queen.record_result_v1(%s, %s, %s, 'a', '\"first\"')"
+                self.database.execute(sql, [info.partition_id, info.offset, info.lease_id])
+            return way
+
+        task = self.task(lambda way: step("a", functools.partial(write, way), transaction=loses_reply), retry_limit=0)
+        with self.working():
+            self.assertEqual([job.wait(PATIENCE) for job in task.enqueue_many(["lost", "second"])], ["lost", "first"])
+        self.assertEqual(self.effects(), ["lost"])
+
+    def test_a_transaction_that_would_not_commit_the_step_is_refused(self) -> None:
+        def write(*handle: Any, result: object = None) -> object:
+            in_sqlalchemy(self.insert("a"), *handle) if handle else in_django(self.insert("a"))
+            return result
+
+        def inside(outer: Any, transaction: Any) -> None:
+            with outer():
+                step("a", lambda *_: self.ran.append(outer), transaction=transaction)
+
+        def savepoint() -> None:
+            with self.sessions.begin() as session:
+                step("a", lambda _: write(session), transaction=lambda: session.begin_nested())
+
+        def using(transaction: Any, **result: object) -> Callable[[], object]:
+            return lambda: step("a", functools.partial(write, **result), transaction=transaction)
+
+        atomic, session = django.db.transaction.atomic, self.enterContext(self.sessions())
+        connection, nested = self.enterContext(psycopg.connect(DSN)), "inside another transaction"
+        cases: list[tuple[str, Callable[[], object]]] = [
+            (nested, lambda: inside(atomic, atomic)),
+            (nested, lambda: inside(connection.transaction, connection.transaction)),
+            (nested, lambda: inside(session.begin, session.begin)),
+            ("has not been committed", savepoint),
+            ("has not been committed", using(self.sessions)),
+            ("has not been committed", using(self.engine.connect)),
+            ("has not begun a transaction", using(lambda: psycopg.connect(DSN, autocommit=True))),
+            ("transaction must be a function", using(session)),
+            ("must return a context manager", using(int)),
+            ("must yield its session or connection", using(contextlib.nullcontext)),
+            ("use await astep", using(aio.async_sessionmaker(engine("psycopg", True)).begin)),
+            ("cannot be encoded", using(atomic, result=object())),
+            ("^step 'a': [^\n]*1 MiB[^\n]*$", using(self.sessions.begin, result="x" * 2**20)),
+        ]
+        jobs = self.task(lambda i: cases[i][1](), concurrency=1).enqueue_many(range(len(cases)))
+        with self.assertLogs("regent", "ERROR"), self.working():
+            for i, job in enumerate(jobs):
+                with self.subTest(i):
+                    self.dead_letter(job, cases[i][0])
+        self.assertEqual((self.ran, self.effects()), ([], []))
+
+    def test_a_suppressed_error_does_not_complete_the_step(self) -> None:
+        def write(tx: Any) -> None:
+            tx.connection.execute(self.insert("a"))
+            raise psycopg.Rollback
+
+        connection = self.enterContext(psycopg.connect(DSN))
+        job = self.task(lambda _: step("a", write, transaction=connection.transaction), retry_limit=1).enqueue(1)
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.dead_letter(job, "has suppressed an error", attempts=2)
+        self.assertEqual((self.effects(), job.journal()), ([], []))
