@@ -145,10 +145,10 @@ class Steps(StepsCase):
             raise KeyError("declined")
 
         def body(expects_replay: bool) -> object:
-            error = None
+            error, expected = None, (KeyError, StepFailed) if expects_replay else (KeyError,)
             try:
                 step("card", card)
-            except (KeyError, StepFailed) if expects_replay else KeyError as caught:
+            except expected as caught:
                 error = caught
             wait_for_signal("go")
             return vars(error)
@@ -495,6 +495,17 @@ class Async(StepsCase):
         with self.working():
             job.wait(PATIENCE)
         self.assertEqual((len(self.ran), paths["/api/v1/journal/open"], paths["/api/v1/journal/record"]), (20, 1, 20))
+
+    def test_a_replay_can_reach_the_steps_in_another_order(self) -> None:
+        async def body(_: int) -> object:
+            names = "abc" if current_job().attempt == 1 else "cab"
+            values = await asyncio.gather(*(astep(name, self.note(name)) for name in names))
+            return values * (1 // (current_job().attempt - 1))
+
+        job = self.task(body).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            self.assertEqual(job.wait(PATIENCE), list("cab"))
+        self.assertCountEqual(self.ran, "abc")
 
     def test_a_wait_in_a_task_group_lets_the_running_steps_end(self) -> None:
         async def slow() -> None:

@@ -61,6 +61,7 @@ class Children(StepsCase):
             emails = assert_type(address.spawn_many("many", jobs).results(), list[Email])
             self.assertEqual(emails, [Email("a!", 1), Email("b", 2)])
             self.assertEqual(count.spawn_many("none", []).results(), [])
+            self.assertEqual(address.spawn_many("single", [address.prepare("d", 4)]).results(), [Email("d", 4)])
             email = address.spawn("one", "c", number=3).result()
             return assert_type(count.spawn("count", email, id="mine").result(), int)
 

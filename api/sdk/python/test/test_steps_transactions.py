@@ -1,5 +1,6 @@
 """Steps that commit with the application's writes. Runs against the server at REGENT_URL and its database."""
 
+import asyncio
 import contextlib
 import functools
 from collections.abc import AsyncIterator, Callable, Iterator
@@ -120,6 +121,21 @@ class Transactions(StepsCase):
                 return await astep("write", write, transaction=transaction) // (current_job().attempt - 2)
 
         self.check_ways(body, ["asyncpg", "psycopg", "pool", "session", "engine", "sessionmaker"])
+
+    def test_an_async_function_runs_synchronous_transactions_in_threads(self) -> None:
+        def write(way: str) -> None:
+            step(
+                way, lambda session: in_sqlalchemy(self.insert(way), session).rowcount, transaction=self.sessions.begin
+            )
+
+        async def body(_: int) -> float:
+            await asyncio.gather(*(asyncio.to_thread(write, way) for way in "abcd"))
+            return 1 / (current_job().attempt - 1)
+
+        job = self.task(body).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            job.wait(PATIENCE)
+        self.assertCountEqual(self.effects(), "abcd")
 
     def test_the_entry_counts_after_a_lost_commit_or_if_another_run_was_first(self) -> None:
         @contextlib.contextmanager

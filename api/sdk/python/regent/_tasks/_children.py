@@ -91,7 +91,7 @@ class _Blocking(_Spawned[R]):
         self._wait(timeout, with_results=False)
 
     def outcomes(self) -> Iterator[ChildOutcome[R]]:
-        """Yield each child's outcome as it is now, in the order of enqueueing. It does not wait, and is not recorded."""
+        """Yield each child's outcome as it is now, in the order of enqueueing. It neither waits nor is recorded."""
         self._run.require_free_loop("the handle of aspawn or aspawn_many")
         after: str | None = ""
         while after is not None:

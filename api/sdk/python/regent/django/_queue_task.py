@@ -96,7 +96,7 @@ class QueueTask(DjangoTask[Call, Record]):
             options["unique"] = lambda call: payload_key(parameters.without_defaults(by_name(call, needs_names=False)))
 
     def _has_steps(self, task: Any) -> bool:
-        """Report whether a task of django.tasks has steps. The jobs from before it had options are in a shared queue."""
+        """Report whether a task of django.tasks has steps. Its jobs from before it had options are in this queue."""
         if self._owner:
             return self._settings.steps
         configured = getattr(settings, "TASKS", {}).get(self.backend, {}).get("TASK_OPTIONS", {})

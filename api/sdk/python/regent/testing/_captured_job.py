@@ -130,6 +130,7 @@ class CapturedJob:
 
     def _start(self) -> Message:
         self._is_postponed, self._cancellation, self._journal.waiting = False, Cancellation(), None
+        self._due = min(self._due, datetime.now(UTC))  # a wait can end early
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()
         limit = self._source._settings.retry_limit
