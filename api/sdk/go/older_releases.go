@@ -167,6 +167,15 @@ func explainMissingOutputs(err error) error {
 	return err
 }
 
+var errNoJournals = unsupported("the server does not support steps, waits, children and signals; upgrade it")
+
+func explainMissingJournals(err error) error {
+	if lacksRoute(err) {
+		return errNoJournals
+	}
+	return err
+}
+
 var errNoReference = errors.New("the reference is empty; an older server returns none")
 
 type definitionRoute func(context.Context, string, rest.QueueDefinition, ...rest.RequestEditorFn) (*http.Response, error)
@@ -280,13 +289,15 @@ func (t *DatabaseTransaction) enqueueInAnySchema(ctx context.Context, jobs []new
 	default:
 		return nil, errOldSchema
 	}
-	var coded interface{ SQLState() string }
-	if errors.As(err, &coded) && (coded.SQLState() == "3F000" || coded.SQLState() == "42883") { // a missing schema or function
+	if lacksFunction(err) {
 		check.varies.Store(true)
 		return nil, fmt.Errorf("%w: %w", errOldSchema, err)
 	}
 	return results, err
 }
+
+// lacksFunction reports whether a statement has failed for a missing schema or function.
+func lacksFunction(err error) bool { return sqlState(err) == "3F000" || sqlState(err) == "42883" }
 
 // ensuringQueue returns a querier whose statements first create their queue unless it exists. As an argument, that call is
 // evaluated first.

@@ -7,7 +7,7 @@ actions:
     update: {x-go-type: json.RawMessage}
   - target: $.components.schemas[*].properties.data
     update: {x-go-type: json.RawMessage}
-  - target: $.components.schemas['Job','ListedJob','OutputRequest','AckOutputItem'].properties.output
+  - target: $.components.schemas['Job','ListedJob','OutputRequest','AckOutputItem','Child'].properties.output
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   - target: $.components.schemas['Job','ListedJob','ProgressRequest'].properties.progress
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
@@ -17,7 +17,7 @@ actions:
     update: {x-go-type: string}
   - target: $.components.schemas.TimerLookup.properties.payload # base64
     update: {x-go-type: string}
-  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow'].properties.value
+  - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','RecordResultRequest'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   # A first query parameter would add an argument to these released methods. A request editor can set it.
   - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup')]

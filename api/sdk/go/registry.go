@@ -47,6 +47,7 @@ type registration struct {
 	definition *rest.QueueDefinition // of a task's queue
 	rollout    time.Duration         // of a task
 	retryOn    func(error) bool      // likewise
+	steps      bool                  // likewise
 }
 
 func (r registration) describe() string {

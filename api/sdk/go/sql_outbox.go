@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"strconv"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -81,6 +82,15 @@ type querier func(ctx context.Context, statement string, args ...any) Row
 
 func newQuerier[R Row](query func(context.Context, string, ...any) R) querier {
 	return func(ctx context.Context, statement string, args ...any) Row { return query(ctx, statement, args...) }
+}
+
+// sqlState returns the SQLSTATE of a driver's error, or "".
+func sqlState(err error) string {
+	var coded interface{ SQLState() string }
+	if !errors.As(err, &coded) {
+		return ""
+	}
+	return coded.SQLState()
 }
 
 // call runs a statement that takes a queue and JSON text, and decodes the JSON text that it returns.

@@ -121,10 +121,13 @@ func (t *DatabaseTransaction) Cancel(ctx context.Context, queue, key string) (ca
 
 // Ack completes a delivered message and those before it in its batch, so that the transaction's other changes are made
 // exactly once. If the lease is lost or the message is already acknowledged, it fails with SQLSTATE QN409 and the
-// transaction cannot commit. ctx should be the handler's context, or derived from it.
+// transaction cannot commit. ctx should be the handler's context, or derived from it. A task with Steps uses [StepPgx] instead.
 func (t *DatabaseTransaction) Ack(ctx context.Context, m rest.PoppedMessage) error {
 	if m.Offset == nil {
 		return errors.New("the message has no Offset, so it cannot be acknowledged in a database transaction")
+	}
+	if err := refuseOwnAck(&m); err != nil {
+		return err
 	}
 	if t.client.isCaptured() || m.LeaseID == capture.LeaseID {
 		return nil

@@ -112,5 +112,5 @@ func (t *Task[P, R]) registration(o Consumer) (registration, error) {
 		o.Backoff = -1
 	}
 	return registration{Consumer: o, queue: t.name, newHandler: t.newHandler, definition: &t.workerDefinition,
-		rollout: cmp.Or(t.options.Rollout, defaultRollout), retryOn: t.options.RetryOn}, nil
+		rollout: cmp.Or(t.options.Rollout, defaultRollout), retryOn: t.options.RetryOn, steps: t.options.Steps}, nil
 }

@@ -19,15 +19,34 @@ func (c *Client) isCaptured() bool { return c != nil && c.store != nil }
 func (c *Client) storeCaptured(jobs []newJob) []jobHandle {
 	handles := make([]jobHandle, len(jobs))
 	for i, j := range jobs {
-		options := j.EnqueueOptions
-		options.Headers = orZero(j.headers)
 		handles[i].client = c
-		handles[i].reference, handles[i].duplicate, handles[i].canceling = c.store.Enqueue(capture.Job{
-			Task: j.queue, Partition: j.partition, Payload: j.payload, UniquePayload: j.uniquePayload, Options: options,
-			DebounceKey: j.debounceKey, OneRunPer: orZero(j.definition.Conflation),
-		})
+		handles[i].reference, handles[i].duplicate, handles[i].canceling = c.store.Enqueue(j.captured())
 	}
 	return handles
+}
+
+func (j newJob) captured() capture.Job {
+	options := j.EnqueueOptions
+	options.Headers = orZero(j.headers)
+	return capture.Job{
+		Task: j.queue, Partition: j.partition, Payload: j.payload, UniquePayload: j.uniquePayload, Options: options,
+		DebounceKey: j.debounceKey, OneRunPer: orZero(j.definition.Conflation), Ordered: orZero(j.definition.Ordered),
+	}
+}
+
+// sendCaptured puts a chunk of children in the store of a captured client.
+func (s *spawn[P, R]) sendCaptured(isLast bool) error {
+	chunk := capture.Chunk{Parent: s.run.reference, Name: s.name, Queue: s.task.name, IsFirst: s.sent == 0, IsLast: isLast}
+	if s.task.handle != nil {
+		chunk.Task = s.task
+	}
+	for _, j := range s.chunk {
+		chunk.Jobs = append(chunk.Jobs, j.captured())
+	}
+	if err := s.run.worker.client.store.Spawn(chunk); err != nil {
+		return s.run.stop(misuse("%w", err))
+	}
+	return nil
 }
 
 // prepareCaptured returns a task and its failure hook in the form in which the store runs them.
@@ -48,7 +67,7 @@ func (c *Client) prepareCaptured(task any, logger *slog.Logger) (prepared []capt
 			}
 			return nil, nil
 		}
-		prepared = append(prepared, capture.Task{Name: t.Name(), Definition: *r.definition, Call: call})
+		prepared = append(prepared, capture.Task{Name: t.Name(), Definition: *r.definition, Steps: r.steps, Call: call})
 	}
 	return prepared, nil
 }

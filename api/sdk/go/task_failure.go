@@ -44,7 +44,7 @@ func (t *Task[P, R]) failureHook() AnyTask {
 	if t.options.OnFailure == nil {
 		return nil
 	}
-	return hookTask(t.name, func(ctx context.Context, m Message[json.RawMessage]) error {
+	return hookTask(t.name, t.options.Steps, func(ctx context.Context, m Message[json.RawMessage]) error {
 		failure := Failure[P]{
 			Payload: new(P), Data: m.Value, Error: m.Headers["regent-failure-error"],
 			Reference: m.Headers["regent-failure-reference"], DeadLetterID: m.Headers["regent-failure-dead-letter"], Headers: maps.Clone(m.Headers),
@@ -57,8 +57,8 @@ func (t *Task[P, R]) failureHook() AnyTask {
 	})
 }
 
-func hookTask(task string, handle func(context.Context, Message[json.RawMessage]) error) AnyTask {
-	return NewTask(task+hookSuffix, TaskOptions[json.RawMessage]{}, handle)
+func hookTask(task string, steps bool, handle func(context.Context, Message[json.RawMessage]) error) AnyTask {
+	return NewTask(task+hookSuffix, TaskOptions[json.RawMessage]{Steps: steps}, handle)
 }
 
 // mayRetry reports whether the task's RetryOn allows another attempt after err. It does if it panics, because a dead
@@ -78,8 +78,13 @@ func (w *worker) mayRetry(err error) (retry bool) {
 
 // refusalDelay returns the milliseconds for which a job waits for a newer worker after err, or 0 if it fails.
 func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
-	reason, undecodable := errors.AsType[undecodableError](err)
-	if !undecodable || w.rollout <= 0 {
+	var reason error
+	if undecodable, ok := errors.AsType[undecodableError](err); ok {
+		reason = undecodable
+	} else if errors.Is(err, errHasJournal) {
+		reason = errHasJournal
+	}
+	if reason == nil || w.rollout <= 0 {
 		return 0
 	}
 	return w.refuse(m, errorText(reason), int32(min(wholeSeconds(w.rollout), math.MaxInt32)))

@@ -72,6 +72,10 @@ type TaskOptions[P any] struct {
 	UniqueBy func(P) string
 	// Expires cancels a job that has not started this long after it became due. One that has started is retried as usual.
 	Expires time.Duration
+	// Steps lets the handler, and OnFailure, use [Step], [Sleep], [WaitForSignal] and [Task.Spawn]. After each retry or wait,
+	// the handler runs again from the top, and the calls that are in the job's journal return their recorded results. It cannot
+	// acknowledge its own job. A task without this option treats a job that has recorded steps like an undecodable payload.
+	Steps bool
 }
 
 // Rate allows a number of messages in a number of seconds. The zero value is no limit.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"regent.local/regent/api/sdk/go/internal/observe"
 	"regent.local/regent/api/sdk/go/rest"
 )
 
@@ -34,15 +33,17 @@ func leasedJobOf(m *rest.PoppedMessage) leasedJob { return leasedJob{m.LeaseID, 
 // if the attempt has succeeded.
 func (t *Task[P, R]) newHandler(w *worker) handler {
 	keeping := func(keep func(R)) handler {
-		return singleHandler(func(ctx context.Context, m Message[P]) error {
-			return observe.Call(ctx, func() error {
-				result, err := t.handle(ctx, m)
-				if err == nil {
-					keep(result)
-				}
-				return err
-			})
-		})(w)
+		handle := func(ctx context.Context, m Message[P]) error {
+			result, err := t.handle(ctx, m)
+			if err == nil {
+				keep(result)
+			}
+			return err
+		}
+		if t.options.Steps {
+			return handlerWithSteps(w, handle)
+		}
+		return handlerWithoutSteps(w, handle)
 	}
 	if _, none := any(new(R)).(*NoOutput); none {
 		return keeping(func(R) {})

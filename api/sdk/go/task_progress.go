@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -34,6 +35,8 @@ type runningJob struct {
 	context.Context
 	worker  *worker
 	message *rest.PoppedMessage
+	// misuse is set when a handler without steps calls one, so that it cannot ignore the error.
+	misuse atomic.Pointer[error]
 
 	sending sync.Mutex // held during a request, so that values arrive in order; lock it before mu
 

@@ -58,14 +58,27 @@ func wholeMilliseconds(d time.Duration) int64 {
 	return d.Milliseconds()
 }
 
-// sendJobs calls send inside the push middleware, which can change the jobs' headers. A captured client stores them instead.
-func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.Context) ([]jobHandle, error)) (handles []jobHandle, err error) {
+func outgoingJobs(jobs []newJob) []outgoing {
 	messages := make([]outgoing, len(jobs))
 	for i := range jobs {
 		j := &jobs[i]
 		messages[i] = outgoing{&j.queue, &j.partition, &j.ID, &j.headers}
 	}
-	err = c.throughMiddleware(ctx, messages, func(ctx context.Context) (err error) {
+	return messages
+}
+
+func jobRequests(jobs []newJob) []jobRequest {
+	requests := make([]jobRequest, len(jobs))
+	for i, j := range jobs {
+		requests[i] = j.options()
+		requests[i].Payload = j.payload
+	}
+	return requests
+}
+
+// sendJobs calls send inside the push middleware, which can change the jobs' headers. A captured client stores them instead.
+func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.Context) ([]jobHandle, error)) (handles []jobHandle, err error) {
+	err = c.throughMiddleware(ctx, outgoingJobs(jobs), func(ctx context.Context) (err error) {
 		if err = ctx.Err(); err != nil {
 			return err
 		}
@@ -102,12 +115,7 @@ func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHand
 	if err := c.ensureQueue(ctx, jobs[0].queue, jobs[0].definition, transient); err != nil {
 		return nil, err
 	}
-	requests := make([]jobRequest, len(jobs))
-	for i, j := range jobs {
-		requests[i] = j.options()
-		requests[i].Payload = j.payload
-	}
-	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{"queue": jobs[0].queue, "jobs": requests})
+	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{"queue": jobs[0].queue, "jobs": jobRequests(jobs)})
 	if err != nil {
 		return c.enqueueOnOlderServer(ctx, jobs[0], err)
 	}

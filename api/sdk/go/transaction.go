@@ -99,6 +99,9 @@ func (c *Client) Commit(ctx context.Context, t *Transaction) ([]rest.Transaction
 		}
 	}
 	for i := range t.acked {
+		if err := refuseOwnAck(&t.acked[i]); err != nil {
+			return nil, err
+		}
 		flushProgress(ctx)
 		if err := c.requestReservation(ctx, &t.acked[i]); err != nil {
 			return nil, err

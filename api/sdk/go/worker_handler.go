@@ -17,7 +17,7 @@ const (
 	maxStackLength = 16000
 )
 
-// PanicError is the error of a handler that panicked.
+// PanicError is the error of a handler or a step that panicked.
 type PanicError struct {
 	// Value is the argument of panic.
 	Value any
@@ -40,14 +40,16 @@ type handler func(ctx context.Context, d delivery) error
 
 // recovering returns a handler that turns the panics of h into errors.
 func recovering(h handler) handler {
-	return func(ctx context.Context, d delivery) (err error) {
-		defer func() {
-			if value := recover(); value != nil {
-				err = &PanicError{Value: value, Stack: string(debug.Stack())}
-			}
-		}()
-		return h(ctx, d)
-	}
+	return func(ctx context.Context, d delivery) error { return callRecovering(func() error { return h(ctx, d) }) }
+}
+
+func callRecovering(f func() error) (err error) {
+	defer func() {
+		if value := recover(); value != nil {
+			err = &PanicError{Value: value, Stack: string(debug.Stack())}
+		}
+	}()
+	return f()
 }
 
 // decode returns an error that wraps ErrDead if the payload does not match T.

@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/baggage"
@@ -95,6 +97,37 @@ func attributes(list []attribute.KeyValue) map[string]any {
 }
 
 var cases = map[string]func(*fixture){
+	"a job with waits and a child has one trace without errors": func(f *fixture) {
+		child := regent.NewTask(f.queue+" child", regent.TaskOptions[int]{}, func(context.Context, regent.Message[int]) error { return nil })
+		parent := regent.NewTask(f.queue, regent.TaskOptions[int]{Steps: true}, func(ctx context.Context, _ regent.Message[int]) error {
+			c, err := child.Spawn(ctx, "part", 0)
+			if err == nil {
+				err = c.Wait(ctx, 0)
+			}
+			if err != nil {
+				return fmt.Errorf("without the error's type: %v", err)
+			}
+			return nil
+		})
+		job, err := parent.Enqueue(f.ctx, f.c, 0)
+		require.NoError(f, err)
+		var childWorker sync.WaitGroup
+		childWorker.Go(func() {
+			if assert.Eventually(f, func() bool { return len(f.ended("process")) > 0 }, time.Minute, 10*time.Millisecond) {
+				regenttest.DrainTask(f, f.c, child, regenttest.DrainOptions{})
+			}
+		})
+		require.Equal(f, 1, regenttest.DrainTask(f, f.c, parent, regenttest.DrainOptions{GiveUpAfter: 2 * time.Minute}))
+		childWorker.Wait()
+		_, err = job.Wait(f.ctx)
+		require.NoError(f, err)
+		require.Len(f, f.ended("process"), 2)
+		require.Len(f, f.spans.Ended(), 5, "two sends, two runs of the parent and one of the child")
+		for _, span := range f.spans.Ended() {
+			require.Equal(f, trace.SpanContextFromContext(f.ctx).TraceID(), span.SpanContext().TraceID())
+			require.NotEqual(f, codes.Error, span.Status().Code)
+		}
+	},
 	"spans follow the conventions": func(f *fixture) {
 		f.push(f.c, regent.Item[any]{Partition: "p", ID: "order-17"})
 		handler := f.drain(1)[0]

@@ -57,7 +57,8 @@ func Enqueued[P, R any](jobs *Jobs, task *regent.Task[P, R]) (enqueued []Enqueue
 
 // RunOptions holds the options of [Jobs.RunWith]. The zero value is valid.
 type RunOptions struct {
-	// Scheduled also runs the jobs that are not due yet, in the order of their times.
+	// Scheduled also runs the jobs that are not due yet, in the order of their times. It thereby ends sleeps, and makes
+	// a wait time out once no earlier job is left to end it.
 	Scheduled bool
 	// OnError receives the errors of handlers, which then do not end the test. A failed job is retried at once as its task
 	// allows, and then becomes a dead letter, for which OnFailure runs.
@@ -69,6 +70,9 @@ type RunOptions struct {
 //
 // Jobs run one at a time, by priority and then in order, except that a handler which waits for a job runs it. A postponed
 // job is left for a later call. Limits and Cron do not apply.
+//
+// A job with steps replays from memory. Its children run too, even if their task is not given, and it continues when its wait
+// has ended. The transactions of its steps use the database that they are given, and are recorded after they commit.
 func (j *Jobs) Run(t testing.TB, tasks ...regent.AnyTask) int {
 	t.Helper()
 	return j.RunWith(t, RunOptions{}, tasks...)

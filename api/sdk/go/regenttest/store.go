@@ -32,6 +32,8 @@ type store struct {
 	// predecessors has the running job from which a debounced one took each key. It holds the key too, and must end first.
 	predecessors map[[2]string]*job
 	requests     int
+	// childTasks has the regent.AnyTask of each name that has been spawned.
+	childTasks map[string]any
 }
 
 // A name is the ID or the debounce key by which an enqueue refers to earlier jobs.
@@ -61,24 +63,37 @@ type job struct {
 	// attempts leaves out the calls that were postponed.
 	attempts int32
 	cancel   context.CancelCauseFunc // of its latest call
+	parent   *job
+	*journal
 }
 
 func newStore() *store {
-	return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}, predecessors: map[[2]string]*job{}}
+	return &store{byName: map[name][]*job{}, byKey: map[[2]string]*job{}, predecessors: map[[2]string]*job{}, childTasks: map[string]any{}}
 }
 
 // Connect implements capture.Store.
 func (s *store) Connect(prepare func(any, *slog.Logger) ([]capture.Task, error)) { s.prepare = prepare }
 
-// Enqueue implements capture.Store. As in queen._store_jobs, a job is a duplicate first by its ID and then by its unique key.
+// Enqueue implements capture.Store.
 func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	o := c.Options.(regent.EnqueueOptions)
-	wanted, isTimer := &job{key: [2]string{c.Task, o.UniqueKey}}, o.Delay != 0 || !o.At.IsZero()
+	j, duplicate := s.enqueue(c)
+	return j.status.Reference, duplicate, j.status.State == rest.JobCanceling
+}
+
+func uniqueKey(c capture.Job) [2]string {
 	if c.UniquePayload {
-		wanted.key[1] = fmt.Sprintf("\x00%#v", exactNumbers(parse(c.Payload))) // maps are printed in order
+		return [2]string{c.Task, fmt.Sprintf("\x00%#v", exactNumbers(parse(c.Payload)))} // maps are printed in order
 	}
+	return [2]string{c.Task, c.Options.(regent.EnqueueOptions).UniqueKey}
+}
+
+// enqueue returns the new job, or the earlier one of a duplicate. As in queen._store_jobs, a job is a duplicate first by its ID
+// and then by its unique key.
+func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
+	o := c.Options.(regent.EnqueueOptions)
+	wanted, isTimer := &job{key: uniqueKey(c)}, o.Delay != 0 || !o.At.IsZero()
 	wanted.schedule(c, o)
 	n := name{c.Task, c.Partition, o.ID, c.DebounceKey}
 	first, replaced := s.earlier(n, wanted, isTimer)
@@ -89,7 +104,7 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	if first = cmp.Or(first, s.holder(wanted)); first != nil && first.isRunning() && c.DebounceKey != "" {
 		predecessor = first
 	} else if first != nil {
-		return first.status.Reference, true, first.status.State == rest.JobCanceling
+		return first, true
 	}
 	j := replaced
 	if j == nil {
@@ -101,7 +116,7 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	s.requests++
 	j.key, j.request, s.byKey[wanted.key], s.predecessors[wanted.key] = wanted.key, s.requests, j, predecessor
 	j.schedule(c, o)
-	return j.status.Reference, replaced != nil && isTimer, false
+	return j, replaced != nil && isTimer
 }
 
 // earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces. A job without a
@@ -173,7 +188,7 @@ func exactNumbers(value any) any {
 
 // add appends a job without a payload. The mutex must be held, as for all methods below that do not lock it.
 func (s *store) add(task, partition, id string) *job {
-	j := &job{offset: int64(len(s.jobs))}
+	j := &job{offset: int64(len(s.jobs)), journal: &journal{id: uuid.New(), spawns: map[string]*spawn{}}}
 	j.status = rest.Job{Queue: task, Partition: cmp.Or(partition, "Default"), TransactionID: cmp.Or(id, uuid.NewString())}
 	fields := []string{task, j.status.Partition, j.status.TransactionID, strconv.FormatInt(j.offset, 10)}
 	j.status.Reference = base64.RawURLEncoding.EncodeToString([]byte(strings.Join(fields, "\x1f")))
@@ -241,7 +256,7 @@ func (j *job) advance(now time.Time) {
 	if j.status.State == rest.JobScheduled && !j.due.After(now) {
 		j.status.State, j.status.RunAt = rest.JobPending, nil
 	}
-	if j.isWaiting() && j.attempts == 0 && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt) {
+	if j.isWaiting() && j.attempts == 0 && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt) && !j.hasEntries() {
 		j.end(rest.JobCanceled)
 		j.status.Expired, j.status.LastError, j.status.FinishedAt = new(true), new("the job expired before it started"), j.status.ExpiresAt
 	}
@@ -267,6 +282,18 @@ func (j *job) end(state rest.JobState) {
 		if state != rest.JobCanceled && other.isWaiting() {
 			other.shareEnd(j)
 		}
+	}
+	if state == rest.JobCanceled {
+		j.cancelChildren()
+	}
+}
+
+func (j *job) requestCancel() {
+	if j.isRunning() {
+		j.status.State = rest.JobCanceling
+		j.cancel(regent.ErrJobCanceled)
+	} else if !j.hasEnded() {
+		j.end(rest.JobCanceled)
 	}
 }
 

@@ -36,11 +36,17 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 		if r.Method == http.MethodPost && (reference == "query" || reference == "count" || changedStates[reference] != nil) {
 			return s.answerQuery(reference, r)
 		}
+		if action == "signals" || action == "journal" || action == "children" {
+			return s.find(reference).answerAboutSteps(action, r)
+		}
 		status := s.control(reference, action)
 		if j := s.find(reference); j != nil && r.URL.Query().Has("explain") {
 			status.Details = &rest.JobDetails{Task: j.Task, Postponed: new(j.isPostponed)}
 		}
 		return http.StatusOK, status
+	}
+	if action, found := strings.CutPrefix(path, "journal/"); found {
+		return s.answerJournal(action, r)
 	}
 	if path == "outputs" || path == "progress" {
 		return s.setValue(r)
@@ -59,11 +65,8 @@ func (s *store) control(reference, action string) rest.Job {
 	case j == nil:
 		return rest.Job{Reference: reference, State: rest.JobUnknown}
 	case j.hasEnded():
-	case action == "cancel" && j.isRunning():
-		j.status.State = rest.JobCanceling
-		j.cancel(regent.ErrJobCanceled)
 	case action == "cancel":
-		j.end(rest.JobCanceled)
+		j.requestCancel()
 	case action == "retry" && j.status.State == rest.JobRetrying:
 		j.due, j.status.RunAt = time.Now(), nil
 	}

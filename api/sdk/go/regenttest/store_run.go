@@ -33,10 +33,14 @@ var priorityOrder = map[regent.Priority]int{regent.PriorityHigh: -1, regent.Prio
 type run struct {
 	*store
 	RunOptions
-	tasks     map[string]capture.Task
+	logger    *slog.Logger
 	completed atomic.Int64
 	failure   atomic.Pointer[error] // the first reason to end the test
-	postponed map[*job]bool         // guarded by the store's mutex
+
+	// The store's mutex guards these.
+	tasks       map[string]capture.Task
+	postponed   map[*job]bool
+	suspensions map[*job]int
 }
 
 type runKey struct{}
@@ -45,23 +49,39 @@ func newRun(s *store, o RunOptions, tasks []regent.AnyTask, log io.Writer) (*run
 	if len(tasks) == 0 {
 		return nil, errors.New("pass the tasks whose jobs should run")
 	}
-	r := &run{store: s, RunOptions: o, tasks: map[string]capture.Task{}, postponed: map[*job]bool{}}
+	r := &run{
+		store: s, RunOptions: o, logger: slog.New(slog.NewTextHandler(log, nil)),
+		tasks: map[string]capture.Task{}, postponed: map[*job]bool{}, suspensions: map[*job]int{},
+	}
 	for _, task := range tasks {
-		prepared, err := s.prepare(task, slog.New(slog.NewTextHandler(log, nil)))
-		if err != nil {
+		if err := r.addTask(task); err != nil {
 			return nil, err
-		}
-		for _, p := range prepared {
-			r.tasks[p.Name] = p
 		}
 	}
 	return r, nil
 }
 
+func (r *run) addTask(task any) error {
+	prepared, err := r.prepare(task, r.logger)
+	for _, p := range prepared {
+		r.tasks[p.Name] = p
+	}
+	return err
+}
+
+// addChildTasks adds the tasks that have been spawned, unless the run has one with the same name. The mutex must be held.
+func (r *run) addChildTasks() {
+	for name, task := range r.childTasks {
+		if _, known := r.tasks[name]; !known {
+			_ = r.addTask(task) // it has a handler, and no options of a consumer
+		}
+	}
+}
+
 func (r *run) all(ctx context.Context) error {
 	ctx = context.WithValue(ctx, runKey{}, r)
-	for range maxRounds {
-		jobs := r.nextRound()
+	for rounds := 0; rounds < maxRounds; {
+		jobs, enqueues := r.nextRound(), r.enqueues()
 		if len(jobs) == 0 {
 			return nil
 		}
@@ -70,14 +90,24 @@ func (r *run) all(ctx context.Context) error {
 				return err
 			}
 		}
+		if r.enqueues() > enqueues { // each of many sleeping jobs can take a round
+			rounds++
+		}
 	}
 	return fmt.Errorf("handlers still enqueue jobs after %d rounds", maxRounds)
+}
+
+func (s *store) enqueues() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.requests
 }
 
 // nextRound returns the jobs that are due, or else the later ones that the option Scheduled allows.
 func (r *run) nextRound() (due []*job) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.addChildTasks()
 	var later []*job
 	for _, j := range r.jobs {
 		if r.mayStart(j) && j.due.After(time.Now()) {
@@ -88,7 +118,7 @@ func (r *run) nextRound() (due []*job) {
 	}
 	if len(due) == 0 {
 		slices.SortStableFunc(later, func(a, b *job) int { return a.due.Compare(b.due) })
-		return later
+		return r.skipAhead(later)
 	}
 	slices.SortStableFunc(due, func(a, b *job) int {
 		return cmp.Or(priorityOrder[a.options.Priority]-priorityOrder[b.options.Priority], byPlace(a, b))
@@ -96,9 +126,35 @@ func (r *run) nextRound() (due []*job) {
 	return due
 }
 
+// skipAhead returns those of the later jobs that run next. If there are tasks with steps, that is only the first, and the
+// times of the others are brought forward as much as its own, because a wait that it begins may end before they are due. The
+// mutex must be held.
+func (r *run) skipAhead(later []*job) []*job {
+	if len(later) == 0 || !slices.ContainsFunc(slices.Collect(maps.Values(r.tasks)), func(t capture.Task) bool { return t.Steps }) {
+		return later
+	}
+	skipped := time.Until(later[0].due)
+	for _, j := range later {
+		j.due = j.due.Add(-skipped)
+		if j.status.ExpiresAt != nil {
+			j.status.ExpiresAt = new(j.status.ExpiresAt.Add(-skipped))
+		}
+		if j.awaiting != nil {
+			j.awaiting.Until = new(j.awaiting.Until.Add(-skipped))
+		}
+	}
+	return later[:1]
+}
+
 // mayStart reports whether this run can make an attempt at a job. The mutex must be held.
 func (r *run) mayStart(j *job) bool {
 	if _, known := r.tasks[j.Task]; !known || r.postponed[j] {
+		return false
+	}
+	if j.awaiting != nil && j.isWaiting() && !j.isSuspended() {
+		j.due, j.awaiting = time.Now(), nil
+	}
+	if j.awaiting != nil && j.awaiting.Until == nil {
 		return false
 	}
 	now := time.Now()
@@ -164,7 +220,7 @@ func (r *run) attempt(ctx context.Context, j *job) bool {
 func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, m rest.PoppedMessage, started bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.mayStart(j) {
+	if !r.mayStart(j) || j.awaiting != nil { // only skipAhead ends a wait early
 		return task, m, false
 	}
 	task = r.tasks[j.Task]
@@ -186,7 +242,7 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 	m = rest.PoppedMessage{
 		ID: uuid.New(), TransactionID: j.status.TransactionID, Data: j.Payload, CreatedAt: j.due, Offset: new(j.offset),
 		Partition: j.status.Partition, PartitionID: uuid.New(), ConsumerGroup: queueMode, LeaseID: capture.LeaseID, DeliveryAttempt: int64(j.attempts),
-		LastAttempt: new(j.attempts > *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))),
+		LastAttempt: new(j.attempts > *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))), HasJournal: new(j.hasEntries()),
 	}
 	if j.options.Headers != nil {
 		m.Headers = new(maps.Clone(j.options.Headers))
@@ -199,6 +255,9 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	j.isPostponed = ack != nil && ack.Error == nil
+	if !j.isPostponed {
+		j.awaiting = nil
+	}
 	switch {
 	case ack == nil:
 		j.end(rest.JobCompleted)
@@ -206,6 +265,9 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 		return false
 	case j.status.State == rest.JobCanceling:
 		j.end(rest.JobCanceled)
+		return false
+	case j.awaiting != nil:
+		r.suspend(j)
 		return false
 	case ack.Error == nil:
 		j.attempts--
@@ -220,6 +282,19 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 		r.reportFailure(j)
 	}
 	return true
+}
+
+// suspend postpones a job until its wait ends. The mutex must be held.
+func (r *run) suspend(j *job) {
+	j.attempts--
+	if j.hasNewWait {
+		j.attempts = 0
+	}
+	j.due = *cmp.Or(j.awaiting.Until, new(time.Now().Add(longestPostponement)))
+	j.status.State, j.status.RunAt, j.status.Attempts = rest.JobRetrying, new(j.due), new(j.attempts)
+	if r.suspensions[j]++; r.suspensions[j] > maxRounds {
+		r.fail(fmt.Errorf("a job of task %q still waits after %d waits", j.Task, maxRounds))
+	}
 }
 
 // reportFailure enqueues the job for the failure hook of a dead letter's task, if it has one. The mutex must be held.

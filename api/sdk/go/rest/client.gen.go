@@ -1339,7 +1339,7 @@ type Child struct {
 	Index int32 `json:"index"`
 
 	// Output The output of a completed child, or null if it has returned none.
-	Output interface{} `json:"output,omitempty"`
+	Output json.RawMessage `json:"output,omitempty"`
 
 	// OutputLost The child has completed, but its output could not be stored, or the spawn already had 16 MiB of outputs.
 	OutputLost *bool `json:"outputLost,omitempty"`
@@ -3142,7 +3142,7 @@ type JournalEntry struct {
 	Until *time.Time `json:"until,omitempty"`
 
 	// Value The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
-	Value interface{} `json:"value,omitempty"`
+	Value json.RawMessage `json:"value,omitempty"`
 }
 
 // JournalPage defines model for JournalPage.
@@ -5812,7 +5812,7 @@ type RecordResultRequest struct {
 	PartitionID string `json:"partitionId"`
 
 	// Value Any JSON value of at most 1 MiB; by default null.
-	Value interface{} `json:"value,omitempty"`
+	Value json.RawMessage `json:"value,omitempty"`
 }
 
 // RecordResultResponse defines model for RecordResultResponse.
@@ -6690,7 +6690,7 @@ type SignalRequest struct {
 	Name string `json:"name"`
 
 	// Value Any JSON value of at most 1 MiB; by default null.
-	Value interface{} `json:"value,omitempty"`
+	Value json.RawMessage `json:"value,omitempty"`
 }
 
 // SignalResponse defines model for SignalResponse.

@@ -20,6 +20,8 @@ type Store interface {
 	Connect(prepare func(task any, logger *slog.Logger) ([]Task, error))
 	// Enqueue stores a job that has been checked.
 	Enqueue(Job) (reference string, duplicate, canceling bool)
+	// Spawn stores children of a running job. It returns an error for those that the server would refuse.
+	Spawn(Chunk) error
 	// Await is called before a wait for a job. It returns an error if the wait could never end.
 	Await(ctx context.Context, reference string) error
 }
@@ -32,14 +34,27 @@ type Job struct {
 	UniquePayload bool
 	DebounceKey   string
 	OneRunPer     bool
+	Ordered       bool
 	// Options is a regent.EnqueueOptions that includes what the task and the middleware add.
 	Options any
+}
+
+// Chunk is a part of the children of a spawn.
+type Chunk struct {
+	// Parent is a reference, Name that of the spawn, and Queue that of the children.
+	Parent, Name, Queue string
+	// IsFirst means that the parent's run has sent no children of this spawn before.
+	IsFirst, IsLast bool
+	Jobs            []Job
+	// Task is the children's regent.AnyTask, or nil if it has no handler.
+	Task any
 }
 
 // Task is a task that is ready to run.
 type Task struct {
 	Name       string
 	Definition rest.QueueDefinition
+	Steps      bool
 	// Call makes one attempt. After an error, it also returns the ack that a worker would send.
 	Call func(context.Context, rest.PoppedMessage) (*rest.AckItem, error)
 }

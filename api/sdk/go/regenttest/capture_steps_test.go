@@ -1,0 +1,184 @@
+package regenttest_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/regenttest"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+var (
+	withSteps = regent.TaskOptions[int]{Steps: true}
+	scheduled = regenttest.RunOptions{Scheduled: true}
+)
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func TestCaptureReplaysStepsSignalsAndChildren(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	var keys []string
+	pack := regent.NewTaskWithOutput("pack", regent.TaskOptions[int]{}, func(_ context.Context, m regent.Message[int]) (int, error) { return 2 * m.Value, nil })
+	fulfill := regent.NewTaskWithOutput("fulfill", withSteps, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+		charged, _ := regent.Step(ctx, "charge", func(ctx context.Context) (int, error) {
+			keys = append(keys, regent.StepKey(ctx))
+			return m.Value, nil
+		})
+		regent.Sleep(ctx, "cool-off", time.Hour)
+		approved, _ := regent.WaitForSignal[int](ctx, "approved", 0)
+		children, err := pack.SpawnMany(ctx, "pack", []int{charged, approved, approved})
+		if err != nil {
+			return nil, err
+		}
+		return children.Results(ctx, time.Minute)
+	})
+	job := must(fulfill.EnqueueWith(ctx, c, 1, regent.EnqueueOptions{Priority: regent.PriorityHigh, Expires: time.Minute}))
+	require.Zero(t, jobs.Run(t, fulfill))
+	require.WithinDuration(t, time.Now().Add(time.Hour), must(job.Status(ctx)).RunAt, time.Minute)
+	require.Zero(t, jobs.RunWith(t, scheduled, fulfill), "a wait without a timeout does not end")
+	require.False(t, must(regent.WithinSQL(c, (*sql.Tx)(nil)).SendSignal(ctx, job.Reference(), "approved", 5)))
+	require.True(t, must(job.SendSignal(ctx, "approved", 6)))
+	require.Equal(t, 4, jobs.RunWith(t, scheduled, fulfill), "the children run before the timeout")
+	require.Equal(t, []int{2, 10, 10}, must(job.Wait(ctx)))
+	require.Len(t, keys, 1)
+	require.ErrorContains(t, errorOf(job.SendSignal(ctx, "other", nil)), "409")
+	require.Equal(t, regent.PriorityHigh, regenttest.Enqueued(jobs, pack)[0].Options.Priority)
+	var course []string
+	for _, e := range must(job.Journal(ctx)) {
+		course = append(course, e.Kind+" "+e.State)
+	}
+	require.Equal(t, []string{"step completed", "sleep completed", "signal_wait completed", "signal completed", "spawn completed", "child_wait completed"}, course)
+
+	other := must(fulfill.Enqueue(ctx, c, 1))
+	must(other.SendSignal(ctx, "approved", 0))
+	fake := regent.NewTaskWithOutput("pack", regent.TaskOptions[int]{}, func(context.Context, regent.Message[int]) (int, error) { return 7, nil })
+	jobs.RunWith(t, scheduled, fulfill, fake)
+	require.Equal(t, []int{7, 7, 7}, must(other.Wait(ctx)), "a task that is given replaces that of the children")
+	require.NotEqual(t, keys[0], keys[1])
+}
+
+func TestCaptureEndsWaitsInTheOrderOfTheirTimes(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	child := regent.NewTask("child", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
+		return errors.Join(regent.Sleep(ctx, "first", time.Hour), regent.Sleep(ctx, "second", time.Hour))
+	})
+	parent := regent.NewTaskWithOutput("parent", withSteps, func(ctx context.Context, m regent.Message[int]) (bool, error) {
+		err := must(child.SpawnMany(ctx, "parts", make([]int, 600))).Wait(ctx, time.Duration(m.Value)*time.Minute)
+		return errors.Is(err, regent.ErrChildTimeout), nil
+	})
+	hasty, patient := must(parent.Enqueue(ctx, c, 90)), must(parent.Enqueue(ctx, c, 150))
+	require.Equal(t, 1202, jobs.RunWith(t, scheduled, parent))
+	require.Equal(t, []bool{true, false}, []bool{must(hasty.Wait(ctx)), must(patient.Wait(ctx))})
+
+	endless := regent.NewTask("endless", withSteps, func(ctx context.Context, _ regent.Message[int]) (err error) {
+		for i := 0; err == nil; i++ {
+			err = regent.Sleep(ctx, fmt.Sprint(i), time.Hour)
+		}
+		return err
+	})
+	must(endless.Enqueue(ctx, c, 0))
+	require.Contains(t, failure(t, func(t testing.TB) { jobs.RunWith(t, scheduled, endless) }), "still waits")
+}
+
+func TestCaptureRetriesRedrivesAndCancelsJobsWithSteps(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	isBroken, readings := true, 0
+	child := regent.NewTaskWithOutput("child", withSteps, func(ctx context.Context, m regent.Message[int]) (int, error) {
+		if m.Value == 2 && isBroken {
+			return 0, regent.ErrDead
+		} else if m.Value > 2 {
+			return regent.WaitForSignal[int](ctx, "never", 0)
+		}
+		return m.Value, nil
+	})
+	parent := regent.NewTaskWithOutput("parent", withSteps, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+		children, err := child.SpawnFrom(ctx, "parts", func(add func(int, regent.EnqueueOptions) error) error {
+			readings++
+			add(1, regent.EnqueueOptions{})
+			regent.Sleep(ctx, "polite", time.Hour)
+			return add(m.Value, regent.EnqueueOptions{})
+		})
+		if err != nil {
+			return nil, err
+		}
+		return children.Results(ctx, 0)
+	})
+	var failures []error
+	o := regenttest.RunOptions{Scheduled: true, OnError: func(err error) { failures = append(failures, err) }}
+	job := must(parent.Enqueue(ctx, c, 2))
+	jobs.RunWith(t, o, parent)
+	require.Len(t, failures, 2, "neither is retried")
+	failed, _ := errors.AsType[*regent.ChildFailedError](failures[1])
+	require.Equal(t, &regent.ChildFailedError{Name: "parts", Completed: 1, Failed: 1}, failed)
+	isBroken = false
+	must(c.Jobs(regent.JobFilter{States: []rest.JobState{rest.JobDeadLetter}}).Redrive(ctx))
+	jobs.Run(t, parent)
+	require.Equal(t, []int{1, 2}, must(job.Wait(ctx)))
+	require.Equal(t, 2, readings)
+
+	job = must(parent.Enqueue(ctx, c, 3))
+	jobs.RunWith(t, scheduled, parent)
+	must(job.Cancel(ctx))
+	require.Equal(t, &rest.ChildCounts{Task: "child", Total: 2, Completed: 1, Failed: 1}, spawnOf(must(job.Journal(ctx))).Children)
+}
+
+func spawnOf(entries []rest.JournalEntry) (spawn rest.JournalEntry) {
+	for _, e := range entries {
+		if e.Kind == "spawn" {
+			spawn = e
+		}
+	}
+	return spawn
+}
+
+func TestCaptureRefusesWhatTheServerRefusesOfSteps(t *testing.T) {
+	t.Parallel()
+	key := func(int) string { return "k" }
+	for _, c := range []struct {
+		options regent.TaskOptions[int]
+		want    string
+	}{
+		{regent.TaskOptions[int]{Steps: true, OneRunPer: key}, "cannot wait"},
+		{regent.TaskOptions[int]{Steps: true, OrderBy: key}, "could never run"},
+		{regent.TaskOptions[int]{Steps: true, Unique: true}, "could never run"},
+		{regent.TaskOptions[int]{}, "need a task with the option Steps"},
+	} {
+		client, jobs := regenttest.Capture(t)
+		var task *regent.Task[int, regent.NoOutput]
+		task = regent.NewTask("task", c.options, func(ctx context.Context, _ regent.Message[int]) error {
+			regent.Sleep(ctx, "nap", time.Hour)
+			task.Spawn(ctx, "itself", 0)
+			return nil
+		})
+		must(task.Enqueue(t.Context(), client, 0))
+		require.Contains(t, failure(t, func(t testing.TB) { jobs.RunWith(t, scheduled, task) }), c.want)
+	}
+}
+
+// Under capture, a step that waits for a job runs its handler, with its own context and in its own goroutine.
+func TestCaptureKeepsAnAwaitedJobApartFromTheStepThatRunsIt(t *testing.T) {
+	t.Parallel()
+	c, jobs := regenttest.Capture(t)
+	inner := regent.NewTaskWithOutput("inner", withSteps, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		return regent.Step(ctx, "same name", func(context.Context) (int, error) { return 7, nil })
+	})
+	outer := regent.NewTaskWithOutput("outer", withSteps, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		return regent.Step(ctx, "same name", func(ctx context.Context) (int, error) { return must(inner.Enqueue(ctx, c, 0)).Wait(ctx) })
+	})
+	job := must(outer.Enqueue(t.Context(), c, 0))
+	require.Equal(t, 2, jobs.Run(t, outer, inner))
+	require.Equal(t, 7, must(job.Wait(t.Context())))
+}

@@ -1,0 +1,133 @@
+package regenttest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/internal/capture"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// spawn has the children of one spawn, including the earlier jobs that stand for its duplicates.
+type spawn struct {
+	task     string
+	children []*job
+	// stored counts the children with each ID or payload, and seen those that the parent's latest attempt has sent.
+	stored, seen map[item]int
+}
+
+type item struct{ id, payload string }
+
+// Spawn implements capture.Store.
+func (s *store) Spawn(chunk capture.Chunk) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	parent := s.find(chunk.Parent)
+	if parent.spawns[chunk.Name] == nil {
+		if err := parent.journal.add(&rest.JournalEntry{Kind: "spawn", Name: chunk.Name, State: "started"}); err != nil {
+			return err
+		}
+		parent.spawns[chunk.Name] = &spawn{task: chunk.Queue, stored: map[item]int{}}
+	}
+	sp := parent.spawns[chunk.Name]
+	if chunk.IsFirst {
+		sp.seen = map[item]int{}
+	}
+	if chunk.Task != nil {
+		s.childTasks[chunk.Queue] = chunk.Task
+	}
+	for _, c := range chunk.Jobs {
+		key := item{id: c.Options.(regent.EnqueueOptions).ID}
+		if key.id == "" {
+			key.payload = string(c.Payload)
+		}
+		if sp.seen[key]++; sp.seen[key] <= sp.stored[key] {
+			continue
+		}
+		child, err := s.enqueueChild(parent, c)
+		if err != nil {
+			return fmt.Errorf("spawn %q: %w", chunk.Name, err)
+		}
+		sp.children = append(sp.children, child)
+		sp.stored[key]++
+	}
+	if chunk.IsLast {
+		e := parent.entry("spawn", chunk.Name, 0)
+		e.State, e.EndedAt = "completed", new(time.Now())
+	}
+	return nil
+}
+
+var errAncestorKey = errors.New("a child has the task and key of an unfinished ancestor, so it could never run")
+
+func (s *store) enqueueChild(parent *job, c capture.Job) (*job, error) {
+	o := c.Options.(regent.EnqueueOptions)
+	if c.Partition == "" && o.ID == "" {
+		o.Priority = cmp.Or(o.Priority, parent.options.Priority)
+	}
+	headers := regent.Headers{"regent-parent": parent.status.Reference}
+	maps.Copy(headers, o.Headers)
+	o.Headers = headers
+	c.Options = o
+	for a := parent; a != nil; a = a.parent {
+		if !a.hasEnded() && a.Task == c.Task && (c.Ordered && a.Partition == c.Partition || a.holds(uniqueKey(c))) {
+			return nil, errAncestorKey
+		}
+	}
+	child, duplicate := s.enqueue(c)
+	if !duplicate {
+		child.parent = parent
+	}
+	return child, nil
+}
+
+// cancelChildren cancels the unfinished children of a job, except for duplicates.
+func (j *job) cancelChildren() {
+	for _, sp := range j.spawns {
+		for _, child := range sp.children {
+			if child.parent == j {
+				child.requestCancel()
+			}
+		}
+	}
+}
+
+func (sp *spawn) counts() rest.ChildCounts {
+	n := rest.ChildCounts{Task: sp.task, Total: int64(len(sp.children))}
+	for _, child := range sp.children {
+		switch {
+		case !child.hasEnded():
+			n.Unfinished++
+		case child.status.State == rest.JobCompleted:
+			n.Completed++
+		default:
+			n.Failed++
+		}
+	}
+	return n
+}
+
+func (sp *spawn) outcomes() []rest.Child {
+	outcomes, size := make([]rest.Child, len(sp.children)), 0
+	for i, child := range sp.children {
+		o := rest.Child{Index: int32(i), Reference: child.status.Reference, State: string(child.state())}
+		switch {
+		case !child.hasEnded():
+			o.State = string(regent.JobUnfinished)
+		case child.status.State != rest.JobCompleted:
+			o.Error = child.status.LastError
+		case child.status.OutputError != nil:
+			o.OutputLost, o.Error = new(true), child.status.OutputError
+		case size+len(child.status.Output) > maxJournalBytes:
+			o.OutputLost, o.Error = new(true), new("the spawn already has 16 MiB of outputs")
+		default:
+			o.Output, size = child.status.Output, size+len(child.status.Output)
+		}
+		outcomes[i] = o
+	}
+	return outcomes
+}

@@ -1,0 +1,209 @@
+package regenttest
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	// The server's limits for a journal.
+	maxEntries, maxEntryBytes, maxJournalBytes = 10_000, 1 << 20, 16 << 20
+	// longestPostponement is that of a wait without a timeout.
+	longestPostponement = 365 * 24 * time.Hour
+)
+
+// journal is what a job with steps has recorded. It follows the stored functions in 099_journal.
+type journal struct {
+	id      uuid.UUID
+	entries []*rest.JournalEntry
+	size    int
+	spawns  map[string]*spawn
+	// awaiting is the wait that has postponed the job, until its next attempt.
+	awaiting *rest.JournalEntry
+	// hasNewWait means that the current attempt has begun that wait.
+	hasNewWait bool
+}
+
+// journalRequest has the members of the requests of all routes under /journal, and of a signal.
+type journalRequest struct {
+	Offset     int64
+	Kind, Name string
+	Number     int32
+	Value      json.RawMessage
+	Error      *string
+	TimeoutMs  *int64
+}
+
+func (j *journal) entry(kind, name string, number int32) *rest.JournalEntry {
+	for _, e := range j.entries {
+		if e.Kind == kind && e.Name == name && e.Number == number {
+			return e
+		}
+	}
+	return nil
+}
+
+// hasEntries leaves out signals, which any job can receive.
+func (j *journal) hasEntries() bool {
+	return slices.ContainsFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Kind != "signal" })
+}
+
+// add returns an error if the entry exceeds a limit.
+func (j *journal) add(e *rest.JournalEntry) error {
+	switch {
+	case len(e.Value) > maxEntryBytes:
+		return fmt.Errorf("the value of %s %q is larger than 1 MiB", e.Kind, e.Name)
+	case len(j.entries) == maxEntries:
+		return fmt.Errorf("the job's journal already has %d entries", maxEntries)
+	case j.size+len(e.Value) > maxJournalBytes:
+		return fmt.Errorf("the job's journal would be larger than 16 MiB with %s %q", e.Kind, e.Name)
+	}
+	e.CreatedAt = time.Now()
+	j.entries, j.size = append(j.entries, e), j.size+len(e.Value)
+	return nil
+}
+
+// answerJournal serves the routes open, record, await and reopen. The mutex must be held.
+func (s *store) answerJournal(action string, r *http.Request) (status int, body any) {
+	var request journalRequest
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		return refusal(http.StatusBadRequest, "QN400", err.Error())
+	}
+	j := s.at(request.Offset)
+	if j == nil || !j.isRunning() {
+		return refusal(http.StatusConflict, "QN409", "the job is not running")
+	}
+	switch action {
+	case "open":
+		ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
+			return e.Kind == "signal" || e.State == "waiting" || e.State == "started"
+		})
+		return http.StatusOK, map[string]any{"journalId": j.id, "entries": ended}
+	case "record":
+		return j.recordStep(request)
+	case "await":
+		return j.await(request)
+	default:
+		failed := j.entry(request.Kind, request.Name, request.Number)
+		j.entries = slices.DeleteFunc(j.entries, func(e *rest.JournalEntry) bool { return e == failed })
+		return http.StatusOK, nil
+	}
+}
+
+func (j *job) recordStep(request journalRequest) (status int, body any) {
+	e := &rest.JournalEntry{Kind: "step", Name: request.Name, State: "completed", Value: request.Value, Error: request.Error}
+	if e.Error != nil {
+		e.State = "failed"
+	}
+	if err := j.journal.add(e); err != nil {
+		return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())
+	}
+	return http.StatusOK, nil
+}
+
+func (j *job) await(request journalRequest) (status int, body any) {
+	if j.OneRunPer {
+		return refusal(http.StatusBadRequest, "QN400", "a job of a task with OneRunPer cannot wait, because a newer job would replace it")
+	}
+	e := j.entry(request.Kind, request.Name, request.Number)
+	isNew := e == nil
+	if isNew {
+		e = &rest.JournalEntry{Kind: request.Kind, Name: request.Name, Number: request.Number, State: "waiting"}
+		if request.TimeoutMs != nil {
+			e.Until = new(time.Now().Add(time.Duration(*request.TimeoutMs) * time.Millisecond))
+		}
+		if err := j.journal.add(e); err != nil {
+			return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())
+		}
+	}
+	if e.State, e.Value = j.outcomeOf(e); e.State != "waiting" {
+		e.EndedAt = new(time.Now())
+		return http.StatusOK, map[string]any{"entry": e}
+	}
+	j.awaiting, j.hasNewWait = e, isNew
+	delay := longestPostponement
+	if e.Until != nil {
+		delay = min(delay, time.Until(*e.Until))
+	}
+	return http.StatusOK, map[string]any{"entry": e, "postponeMs": delay.Milliseconds()}
+}
+
+// outcomeOf returns the state and value that a wait has now.
+func (j *journal) outcomeOf(wait *rest.JournalEntry) (state string, value json.RawMessage) {
+	switch wait.Kind {
+	case "signal_wait":
+		if signal := j.entry("signal", wait.Name, 0); signal != nil {
+			return "completed", signal.Value
+		}
+	case "child_wait":
+		if n := j.spawns[wait.Name].counts(); n.Unfinished == 0 {
+			return "completed", fmt.Appendf(nil, `{"completed":%d,"failed":%d}`, n.Completed, n.Failed)
+		}
+	}
+	switch {
+	case wait.Until == nil || wait.Until.After(time.Now()):
+		return "waiting", nil
+	case wait.Kind == "sleep":
+		return "completed", nil
+	}
+	return "timed_out", nil
+}
+
+// isSuspended reports whether the job is postponed by a wait that has not ended.
+func (j *job) isSuspended() bool {
+	if j.awaiting == nil || !j.due.After(time.Now()) {
+		return false
+	}
+	state, _ := j.outcomeOf(j.awaiting)
+	return state == "waiting"
+}
+
+func (j *journal) listEntries() []rest.JournalEntry {
+	entries := make([]rest.JournalEntry, len(j.entries))
+	for i, e := range j.entries {
+		entries[i] = *e
+		if e.Kind == "spawn" {
+			entries[i].Children = new(j.spawns[e.Name].counts())
+		}
+	}
+	return entries
+}
+
+// answerAboutSteps serves the routes signals, journal and children of a job, which may be nil. The mutex must be held.
+func (j *job) answerAboutSteps(action string, r *http.Request) (status int, body any) {
+	switch {
+	case j == nil || j.wasTimer && j.hasEnded(): // a canceled timer leaves no stored job
+		return refusal(http.StatusNotFound, "QN404", "the job is unknown")
+	case action == "signals":
+		return j.signal(r)
+	case action == "journal":
+		return http.StatusOK, rest.JournalPage{Entries: j.listEntries()}
+	case j.spawns[r.URL.Query().Get("name")] == nil:
+		return refusal(http.StatusNotFound, "QN404", "the job has no spawn with this name")
+	}
+	return http.StatusOK, rest.ChildPage{Children: j.spawns[r.URL.Query().Get("name")].outcomes()}
+}
+
+func (j *job) signal(r *http.Request) (status int, body any) {
+	var request journalRequest
+	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+		return refusal(http.StatusBadRequest, "QN400", err.Error())
+	}
+	if j.entry("signal", request.Name, 0) != nil {
+		return http.StatusOK, rest.SignalResponse{Duplicate: true}
+	}
+	if state := j.state(); state == rest.JobCompleted || state == rest.JobCanceled {
+		return refusal(http.StatusConflict, "QN409", fmt.Sprintf("the job is %s, so it takes no new signal", state))
+	}
+	if err := j.journal.add(&rest.JournalEntry{Kind: "signal", Name: request.Name, State: "completed", Value: request.Value}); err != nil {
+		return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())
+	}
+	return http.StatusOK, rest.SignalResponse{}
+}

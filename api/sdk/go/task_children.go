@@ -1,0 +1,168 @@
+package regent
+
+import (
+	"context"
+	"fmt"
+	"iter"
+	"net/http"
+	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+// JobUnfinished is the state of a [ChildOutcome] whose job has not ended.
+const JobUnfinished rest.JobState = "unfinished"
+
+// Children is the jobs of one spawn, whose outputs have the type R. It is valid only in the call of the handler that has
+// received it.
+type Children[R any] struct {
+	run  *jobRun
+	name string
+}
+
+// Child is the job of [Task.Spawn].
+type Child[R any] struct{ Children[R] }
+
+// ChildOutcome is what has become of a child.
+type ChildOutcome[R any] struct {
+	// Reference is for [Task.Job].
+	Reference string
+	// State is unfinished, completed, dead_letter, canceled, or unknown if the child was deleted before it ended.
+	State rest.JobState
+	// Output is nil if there is none.
+	Output *R
+	// OutputLost means that the child has completed, but that its output could not be stored or is no R. A spawn keeps 16 MiB
+	// of outputs.
+	OutputLost bool
+	// Error is the beginning of the last error of a child that has failed, or the reason why its output is lost.
+	Error string
+}
+
+// ChildFailedError is the error of a wait for children that have not all completed, or of which an output is lost. A
+// handler that returns or wraps it makes a dead letter at once.
+type ChildFailedError struct {
+	// Name is that of the spawn.
+	Name string
+	// Failed counts dead letters, and children that were canceled, have expired or have been deleted.
+	Completed, Failed int
+
+	lostOutput string
+}
+
+// Error names the spawn, and has the counts or tells which output is lost.
+func (e *ChildFailedError) Error() string {
+	if e.lostOutput != "" {
+		return fmt.Sprintf("spawn %q: %s", e.Name, e.lostOutput)
+	}
+	return fmt.Sprintf("spawn %q: %d of %d children have failed", e.Name, e.Failed, e.Completed+e.Failed)
+}
+
+// Wait returns when every child has ended, with a [*ChildFailedError] unless all have completed. Until then it returns
+// [ErrSuspended], as [Sleep] does.
+//
+// After timeout it returns [ErrChildTimeout]; the children continue, and it can be called again. A timeout of 0 means none,
+// and a negative one has already passed.
+func (c *Children[R]) Wait(ctx context.Context, timeout time.Duration) error {
+	_, err := c.wait(ctx, timeout)
+	return err
+}
+
+func (c *Children[R]) wait(ctx context.Context, timeout time.Duration) (completed int, _ error) {
+	r, err := requireRun(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if r != c.run {
+		return 0, r.stop(misuse("the children of spawn %q belong to another call of a handler", c.name))
+	}
+	err = r.wait(ctx, kindChildWait, c.name, optional(timeout), func(entry rest.JournalEntry) error {
+		if entry.State == "timed_out" {
+			return fmt.Errorf("%w: %q", ErrChildTimeout, c.name)
+		}
+		counts, err := decodeRecorded[struct{ Completed, Failed int }](entry.Value)
+		if counts.Failed > 0 {
+			return &ChildFailedError{Name: c.name, Completed: counts.Completed, Failed: counts.Failed}
+		}
+		completed = counts.Completed
+		return err
+	})
+	return completed, err
+}
+
+// Results is [Children.Wait], and also returns the outputs in the order in which the children were enqueued. An output that
+// is lost causes a [*ChildFailedError].
+func (c *Children[R]) Results(ctx context.Context, timeout time.Duration) ([]R, error) {
+	completed, err := c.wait(ctx, timeout)
+	if err != nil {
+		return nil, err
+	}
+	outputs := make([]R, 0, completed)
+	for child, err := range c.Outcomes(ctx) {
+		if err != nil {
+			return nil, err
+		}
+		if child.OutputLost {
+			reason := fmt.Sprintf("the output of child %d is lost: %s", len(outputs), child.Error)
+			return nil, &ChildFailedError{Name: c.name, Completed: completed, lostOutput: reason}
+		}
+		outputs = append(outputs, orZero(child.Output))
+	}
+	return outputs, nil
+}
+
+// Result is [Children.Results] for the one child.
+func (c *Child[R]) Result(ctx context.Context, timeout time.Duration) (output R, _ error) {
+	outputs, err := c.Results(ctx, timeout)
+	if len(outputs) == 0 {
+		return output, err
+	}
+	return outputs[0], nil
+}
+
+// Outcomes yields each child as it is now, in the order in which they were enqueued, without waiting. An error ends the
+// sequence. The outcomes are not recorded, so read them inside a step if they can change before a replay.
+func (c *Children[R]) Outcomes(ctx context.Context) iter.Seq2[ChildOutcome[R], error] {
+	return func(yield func(ChildOutcome[R], error) bool) {
+		for after := (*string)(nil); ; {
+			page, err := c.page(ctx, after)
+			if err != nil {
+				yield(ChildOutcome[R]{}, err)
+				return
+			}
+			for _, child := range page.Children {
+				if !yield(outcomeOf[R](child), nil) {
+					return
+				}
+			}
+			if after = page.Next; after == nil {
+				return
+			}
+		}
+	}
+}
+
+func (c *Children[R]) page(ctx context.Context, after *string) (page rest.ChildPage, _ error) {
+	if err := ctx.Err(); err != nil {
+		return page, err
+	}
+	client := c.run.worker.client
+	err := c.run.request(ctx, func(ctx context.Context) (err error) {
+		page, err = call[rest.ChildPage](ctx, client, transient, func(ctx context.Context) (*http.Response, error) {
+			return client.ListChildren(ctx, c.run.reference, &rest.ListChildrenParams{Name: c.name, After: after})
+		})
+		return err
+	})
+	return page, err
+}
+
+func outcomeOf[R any](child rest.Child) ChildOutcome[R] {
+	outcome := ChildOutcome[R]{Reference: child.Reference, State: rest.JobState(child.State), OutputLost: orZero(child.OutputLost), Error: orZero(child.Error)}
+	if _, none := any(outcome.Output).(*NoOutput); none {
+		return outcome
+	}
+	var err error
+	if outcome.Output, err = decodeRecorded[*R](child.Output); err != nil {
+		outcome.OutputLost, outcome.Error = true, "the output "+err.Error()
+	}
+	return outcome
+}

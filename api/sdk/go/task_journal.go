@@ -1,0 +1,141 @@
+package regent
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const (
+	kindStep, kindSleep, kindSignalWait, kindSpawn, kindChildWait = "step", "sleep", "signal_wait", "spawn", "child_wait"
+
+	maxNameLength = 255
+	// lateRequestTime is how long a request to the journal may continue after the handler's context is done.
+	lateRequestTime = 5 * time.Second
+)
+
+// entryKey identifies an entry of a job's journal.
+type entryKey struct {
+	kind, name string
+	number     int32
+}
+
+func (k entryKey) isWait() bool { return k.kind != kindStep && k.kind != kindSpawn }
+
+func (k entryKey) members() map[string]any {
+	return map[string]any{"kind": k.kind, "name": k.name, "number": k.number}
+}
+
+func (k entryKey) String() string {
+	switch k.kind {
+	case kindSignalWait:
+		return fmt.Sprintf("the wait for signal %.255q", k.name)
+	case kindChildWait:
+		return fmt.Sprintf("the wait for children %.255q", k.name)
+	}
+	return fmt.Sprintf("%s %.255q", k.kind, k.name)
+}
+
+func checkName(name string) error {
+	switch length := utf8.RuneCountInString(name); {
+	case length == 0 || length > maxNameLength:
+		return fmt.Errorf("the name must have from 1 to %d characters, not %d", maxNameLength, length)
+	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
+		return errors.New("the name must be UTF-8 without control characters")
+	}
+	return nil
+}
+
+// journalResponse has the members of the responses of all routes under /journal.
+type journalResponse struct {
+	JournalID  uuid.UUID
+	Entries    []rest.JournalEntry
+	Earlier    *rest.JournalEntry
+	Entry      rest.JournalEntry
+	PostponeMs int64
+	Canceled   bool
+}
+
+// send makes a request for the run's lease, with further members. An error stops the run.
+func (r *jobRun) send(ctx context.Context, route bodyRoute, members map[string]any) (response journalResponse, err error) {
+	m := r.message()
+	members["partitionId"], members["offset"], members["leaseId"], members["consumerGroup"] = m.PartitionID, m.Offset, m.LeaseID, optional(m.ConsumerGroup)
+	err = r.request(ctx, func(ctx context.Context) (err error) {
+		response, err = post[journalResponse](ctx, r.worker.client, transient, route, members)
+		return err
+	})
+	if response.Canceled {
+		r.noteCanceled()
+	}
+	return response, err
+}
+
+// request calls do, and stops the run if it fails. It takes only the values of ctx, because an errgroup that cancels its
+// context must not keep a step that has succeeded from being recorded.
+func (r *jobRun) request(ctx context.Context, do func(context.Context) error) error {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(r.requests, cancel)()
+	switch err := do(ctx); {
+	case err == nil:
+		return nil
+	case lacksRoute(err):
+		return r.stop(errNoJournals)
+	case hasStatus(err, http.StatusConflict):
+		return r.stop(fmt.Errorf("%w: %w", ErrLeaseLost, err))
+	case hasStatus(err, http.StatusBadRequest) && !isProxyRefusal(err), hasStatus(err, http.StatusRequestEntityTooLarge):
+		return r.stop(misuse("%w", err))
+	default:
+		return r.stop(fmt.Errorf("a request to the job's journal has failed: %w", err))
+	}
+}
+
+func (r *jobRun) openJournal() error {
+	response, err := r.send(r.ctx, r.worker.client.OpenJournalWithBody, map[string]any{})
+	r.journalID, r.entries = response.JournalID, make(map[entryKey]rest.JournalEntry, len(response.Entries))
+	for _, e := range response.Entries {
+		r.entries[entryKey{e.Kind, e.Name, e.Number}] = e
+	}
+	return err
+}
+
+// decodeRecorded decodes a value of the journal, of which a missing one is null. Like undecodableError, its error does not
+// quote the value.
+func decodeRecorded[T any](text json.RawMessage) (value T, err error) {
+	if len(text) == 0 {
+		return value, nil
+	}
+	if err := json.Unmarshal(text, &value); err != nil {
+		return *new(T), errors.New("cannot be decoded: " + describeMismatch(err))
+	}
+	return value, nil
+}
+
+// Journal returns the steps, waits, signals and spawns of a job of a task with Steps, in the order of their creation.
+func (j *Job[R]) Journal(ctx context.Context) (entries []rest.JournalEntry, _ error) {
+	if j.client == nil {
+		return nil, errNoClient
+	}
+	for params := new(rest.GetJournalParams); ; {
+		page, err := call[rest.JournalPage](ctx, j.client, transient, func(ctx context.Context) (*http.Response, error) {
+			return j.client.GetJournal(ctx, j.reference, params)
+		})
+		if err != nil {
+			return nil, explainMissingJournals(err)
+		}
+		entries = append(entries, page.Entries...)
+		if params.After = page.Next; page.Next == nil {
+			return entries, nil
+		}
+	}
+}

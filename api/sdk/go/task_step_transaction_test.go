@@ -1,0 +1,174 @@
+package regent_test
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+	_ "github.com/jackc/pgx/v5/stdlib"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+const insertEffect = `INSERT INTO effects VALUES ($1, $2)`
+
+func (f stepFixture) effects(t *testing.T) string {
+	return f.query(t, `SELECT coalesce(string_agg(name, ' ' ORDER BY name), '') FROM effects WHERE test = $1`, t.Name())
+}
+
+func (f stepFixture) openSQL(t *testing.T) *sql.DB {
+	db := must(sql.Open("pgx", f.DSN))
+	t.Cleanup(func() { require.NoError(t, db.Close()) })
+	return db
+}
+
+// Each step fails once and panics once after its write, and the job fails once after both.
+func (f stepFixture) stepTransactions(t *testing.T) {
+	db := f.openSQL(t)
+	followUp, followUps := recordCalls(t.Name()+" follow-up", orderOptions{})
+	fault := func(attempt int) error {
+		if attempt == 2 {
+			panic("in a transaction")
+		}
+		return map[int]error{1: errDeclined}[attempt]
+	}
+	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+		a, err := regent.StepPgx(ctx, "pgx", f.Pool, func(ctx context.Context, tx pgx.Tx) (int, error) {
+			must(tx.Exec(ctx, insertEffect, t.Name(), "pgx"))
+			must(followUp.Enqueue(ctx, regent.WithinPgx(nil, tx), order{Number: m.Attempt}))
+			return m.Attempt, fault(m.Attempt)
+		})
+		if err != nil {
+			return nil, err
+		}
+		b, err := regent.StepSQL(ctx, "sql", db, func(ctx context.Context, tx *sql.Tx) (int, error) {
+			must(tx.ExecContext(ctx, insertEffect, t.Name(), "sql"))
+			return m.Attempt, fault(m.Attempt - 2)
+		})
+		if m.Attempt == 5 {
+			err = errDeclined
+		}
+		return []int{a, b, m.Attempt}, err
+	})
+	require.Equal(t, []int{3, 5, 6}, must(wait(t, start(t, f.c, task, followUp))))
+	require.Equal(t, "pgx sql", f.effects(t))
+	require.EventuallyWithT(t, func(t *assert.CollectT) { require.Equal(t, []int{3}, followUps()) }, time.Minute, 20*time.Millisecond)
+	require.Zero(t, db.Stats().InUse)
+
+	require.Equal(t, 7, must(regent.StepSQL(t.Context(), "direct", db, func(ctx context.Context, tx *sql.Tx) (int, error) {
+		return 7, errorOf(tx.ExecContext(ctx, insertEffect, t.Name(), "direct"))
+	})))
+	require.Equal(t, "direct pgx sql", f.effects(t), "outside a job, a step commits")
+}
+
+// forgetfulPool reports an error for each commit, although it has succeeded.
+type forgetfulPool struct{ *pgxpool.Pool }
+
+type forgetfulTx struct{ pgx.Tx }
+
+func (p forgetfulPool) Begin(ctx context.Context) (pgx.Tx, error) {
+	tx, err := p.Pool.Begin(ctx)
+	return forgetfulTx{tx}, err
+}
+
+func (tx forgetfulTx) Commit(ctx context.Context) error {
+	return fmt.Errorf("the connection was lost (%v)", tx.Tx.Commit(ctx))
+}
+
+func (f stepFixture) lostCommit(t *testing.T) {
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		return regent.StepPgx(ctx, "pay", forgetfulPool{f.Pool}, func(ctx context.Context, tx pgx.Tx) (int, error) {
+			return 7, errorOf(tx.Exec(ctx, insertEffect, t.Name(), "paid"))
+		})
+	})
+	require.Equal(t, 7, must(wait(t, start(t, f.c, task))))
+	require.Equal(t, "paid", f.effects(t))
+}
+
+// While each step runs, an entry for it commits, as that of a frozen worker would.
+func (f stepFixture) earlierRecord(t *testing.T) {
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[int]) ([]string, error) {
+		overtake := func(name string) error {
+			return errorOf(f.Pool.Exec(ctx, `SELECT queen.record_result_v1($1, $2, $3, $4, '"earlier"')`, m.PartitionID, m.Offset, m.LeaseID, name))
+		}
+		plain := must(regent.Step(ctx, "plain", func(context.Context) (string, error) { return "later", overtake("plain") }))
+		paid, err := regent.StepSQL(ctx, "pay", f.openSQL(t), func(ctx context.Context, tx *sql.Tx) (string, error) {
+			must(tx.ExecContext(ctx, insertEffect, t.Name(), "paid twice"))
+			return "later", overtake("pay")
+		})
+		return []string{plain, paid}, err
+	})
+	require.Equal(t, []string{"earlier", "earlier"}, must(wait(t, start(t, f.c, task))))
+	require.Empty(t, f.effects(t))
+}
+
+func (f stepFixture) misusedTransactions(t *testing.T) {
+	db := f.openSQL(t)
+	var calls atomic.Int32
+	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (any, error) {
+		calls.Add(1)
+		if m.Value == 0 {
+			regent.StepSQL(ctx, "a", db, func(_ context.Context, tx *sql.Tx) (any, error) { return nil, tx.Commit() })
+			return nil, nil
+		}
+		regent.StepPgx(ctx, "a", f.Pool, func(ctx context.Context, tx pgx.Tx) (any, error) {
+			if m.Value == 1 {
+				return nil, tx.Commit(ctx)
+			}
+			must(tx.Exec(ctx, insertEffect, t.Name(), "written"))
+			return []any{make(chan int), strings.Repeat("x", 1<<20)}[m.Value-2], nil
+		})
+		return nil, nil
+	})
+	startWorker(t, f.c, quiet, task)
+	const ended = `step "a" must not commit or roll back its transaction`
+	for i, want := range []string{ended, ended, "cannot be encoded", "QN413"} {
+		requireFailure(t, must(task.Enqueue(t.Context(), f.c, i)), rest.JobDeadLetter, want)
+	}
+	require.EqualValues(t, 4, calls.Load())
+	require.Empty(t, f.effects(t))
+}
+
+func (f stepFixture) encryptedSteps(t *testing.T) {
+	child := regent.NewTaskWithOutput(t.Name()+" child", regent.TaskOptions[string]{}, func(_ context.Context, m regent.Message[string]) (string, error) {
+		return m.Value + " output", nil
+	})
+	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) ([]string, error) {
+		var ran trail
+		value, _ := ran.step(ctx, "a", nil)
+		hidden, _ := regent.Step(ctx, "b", func(context.Context) (string, error) { return "secret result", nil })
+		regent.StepPgx(ctx, "c", f.Pool, func(ctx context.Context, tx pgx.Tx) (any, error) {
+			return []any{nil, "secret"}[m.Value], errorOf(tx.Exec(ctx, insertEffect, t.Name(), fmt.Sprint(m.Value)))
+		})
+		signal, _ := regent.WaitForSignal[string](ctx, "go", 0)
+		c, err := child.Spawn(ctx, "child", "secret")
+		if err != nil {
+			return nil, err
+		}
+		output, err := c.Result(ctx, 0)
+		return []string{value, hidden, signal, output}, err
+	})
+	must(must(child.EnqueueWith(t.Context(), f.c, "", regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
+	must(must(task.EnqueueWith(t.Context(), f.c, 0, regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
+	for _, queue := range []string{task.Name(), child.Name()} {
+		must(regent.NewQueue(f.c, queue).Configure(t.Context(), rest.ConfigureOptions{EncryptionEnabled: new(true)}))
+	}
+	job := start(t, f.c, task, child)
+	awaitEntry(t, job, "go")
+	must(job.SendSignal(t.Context(), "go", "secret signal"))
+	require.Equal(t, []string{"a", "secret result", "secret signal", "secret output"}, must(wait(t, job)))
+	require.NotContains(t, f.query(t, `SELECT queen.get_journal_v1($1)::text`, job.Reference()), "secret")
+	require.NotContains(t, f.query(t, `SELECT queen.list_children_v1($1, 'child')::text`, job.Reference()), "secret")
+
+	requireFailure(t, must(task.Enqueue(t.Context(), f.c, 1)), rest.JobDeadLetter, "QN400")
+	require.Equal(t, "0", f.effects(t))
+}
