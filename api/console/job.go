@@ -40,6 +40,7 @@ func jobPage(r *request) (ui.Heading, []panel) {
 	return ui.Heading{Title: ui.DisplayName(cmp.Or(orZero(j.Details).Task, "Job")), Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}}}, []panel{
 		{id: "error", load: show(jobError), live: true},
 		{id: "details", load: show(jobDetails), live: true},
+		{id: journalPanel, title: "Journal", load: show(jobJournal)},
 		{id: "payload", title: "Payload", load: show(jobPayload)},
 		{id: "progress", title: "Progress", load: show(jobProgress), live: true},
 		{id: "output", title: "Output", load: show(jobOutput), live: true},
@@ -59,6 +60,8 @@ func jobBadge(j wire.Job, postponed bool) ui.Node {
 }
 
 func isRunning(j wire.Job) bool { return j.State == "running" || j.State == "canceling" }
+
+func isUnfinished(j wire.Job) bool { return j.Waits() || isRunning(j) }
 
 // hasFailed reports whether the last error of a job is the reason for its state.
 func hasFailed(j wire.Job, postponed bool) bool {
@@ -104,7 +107,11 @@ func jobTimeline(j wire.Job) ui.Node {
 	add("Enqueued", details.CreatedAt, ui.Accent)
 	add(fmt.Sprint("Attempt ", orZero(j.Attempts), " started"), j.StartedAt, ui.Accent)
 	add("Failed", details.FailedAt, ui.Danger)
-	add(nextRunLabel(j, details.Postponed), j.RunAt, ui.Accent)
+	if isSuspended(j) { // a wait without a timeout postpones the job by a time that means nothing to the user
+		add(waitEndLabel(*details.Awaiting), details.Awaiting.Until, ui.Accent)
+	} else {
+		add(nextRunLabel(j, details.Postponed), j.RunAt, ui.Accent)
+	}
 	if j.StartedAt == nil {
 		add("Must start by", j.ExpiresAt, ui.Accent)
 	}
@@ -122,10 +129,10 @@ func jobWorker(j wire.Job) ui.Node {
 }
 
 func jobButtons(r *request, j wire.Job, address url.Values) ui.Node {
-	unfinished := j.State == "scheduled" || j.State == "pending" || j.State == "running" || j.State == "retrying"
-	return ui.Inline(ui.If(j.State == "retrying" && j.RunAt != nil, r.button(ui.Neutral, "Retry now", "retry-job", address)),
+	return ui.Inline(signalButton(r, j),
+		ui.If(j.State == "retrying" && j.RunAt != nil && !isSuspended(j), r.button(ui.Neutral, "Retry now", "retry-job", address)),
 		ui.If(j.DeadLetterID != nil, r.button(ui.Neutral, "Redrive", "replay", params("id", orZero(j.DeadLetterID), "queue", j.Queue))),
-		ui.If(unfinished, r.button(ui.Danger, "Cancel job", "cancel-job", address)))
+		ui.If(isUnfinished(j) && j.State != "canceling", r.button(ui.Danger, "Cancel job", "cancel-job", address)))
 }
 
 func jobDetails(r *request, j wire.Job) (ui.Node, error) {
@@ -139,10 +146,11 @@ func jobDetails(r *request, j wire.Job) (ui.Node, error) {
 	state := ui.Inline(jobBadge(j, orZero(j.Details).Postponed), ui.Text(attemptText(j)))
 	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
 		ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
+		ui.Labeled("Waits for", awaited(j)), ui.Labeled("Parent", parentLink(j)),
 		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(j.Partition), ui.Name(j.Partition))),
 		ui.Labeled("Group", ui.Unless(group == "" || ofTask && isInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupName(group))))),
 		ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))), ui.Labeled("Duration", jobDuration(j)),
-	)), err
+	), ui.If(orZero(j.Details).HasJournal, ui.Reveal(journalPanel))), err
 }
 
 // ownerFact links to a task, or to a queue that is not that of a task.

@@ -34,13 +34,16 @@ function reload(panel) {
   panel.dispatchEvent(new Event('refresh'));
 }
 
-/** Reloads the live panels, except where text or rows are selected, and those that an outage interrupted. */
+/** Reloads the live panels, except where text or rows are selected, those that an outage interrupted, and those that another reveals. */
 function refresh() {
   if (paused() || document.hidden || dialog()?.open) return;
   const selection = getSelection();
   for (const panel of document.querySelectorAll('.body[data-live], .body:has([data-live]), [data-unavailable] > .body')) {
     const selected = selection?.type === 'Range' && selection.containsNode(panel, true);
     if (!selected && !panel.querySelector('input:checked')) reload(panel);
+  }
+  for (const marker of document.querySelectorAll('[data-reveal]')) {
+    document.querySelectorAll(`#${marker.getAttribute('data-reveal')} > .body:has([data-absent])`).forEach(reload);
   }
 }
 

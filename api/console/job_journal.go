@@ -1,0 +1,119 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+const journalPanel = "journal"
+
+var entryKinds = map[string]string{"step": "Step", "sleep": "Sleep", "signal": "Signal", "signal_wait": "Wait for signal",
+	"spawn": "Spawn", "child_wait": "Wait for children"}
+
+// jobJournal shows one page of a job's steps, waits, signals and children.
+func jobJournal(r *request, j wire.Job) (ui.Node, error) {
+	if !orZero(j.Details).HasJournal {
+		return ui.Absent(), nil
+	}
+	page, err := get[wire.JournalPage](r, apiPath("jobs/%s/journal", j.Reference), r.listQuery())
+	if err != nil {
+		return nil, err
+	}
+	canChange, note := j.State != "completed" && j.State != "canceled", ""
+	entries := make([]ui.Entry, len(page.Entries))
+	for i, e := range page.Entries {
+		entries[i] = journalEntry(j, e)
+		if e.Children != nil {
+			entries[i].Summary = ui.Join(ui.Muted(ui.Plural(e.Children.Total, "job")+" of"), taskLink(e.Children.Task), entries[i].Summary)
+			canChange = canChange || e.Children.Unfinished > 0
+			if entries[i].Body, err = spawnProgress(r, j, e.Name, *e.Children); err != nil {
+				return nil, err
+			}
+		}
+		if len(e.Value) > excerptBytes {
+			note = "Long values are shortened. The command regent job journal -o json prints them in full."
+		}
+	}
+	return ui.Join(ui.Journal(entries), r.pager(note, page.Next), ui.If(canChange, ui.KeepLive())), nil
+}
+
+func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
+	entry := ui.Entry{Key: fmt.Sprint(e.Kind, " ", e.Number, " ", e.Name), Kind: cmp.Or(entryKinds[e.Kind], e.Kind), Name: e.Name, At: e.CreatedAt, Tone: ui.Accent}
+	switch {
+	case e.State == "failed":
+		entry.Tone, entry.Summary, entry.Body = ui.Danger, ui.Badge(ui.Danger, "Failed"), failureExcerpt(orZero(e.Error))
+	case e.State == "timed_out":
+		entry.Tone, entry.Summary = ui.Warning, ui.Join(ui.Badge(ui.Warning, "Timed out"), waitDuration(e))
+	case e.State != "completed" && !isUnfinished(j):
+		entry.Tone, entry.Open, entry.Summary = ui.Neutral, true, ui.Badge(ui.Neutral, "Interrupted")
+	case e.State == "started":
+		entry.Open, entry.Summary = true, ui.Badge(ui.Accent, "Enqueueing")
+	case e.State == "waiting":
+		entry.Open, entry.Summary = true, ui.Join(ui.Badge(ui.Accent, "Waiting"), ui.Muted(waitLimit(e)))
+	case e.Kind == "child_wait":
+		var ended struct{ Failed int64 }
+		_ = json.Unmarshal(e.Value, &ended) // without counts, the entry shows only its duration
+		entry.Summary = ui.Join(ui.If(ended.Failed > 0, ui.Badge(ui.Danger, ui.FormatNumber(float64(ended.Failed))+" failed")), waitDuration(e))
+	case e.Kind == "sleep" || e.Kind == "signal_wait": // the entry of the signal has the value
+		entry.Summary = waitDuration(e)
+	default:
+		entry.Body = valueExcerpt(e.Value)
+	}
+	return entry
+}
+
+func waitDuration(e wire.JournalEntry) ui.Node {
+	if e.EndedAt == nil {
+		return nil
+	}
+	return ui.Muted("waited " + ui.FormatSeconds(e.EndedAt.Sub(e.CreatedAt).Seconds()))
+}
+
+func waitLimit(e wire.JournalEntry) string {
+	if e.Until == nil {
+		return "without a timeout"
+	}
+	return "until " + ui.UTC(*e.Until)
+}
+
+// valueExcerpt returns nil for null, which is the value of a function that returns nothing.
+func valueExcerpt(value json.RawMessage) ui.Node {
+	return ui.Unless(len(value) == 0 || string(value) == "null", ui.Excerpt(wire.Clip(string(value), excerptBytes)))
+}
+
+func failureExcerpt(text string) ui.Node { return ui.Colored(ui.Danger, wire.Clip(text, 2*excerptBytes)) }
+
+// awaited names what a job waits for, or returns nil.
+func awaited(j wire.Job) ui.Node {
+	wait := orZero(j.Details).Awaiting
+	if wait == nil {
+		return nil
+	}
+	name := ui.Name(wait.Name)
+	if wait.Kind == "child_wait" {
+		name = ui.Link(childrenURL(j, wait.Name), name)
+	}
+	kinds := map[string]string{"sleep": "The end of sleep", "signal_wait": "Signal", "child_wait": "The children of spawn"}
+	return ui.Join(ui.Text(cmp.Or(kinds[wait.Kind], wait.Kind)+" "), name)
+}
+
+// isSuspended reports whether only a wait of its function keeps a job from running.
+func isSuspended(j wire.Job) bool {
+	return orZero(j.Details).Awaiting != nil && orZero(j.Details).Postponed && j.RunAt != nil
+}
+
+func waitEndLabel(wait wire.JobAwaiting) string {
+	if wait.Kind == "sleep" {
+		return "Sleep ends"
+	}
+	return "Wait times out"
+}
+
+func parentLink(j wire.Job) ui.Node {
+	parent := orZero(j.Details).Parent
+	return ui.Unless(parent == "", ui.Link(link("job", "reference", parent), ui.Text("Show parent job")))
+}
