@@ -74,6 +74,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 	s := newSite(t)
 	s.populate(markup)
 	s.populateTask(markup)
+	s.populateJournal(markup)
 	s.sql(`SELECT queen.configure_queue_v1($1, '{"retryBackoffMs": 3600000}')`, markup)
 	s.consume(markup, markup, "failed", markup)
 	before, everything := s.contents(), s.crawl("first"+markup)
@@ -116,6 +117,7 @@ func TestNamesThatLookLikePaths(t *testing.T) {
 			s := newSite(t)
 			s.populate(name)
 			s.populateTask(name)
+			s.populateJournal(name)
 			require.Subset(t, slices.Collect(maps.Keys(s.crawl(name))), console.ViewNames())
 		})
 	}
@@ -126,6 +128,7 @@ func TestTenantSeesOnlyItsOwn(t *testing.T) {
 	s := newSite(t)
 	s.populate("private")
 	s.populateTask("private")
+	s.populateJournal("private")
 	byKey := s.as("admin", id)
 	byProxy := s.server(func(cfg *api.Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true }).with("X-Queen-Tenant", id)
 	byKey.push(object{"queue": "mine", "payload": 1})

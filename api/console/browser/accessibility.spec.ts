@@ -1,7 +1,7 @@
 // Checks every page and dialog with axe-core. With SCREENSHOTS set to a directory, also saves a picture of each.
 import { expect, type Page } from '@playwright/test';
 import axe from 'axe-core';
-import { abandonedGroup, failedPayments, jobsInEveryState, keyAndTimer, streamState, stuckGroup } from './data.js';
+import { abandonedGroup, awaitApproval, failedPayments, jobsInEveryState, keyAndTimer, startOrder, streamState, stuckGroup } from './data.js';
 import { button, link, loaded, long, screenshot, test } from './fixtures.js';
 
 const tags = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
@@ -40,6 +40,8 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
   { name: 'jobs', url: 'jobs', dialogs: ['Cancel all'] },
   { name: 'job', url: 'jobs?queue=emails&state=pending', follow: [/mail-/], dialogs: ['Cancel job'] },
   { name: 'failed-job', url: 'jobs?queue=emails&state=retrying', follow: [/mail-/] },
+  { name: 'job-with-steps', url: 'jobs?queue=fulfill', follow: [/order-4711/], dialogs: ['Send signal'] },
+  { name: 'children', url: 'jobs?queue=fulfill', follow: [/order-4711/, 'Show children'] },
   { name: 'tasks', url: 'tasks' },
   { name: 'task', url: 'task?queue=emails' },
   { name: 'workers', url: 'workers' },
@@ -80,6 +82,7 @@ test('every page opens, and pages and dialogs are accessible', { tag: '@short' }
   await check(page, 'empty');
   await Promise.all([stuckGroup(server), failedPayments(server, 10), abandonedGroup(server), keyAndTimer(server), jobsInEveryState(server)]);
   await streamState(server);
+  await awaitApproval(server, await startOrder(server));
   await server.refreshCounts();
   for (const { name, url, follow, dialogs } of pages) {
     const response = await page.goto(url);

@@ -86,3 +86,22 @@ export async function jobsInEveryState(server: Server): Promise<void> {
   await server.api('resources/queues/default/definition', {});
   await server.api('jobs', { queue: 'default', jobs: [{ payload: { task: 'shop.invoices.tasks.render_invoice', kwargs: { order: 4711 } } }] });
 }
+
+/** Enqueues and leases job order-4711 of task fulfill. */
+export async function startOrder(server: Server): Promise<Message> {
+  await server.api('resources/queues/fulfill/definition', {});
+  await server.api('jobs', { queue: 'fulfill', jobs: [{ transactionId: 'order-4711', payload: { order: 4711 } }] });
+  return (await server.pop('fulfill', workers, 'leaseSeconds=3600'))[0];
+}
+
+/** The job records a step, spawns five children of which three complete and one fails, and waits for the signal approved. */
+export async function awaitApproval(server: Server, { transactionId, partitionId, offset, leaseId }: Message): Promise<void> {
+  const lease = { partitionId, offset, leaseId };
+  await server.api('journal/record', { ...lease, name: 'reserve', value: { product: '<b>kettle', stock: 'x'.repeat(500) } });
+  await server.api('resources/queues/parcels/definition', {});
+  const jobs = items(5, (i) => ({ payload: { parcel: i, error: 'the parcel is damaged' } }));
+  await server.api('journal/spawn', { ...lease, name: 'pack', queue: 'parcels', position: 0, last: true, jobs });
+  for (const status of ['completed', 'completed', 'dlq', 'completed']) await server.ack(workers, await server.pop('parcels', workers, 'batch=1'), status);
+  await server.api('journal/await', { ...lease, kind: 'signal_wait', name: 'approved', timeoutMs: 86_400_000 });
+  await server.api('ack', { transactionId, partitionId, leaseId, status: 'unstarted', retryAfterMs: 86_400_000 });
+}

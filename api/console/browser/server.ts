@@ -17,6 +17,7 @@ export interface Item {
 export interface Message {
   transactionId: string;
   partitionId: string;
+  offset: number;
   leaseId: string;
   data: { error?: string };
   headers?: Record<string, string>;

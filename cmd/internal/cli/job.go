@@ -15,8 +15,8 @@ import (
 )
 
 func newJobCmd() *cobra.Command {
-	return parentCmd("job", "Enqueue and list jobs, and show, cancel, retry or redrive one or many",
-		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(),
+	return parentCmd("job", "Enqueue, list, show and signal jobs, and cancel, retry or redrive one or many",
+		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(), newJobJournalCmd(), newJobChildrenCmd(), newJobSignalCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
 			Long: `Status finds a job by its id, as a worker's log or regent job list shows it, or by
@@ -24,7 +24,8 @@ the reference that its push or timer returned. If several have the id, give --qu
 --partition and --id.
 
 Without --group, it reports the group that is furthest behind. Of a job
-that waits, it says why. It exits with 4 if the state is unknown.`,
+that waits, it says why, and of a child job it names the parent. It exits with 4
+if the state is unknown.`,
 			Example: `  regent job status --queue orders --partition customer-17 --id order-4711`,
 		}),
 		jobCmd(client.JobCancel, &cobra.Command{
@@ -47,9 +48,7 @@ has it. It exits with 4 if the job is unknown or had already finished.
 func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 	cmd.Use, cmd.Args = string(action)+" [ID | REFERENCE]", cobra.MaximumNArgs(1)
 	fl := cmd.Flags()
-	queue := fl.String("queue", "", "queue of the job, instead of REFERENCE")
-	partition := fl.String("partition", "Default", "partition that its push named")
-	id := fl.String("id", "", "its transactionId, or the id of a Django task's result")
+	selector := newJobSelector(cmd, jobAccess(action != client.JobStatus))
 	group := fl.String("group", "", "consumer group, or __QUEUE_MODE__ (default: all)")
 	bulk := jobBulk{action: action}
 	if action != client.JobStatus {
@@ -60,27 +59,19 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		if single && bulk.isRequested() {
 			return errors.New("filters, --all, --dry-run and --yes apply to many jobs, so they exclude REFERENCE and --id")
 		} else if !single && action != client.JobStatus && (bulk.isRequested() || fl.Changed("queue")) {
-			bulk.Queue, bulk.ConsumerGroup = *queue, *group
+			bulk.Queue, bulk.ConsumerGroup = selector.queue, *group
 			if fl.Changed("partition") {
-				bulk.Partition = *partition
+				bulk.Partition = selector.partition
 			}
 			return bulk.run(cmd, c, format)
 		}
-		reference := cmp.Or(args...)
-		switch named := fl.Changed("queue") || fl.Changed("partition") || fl.Changed("id"); {
-		case reference == "" && fl.Changed("queue") && *id != "":
-			reference = wire.Reference(*queue, *partition, *id, 0)
-		case referenceFields(reference) == nil && (reference == "") != (*id == "") && !fl.Changed("partition"):
-			var err error
-			if reference, err = locateJob(cmd.Context(), c, action, cmp.Or(reference, *id), *queue); err != nil {
-				return err
-			}
-		case reference == "" || named:
-			return errors.New("give either REFERENCE or ID, or --queue and --id")
+		reference, err := selector.reference(cmd.Context(), c, cmp.Or(args...))
+		if err != nil {
+			return err
 		}
 		job, err := c.Job(cmd.Context(), action, reference, *group)
-		if inner := wire.DjangoTransactionID(*queue, *id); err == nil && job.State == "unknown" && inner != "" {
-			job, err = c.Job(cmd.Context(), action, wire.Reference(*queue, *partition, inner, 0), *group)
+		if other := selector.djangoReference(); err == nil && job.State == "unknown" && other != "" {
+			job, err = c.Job(cmd.Context(), action, other, *group)
 		}
 		if err != nil {
 			return fmt.Errorf("job %s: %w", action, err)
@@ -107,6 +98,15 @@ func withoutEffect(action client.JobAction, state string) error {
 	return nil
 }
 
+func awaitedText(wait wire.JobAwaiting) string {
+	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "child_wait": "the children of spawn"}
+	text := fmt.Sprintf("%s %q", cmp.Or(kinds[wait.Kind], wait.Kind), wait.Name)
+	if wait.Until != nil {
+		text += " until " + wait.Until.UTC().Format(time.RFC3339)
+	}
+	return text
+}
+
 func jobTable(job wire.Job) term.Table {
 	var table term.Table
 	row := func(name, value string) {
@@ -122,6 +122,10 @@ func jobTable(job wire.Job) term.Table {
 	} else if job.Limited {
 		row("limited", "its partition is at a limit")
 	}
+	if details.Awaiting != nil {
+		row("waits for", awaitedText(*details.Awaiting))
+	}
+	row("parent", details.Parent)
 	if details.Task != job.Queue {
 		row("task", details.Task)
 	}
@@ -137,7 +141,9 @@ func jobTable(job wire.Job) term.Table {
 			row(name, at.Format(time.RFC3339))
 		}
 	}
-	timeRow("run at", job.RunAt)
+	if details.Awaiting == nil || !details.Postponed { // a wait without a timeout postpones the job by a time that means nothing to the user
+		timeRow("run at", job.RunAt)
+	}
 	timeRow("must start by", job.ExpiresAt)
 	timeRow("started at", job.StartedAt)
 	timeRow("finished at", job.FinishedAt)

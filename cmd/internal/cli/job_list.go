@@ -116,17 +116,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 			term.Progress(cmd.Context(), "searching; %s found so far", term.Count(int64(len(all.Jobs)), "job"))
 		}
 		printNotes(cmd, all.Notes)
-		items := make([]any, len(all.Jobs))
-		for i, job := range all.Jobs {
-			items[i] = job
-		}
-		if err := format.PrintList(cmd, all, items, func() term.Table { return jobListTable(all.Jobs) }); err != nil {
-			return err
-		}
-		if all.Next != "" {
-			fmt.Fprintln(cmd.ErrOrStderr(), "there may be more; continue with --after", all.Next)
-		}
-		return nil
+		return printPage(cmd, format, all, all.Jobs, all.Next, jobListTable)
 	})
 }
 

@@ -31,16 +31,16 @@ func TestLocateJobSearchesToTheEnd(t *testing.T) {
 	t.Parallel()
 	a, b := wire.Reference("q", "a", "x", wire.AtOffset(1)), wire.Reference("q", "b", "x", wire.AtOffset(1))
 	for _, c := range []struct {
-		action client.JobAction
+		access jobAccess
 		pages  [][]string
 		want   string
 	}{
-		{client.JobStatus, [][]string{nil, nil, {a}}, a},
-		{client.JobCancel, [][]string{{a}, {a}, nil}, a},
-		{client.JobCancel, [][]string{{a}, nil, {b}}, "several jobs"},
-		{client.JobStatus, [][]string{nil, nil}, "no job has this id"},
+		{readsJob, [][]string{nil, nil, {a}}, a},
+		{changesJob, [][]string{{a}, {a}, nil}, a},
+		{changesJob, [][]string{{a}, nil, {b}}, "several jobs"},
+		{readsJob, [][]string{nil, nil}, "no job has this id"},
 	} {
-		got, err := locateJob(t.Context(), pagedSearch{pages: c.pages}, c.action, "x", "")
+		got, err := locateJob(t.Context(), pagedSearch{pages: c.pages}, c.access, "x", "")
 		if err != nil {
 			got = err.Error()
 		}

@@ -27,6 +27,7 @@ type Client interface {
 	ScheduleClient
 	ControlClient
 	JobClient
+	JournalClient
 	WorkerClient
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)

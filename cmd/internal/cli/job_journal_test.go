@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"maps"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+)
+
+type object = map[string]any
+
+// post calls a route of the shared server, as a worker does.
+func (s session) post(route string, parts ...object) {
+	s.t.Helper()
+	request := object{}
+	for _, part := range parts {
+		maps.Copy(request, part)
+	}
+	body, err := json.Marshal(request)
+	require.NoError(s.t, err)
+	response, err := http.Post(clitest.Shared(s.t).URL+"/api/v1/"+route, "application/json", bytes.NewReader(body))
+	require.NoError(s.t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	require.NoError(s.t, err)
+	require.Less(s.t, response.StatusCode, 300, "%s: %s", route, text)
+}
+
+// startWithSteps enqueues and leases a job of a new task, with the session's name as its id. It returns the job's
+// reference, the popped message, and the members that identify its lease.
+func (s session) startWithSteps() (reference, message string, lease object) {
+	s.post("resources/queues/" + s.name + "/definition")
+	reference = s.reference(s.run(0, "job enqueue Q --id Q -o table"))
+	message = s.run(0, "pop Q --lease 1h -o ndjson")
+	var popped object
+	require.NoError(s.t, json.Unmarshal([]byte(message), &popped))
+	return reference, message, object{"partitionId": popped["partitionId"], "offset": 0, "leaseId": popped["leaseId"]}
+}
+
+func TestJobJournalAndChildren(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		parent, _, lease := s.startWithSteps()
+		require.JSONEq(t, `{"entries": []}`, s.run(0, "job journal Q -o json"))
+		long := strings.Repeat("x", 500)
+		s.post("journal/record", lease, object{"name": "render", "value": long})
+		s.post("journal/record", lease, object{"name": "charge\u202e", "error": "declined\x1b[2J\nagain"})
+		s.post("resources/queues/" + s.name + "-pack/definition")
+		s.post("journal/spawn", lease, object{"name": "pack", "queue": s.name + "-pack", "position": 0, "last": true,
+			"jobs": []object{{"payload": 1}, {"payload": 2}, {"payload": 3}}})
+		s.pipe(0, s.run(0, "pop Q-pack --batch 1 -o ndjson"), "ack -")
+		s.pipe(0, s.run(0, "pop Q-pack --batch 1 -o ndjson"), "ack - --status dlq --error damaged")
+		require.Eventually(t, func() bool {
+			return strings.Contains(s.run(0, "job journal -o table", parent), "3 jobs of "+s.name+"-pack: 1 completed, 1 failed, 1 unfinished")
+		}, time.Minute, 200*time.Millisecond)
+
+		table := s.run(0, "job journal --queue Q --id Q -o table")
+		require.Regexp(t, `^TIME .*\n\S+ +step +render +completed +"x+…\n\S+ +step +charge\\u202e +failed +declined\\u001b\[2J again\n\S+ +spawn +pack .*\n\z`, table)
+		first := s.run(0, "job journal Q --limit 1 -o ndjson")
+		require.Contains(t, first, long)
+		require.NotContains(t, first, "charge")
+		rest := s.run(0, "job journal Q -o table --after", regexp.MustCompile(`--after (\S+)`).FindStringSubmatch(first)[1])
+		require.Regexp(t, `^TIME .*\n.* charge.*\n.* pack .*\n\z`, rest)
+
+		require.Regexp(t, `^INDEX .*\n0 .*\n1 .*\n2 .*\n\z`, s.run(0, "job children Q pack -o table"))
+		require.Regexp(t, `^INDEX .*\n0 .*\n1 .*\n.*continue with --after`, s.run(0, "job children Q pack --limit 2 -o table"))
+		failed := regexp.MustCompile(`^INDEX .*\n\d +dead_letter +damaged +(\S+)\n\z`).FindStringSubmatch(s.run(0, "job children --queue Q --id Q pack --failed -o table"))
+		require.NotNil(t, failed)
+		named := regexp.MustCompile(`parent: +(\S+)`).FindStringSubmatch(s.run(0, "job status -o table", failed[1]))
+		require.NotNil(t, named)
+		require.Equal(t, table, s.run(0, "job journal -o table", named[1]))
+
+		require.Contains(t, s.run(4, "job children Q missing"), "missing")
+		require.Contains(t, s.run(1, "job children Q"), "NAME")
+		require.Contains(t, s.run(1, "job journal Q --limit 0"), "--limit")
+		require.Contains(t, s.run(1, "job journal Q --after nonsense"), "after")
+		s.run(4, "job journal --queue Q --id missing")
+	})
+}
+
+func TestJobSignal(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		reference, message, lease := s.startWithSteps()
+		s.post("journal/await", lease, object{"kind": "signal_wait", "name": "approved", "until": "2100-01-02T03:04:05Z"})
+		s.pipe(0, message, "ack - --status unstarted --retry-after 1h")
+		require.Regexp(t, `waits for: +signal "approved" until 2100-01-02T03:04:05Z\n`, s.run(0, "job status Q -o table"))
+
+		require.Contains(t, s.run(1, "job signal Q approved yes"), "VALUE is not JSON")
+		require.Contains(t, s.run(1, "job signal Q"), "NAME")
+		require.Contains(t, s.run(1, "job signal Q", ""), "name")
+		s.run(4, "job signal --queue Q --id missing approved")
+
+		const value = `{"by":"<ada>","limit":9007199254740993}`
+		require.JSONEq(t, `{"duplicate": false}`, s.run(0, "job signal -o json", reference, "approved", value))
+		require.Contains(t, s.run(0, "job signal --queue Q --id Q approved 2 -o table"), "duplicate")
+		require.Contains(t, s.run(0, "job journal Q -o ndjson"), `"value":`+value)
+
+		s.pipe(0, s.run(0, "pop Q --wait 1m -o ndjson"), "ack -")
+		require.Contains(t, s.run(1, "job signal Q late"), "completed")
+	})
+}
