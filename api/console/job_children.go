@@ -59,7 +59,7 @@ func childResult(child wire.Child) ui.Node {
 	case child.Error != nil:
 		return failureExcerpt(*child.Error)
 	}
-	return valueExcerpt(child.Output)
+	return valueExcerpt(child.Output, child.Encrypted)
 }
 
 func childrenPage(r *request) (ui.Heading, []panel) {

@@ -61,7 +61,7 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 	case e.Kind == "sleep" || e.Kind == "signal_wait": // the entry of the signal has the value
 		entry.Summary = waitDuration(e)
 	default:
-		entry.Body = valueExcerpt(e.Value)
+		entry.Body = valueExcerpt(e.Value, e.Encrypted)
 	}
 	return entry
 }
@@ -81,8 +81,8 @@ func waitLimit(e wire.JournalEntry) string {
 }
 
 // valueExcerpt returns nil for null, which is the value of a function that returns nothing.
-func valueExcerpt(value json.RawMessage) ui.Node {
-	return ui.Unless(len(value) == 0 || string(value) == "null", ui.Excerpt(wire.Clip(string(value), excerptBytes)))
+func valueExcerpt(value json.RawMessage, encrypted bool) ui.Node {
+	return ui.Unless(len(value) == 0 || string(value) == "null", payloadExcerpt(value, encrypted, ""))
 }
 
 func failureExcerpt(text string) ui.Node { return ui.Colored(ui.Danger, wire.Clip(text, 2*excerptBytes)) }

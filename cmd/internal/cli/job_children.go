@@ -20,7 +20,7 @@ func newJobChildrenCmd() *cobra.Command {
 its output or error. "regent job journal" shows the names of a job's spawns. It
 exits with 4 if the job or the spawn is unknown.
 
-With --dsn, encrypted outputs are shown as stored.`,
+With --dsn, outputs stay encrypted, because only a server has the key.`,
 		Example: `  regent job children order-4711 pack --failed`,
 		Args:    cobra.RangeArgs(1, 2),
 	}
@@ -55,6 +55,8 @@ func childrenTable(children []wire.Child) term.Table {
 		result := cmp.Or(client.Deref(child.Error), string(child.Output))
 		if child.OutputLost {
 			result = "output lost: " + client.Deref(child.Error)
+		} else if child.Encrypted {
+			result = "(encrypted)"
 		}
 		table.Rows = append(table.Rows, []string{fmt.Sprint(child.Index), child.State, textCell(result, valueWidth), child.Reference})
 	}

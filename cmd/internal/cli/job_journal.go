@@ -23,7 +23,7 @@ func newJobJournalCmd() *cobra.Command {
 values, and the other formats have them in full. It exits with 4 if the job is
 unknown.
 
-With --dsn, encrypted values are shown as stored.`,
+With --dsn, values stay encrypted, because only a server has the key.`,
 		Example: `  regent job journal order-4711`,
 		Args:    cobra.MaximumNArgs(1),
 	}
@@ -64,6 +64,8 @@ func entryDetails(e wire.JournalEntry) string {
 		return "until " + e.Until.UTC().Format(time.RFC3339)
 	case e.EndedAt != nil && (e.Kind == "sleep" || e.Kind == "signal_wait" || e.State == "timed_out"):
 		return "waited " + e.EndedAt.Sub(e.CreatedAt).Round(time.Second).String()
+	case e.Encrypted:
+		return "(encrypted)"
 	}
 	return textCell(string(e.Value), valueWidth)
 }

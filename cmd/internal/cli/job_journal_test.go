@@ -92,7 +92,7 @@ func TestJobSignal(t *testing.T) {
 		t := s.t
 		reference, message, lease := s.startWithSteps()
 		s.post("journal/await", lease, object{"kind": "signal_wait", "name": "approved", "until": "2100-01-02T03:04:05Z"})
-		s.pipe(0, message, "ack - --status unstarted --retry-after 1h")
+		s.pipe(0, message, "ack - --status retry --retry-after 1h")
 		require.Regexp(t, `waits for: +signal "approved" until 2100-01-02T03:04:05Z\n`, s.run(0, "job status Q -o table"))
 
 		require.Contains(t, s.run(1, "job signal Q approved yes"), "VALUE is not JSON")
