@@ -74,7 +74,7 @@ var (
 // how safely something is done. It warns about the rest.
 func checkEmptyFlags(cmd *cobra.Command) (err error) {
 	path := strings.TrimPrefix(cmd.CommandPath(), "regent ")
-	destructive := cmd.Flags().Lookup("dry-run") != nil || path == "job cancel" || path == "job retry"
+	destructive := cmd.Flags().Lookup("dry-run") != nil || path == "job cancel" || path == "job retry" || path == "job signal"
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch _, isOption := f.Value.(optionValue); {
 		case f.Value.Type() != "string" || f.Value.String() != "" || slices.Contains(emptyIsMeant, f.Name):

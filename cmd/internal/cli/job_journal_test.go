@@ -97,7 +97,9 @@ func TestJobSignal(t *testing.T) {
 
 		require.Contains(t, s.run(1, "job signal Q approved yes"), "VALUE is not JSON")
 		require.Contains(t, s.run(1, "job signal Q"), "NAME")
-		require.Contains(t, s.run(1, "job signal Q", ""), "name")
+		require.Contains(t, s.run(1, "job signal Q", ""), "NAME is empty")
+		require.Contains(t, s.run(1, "job signal --queue Q --id Q approved", ""), "VALUE is empty")
+		require.Contains(t, s.run(1, "job signal Q", "a\x1bb"), "name")
 		s.run(4, "job signal --queue Q --id missing approved")
 
 		const value = `{"by":"<ada>","limit":9007199254740993}`

@@ -132,7 +132,10 @@ func explainArguments(cmd *cobra.Command) {
 // rejectEmptyArgument rejects an empty argument, typically an unset shell variable. Some commands
 // would read it as "all".
 func rejectEmptyArgument(cmd *cobra.Command, args []string) error {
-	names := strings.Fields(cmd.Use)[1:]
+	names := strings.Fields(strings.Replace(cmd.Use, " | REFERENCE", "", 1))[1:]
+	if len(names) > 1 && names[0] == "[ID]" && cmd.Flags().Changed("id") { // the flag takes the place of that argument
+		names = names[1:]
+	}
 	for i, arg := range args {
 		if arg != "" || len(names) == 0 {
 			continue
