@@ -34,8 +34,10 @@ func TestDemoProducesTrafficAndProblems(t *testing.T) {
 		`schedules WHERE queue = 'demo.emails'`,
 		`kv WHERE starts_with(key, 'customer-')`,
 		`list_stream_queries_v1() WHERE state_keys > 0`,
-		`workers WHERE jsonb_array_length(tasks) = 3`,
+		`workers WHERE jsonb_array_length(tasks) = 5`,
 		`log_open_messages WHERE last_error LIKE '%503%'`,
+		`log_dlq WHERE error LIKE '%parcel 4 is damaged'`,
+		`job_journal WHERE kind = 'signal_wait' AND name = 'approved'`,
 	} {
 		require.Eventually(t, func() (found bool) {
 			return conn.QueryRow(t.Context(), `SELECT EXISTS (SELECT FROM queen.`+rows+`)`).Scan(&found) == nil && found

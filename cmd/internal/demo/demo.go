@@ -69,6 +69,7 @@ func Run(ctx context.Context, url string) error {
 	})
 	group.Go(func() error { return s.sumRevenue(ctx) })
 	group.Go(func() error { return consume(ctx, client, orders, "back-office", s.enqueueJobs) })
+	group.Go(func() error { return s.sellWholesale(ctx) })
 	group.Go(func() error { return s.work(ctx) })
 	return group.Wait()
 }

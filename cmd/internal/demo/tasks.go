@@ -55,7 +55,7 @@ func (s shop) enqueueJobs(ctx context.Context, m regent.Message[order]) (err err
 func (s shop) work(ctx context.Context) error {
 	worker := regent.NewWorker(s.client)
 	worker.NoSignals, worker.Grace, worker.Logger = true, -1, slog.New(slog.DiscardHandler)
-	for _, task := range []regent.AnyTask{renderInvoice, callWebhook, sendCoupon} {
+	for _, task := range []regent.AnyTask{renderInvoice, callWebhook, sendCoupon, wholesaleOrder, packParcel} {
 		worker.Add(task, regent.Consumer{})
 	}
 	if err := worker.Run(ctx); err != nil {
