@@ -158,6 +158,14 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual([ran.sort(), seen], [[0, 1, 1, 2], [2, 1, [['completed', 0], ['dead_letter', 'Error: broken'], ['completed', 2]]]]);
   });
 
+  void test('a child whose id belongs to a completed job is not run again, and its parent gets that output', async () => {
+    const regent = client();
+    let runs = 0;
+    const child = regent.task(randomUUID(), {}, () => ++runs);
+    const task = regent.task(randomUUID(), STEPS, async (_: void, message) => (await child.spawn(message, 'one', undefined, { id: 'same' })).result());
+    await working(regent, async () => assert.deepEqual([await (await task.enqueue()).wait(), await (await task.enqueue()).wait()], [1, 1]));
+  });
+
   void test('a lost output fails results, but not wait', async () => {
     const regent = client();
     const child = regent.task(randomUUID(), {}, (length: number) => 'x'.repeat(length));

@@ -275,6 +275,35 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     }
   });
 
+  void test('a step may await a wait that has begun outside it', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), STEPS, (_: void, { step, waitForSignal }) => {
+      const signal = waitForSignal<number>('go');
+      return step('double', async () => 2 * (await signal));
+    });
+    await working(regent, async () => {
+      const job = await task.enqueue();
+      await waitsFor(job, 'go').then(() => job.sendSignal('go', 21));
+      assert.equal(await job.wait(), 42);
+    });
+  });
+
+  void test('a change to a result does not reach the journal, and a step that fails after a signal ends a job without retries', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, async (_: void, { step, waitForSignal }) => {
+      const source = ['stored'];
+      const copy = await step('read', () => source);
+      for (const list of [source, copy]) list.push('added');
+      await waitForSignal('go');
+      await step('report', () => fail(copy.join()));
+    });
+    await working(regent, async () => {
+      const job = await task.enqueue();
+      await waitsFor(job, 'go').then(() => job.sendSignal('go'));
+      assert.equal(await deadLetter(job), 'Error: stored,added');
+    });
+  });
+
   void test('a job waits for calls that are not awaited, and their errors fail the attempt', async () => {
     const regent = client();
     const ran: string[] = [];

@@ -86,7 +86,8 @@ export function databaseMessage(error: unknown, states: string[]): string | unde
   for (const each of found) {
     if (typeof each !== 'object' || each === null) continue;
     const { code, sqlState, originalCode, message, cause, original, meta, driverAdapterError } = each as Record<string, unknown>;
-    if (states.some((state) => [code, sqlState, originalCode].includes(state))) return String(message);
+    // Knex puts the statement before the message.
+    if (states.some((state) => [code, sqlState, originalCode].includes(state))) return String(message).replace(/^SELECT .*?::text - /s, '');
     for (const inner of [cause, original, meta, driverAdapterError]) found.add(inner);
   }
   return undefined;

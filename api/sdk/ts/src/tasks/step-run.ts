@@ -35,11 +35,18 @@ export interface Step {
 
 type Result = Pick<JournalEntry, 'state' | 'value' | 'error'>;
 
-/** Why a run cannot complete its job. The function has thrown an error whose source is function, and could have caught it. */
+/** Why a run cannot complete its job: its function has thrown, the run itself has failed or been misused, or the job has to wait. */
 type Stop = { error: unknown } & ({ source: 'function' | 'run' } | { source: 'wait'; resumeAt: number });
 
-/** The step whose function is the origin of the current asynchronous context. That context can outlast the step. */
-const currentStep = new AsyncLocalStorage<{ run: StepRun; name: string; hasEnded: boolean; misuse?: DeadLetter }>();
+/** The call of a step's function. Its asynchronous context can outlast it, for example in a timer. */
+interface StepScope {
+  run: StepRun;
+  name: string;
+  hasEnded: boolean;
+  misuse?: DeadLetter;
+}
+
+const currentStep = new AsyncLocalStorage<StepScope>();
 
 /**
  * One call of a job's function, from its top. It answers steps, waits and spawns from the journal, or else executes and records them.
@@ -52,7 +59,8 @@ export class StepRun {
   private stopped?: Stop;
   /** The signal of the message. It is kept here, because the worker forgets it when it abandons a handler. */
   private signal?: AbortSignal;
-  private hasEnded = false;
+  /** While it is settling, the function has ended, but calls that it has made are still running. */
+  private phase: 'calling' | 'settling' | 'ended' = 'calling';
   /** The entries that had ended at the first call, by keyOf. */
   private opening?: Promise<Map<string, JournalEntry>>;
   private journalId = '';
@@ -60,7 +68,6 @@ export class StepRun {
   private readonly uses = new Map<string, number>();
   /** The promises that the function has received, and those that it has derived from them. */
   private readonly calls: Watched<unknown>[] = [];
-  private readonly runningSteps = new Set<Promise<unknown>>();
   private hasExecutedStep = false;
   /** The errors of the steps that have failed in this run, by name, until a wait makes them final. */
   private readonly failures = new Map<string, unknown>();
@@ -92,10 +99,12 @@ export class StepRun {
     } catch (error) {
       this.fail(error);
     }
-    for (let i = 0; i < this.calls.length; await nextTurn()) {
-      while (i < this.calls.length) await this.calls[i++].settled; // during the next turn, a helper may make its next call
+    this.phase = 'settling';
+    for (let settled = 0; settled < this.calls.length; ) {
+      while (settled < this.calls.length) await this.calls[settled++].settled;
+      await nextTurn(); // a helper that has received a result may make its next call
     }
-    this.hasEnded = true;
+    this.phase = 'ended';
     allowAck();
     for (const { unhandled } of this.calls) if (unhandled) this.fail(unhandled.error);
     if (!this.stopped) return result as R;
@@ -108,14 +117,7 @@ export class StepRun {
 
   /** Returns the promise that the function receives for a call. If nothing awaits its error, that fails the attempt instead of the process. */
   track<R>(call: Promise<R>): Promise<R> {
-    return new Watched(call.catch(async (error: unknown) => {
-      if (error instanceof Suspended && this.runningSteps.size > 0) {
-        // If one of them fails, Promise.all must report that error first; see fail.
-        await Promise.allSettled(this.runningSteps);
-        await nextTurn();
-      }
-      throw error;
-    }), this.calls);
+    return new Watched(call, this.calls);
   }
 
   /** Returns the result of check, and treats its error as misuse. */
@@ -159,15 +161,12 @@ export class StepRun {
       // After a failure, the job would run that step again without a limit.
       if (this.hasExecutedStep && this.failures.size === 0 && this.job!.isStopping()) this.suspend('the worker is stopping', 0);
       this.hasExecutedStep = true;
-      const running = step.transactor ? this.executeInTransaction(step, step.transactor) : this.executeStep(step);
-      this.runningSteps.add(running);
       try {
-        result = await running;
+        result = step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(name, await this.callStep(step));
       } catch (error) {
         this.failures.set(name, error);
+        if (this.phase === 'settling' && this.isSuspended) this.fail(error); // Promise.all has already reported the suspension
         throw error;
-      } finally {
-        this.runningSteps.delete(running);
       }
     }
     if (result.state === 'failed') throw new StepFailed(name, result.error ?? '');
@@ -208,7 +207,7 @@ export class StepRun {
     if (!this.job) this.misuse(`${call} needs a task with the option steps: true`);
     const outer = currentStep.getStore();
     if (outer?.run === this && !outer.hasEnded) this.misuse(`${call} cannot be called inside step ${JSON.stringify(outer.name)}`);
-    if (this.hasEnded && !this.stopped) {
+    if (this.phase === 'ended' && !this.stopped) {
       warnOnce(`${call} was called after the function of its job had returned, and has no effect; await it`);
       this.stop({ source: 'function', error: new Error('the function of the job has returned') });
     }
@@ -235,10 +234,6 @@ export class StepRun {
     const { entry, postponeMs = 0 } = await this.request((journal) => journal.wait(key, limit));
     this.throwIfStopped();
     return entry.state === 'waiting' ? this.suspend(`the job waits for ${JSON.stringify(key.name)}`, postponeMs) : entry;
-  }
-
-  private async executeStep(step: Step): Promise<Result> {
-    return this.record(step.name, await this.callStep(step));
   }
 
   private async record(name: string, text: string): Promise<Result> {
@@ -269,7 +264,7 @@ export class StepRun {
       // Another run may have been first, or only the answer to the commit was lost.
       const entry = await find();
       if (entry) return entry;
-      if (refusal) this.misuse(`${what}: ${refusal}`);
+      if (refusal) this.misuse(refusal);
       throw error;
     }
     if (text !== undefined && !journal.within) return this.record(name, text);
@@ -280,7 +275,7 @@ export class StepRun {
 
   /** Calls the function of a step, and returns its result as JSON. */
   private async callStep(step: Step, transaction?: unknown): Promise<string> {
-    const scope: NonNullable<ReturnType<typeof currentStep.getStore>> = { run: this, name: step.name, hasEnded: false };
+    const scope: StepScope = { run: this, name: step.name, hasEnded: false };
     try {
       const value = await currentStep.run(scope, async () => await step.call(stepKey(this.journalId, step.name), transaction));
       if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded

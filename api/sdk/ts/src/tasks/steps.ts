@@ -29,7 +29,7 @@ export interface StepWaitOptions {
 /**
  * The calls that a job records in its journal. After a retry or a wait, its function runs again from the top, and they return
  * their stored results. A name identifies a call within its job. A call inside a step, two waits at once, or a repeated
- * name of a step or sleep makes a dead letter.
+ * name of a step or sleep makes a dead letter. The order in which concurrent steps end is not recorded, so do not use Promise.race on them.
  */
 export interface Steps {
   /**
