@@ -43,7 +43,9 @@ func newNodeProject(t *testing.T) nodeProject {
 	t.Parallel()
 	f := &fixture{T: t, db: dbtest.New(t)}
 	t.Cleanup(workers.Start(t.Context(), workers.Timers(db.New(f.db.Pool), workers.TimerConfig{Every: 100 * time.Millisecond}, nil, slog.Default())))
-	f.url = serveOn(t, func(cfg *api.Config) { cfg.DatabaseURL, cfg.PoolSize = f.db.DSN, 4 })
+	f.url = serveOn(t, func(cfg *api.Config) {
+		cfg.DatabaseURL, cfg.PoolSize, cfg.EncryptionKey = f.db.DSN, 4, strings.Repeat("ab", 32)
+	})
 	// postgres.js cannot read the directory of a socket from a URL.
 	c := f.db.Pool.Config().ConnConfig
 	return nodeProject{f, []string{"REGENT_URL=" + f.url, "DATABASE_URL=postgresql:///" + c.Database,
@@ -111,7 +113,7 @@ func (p nodeProject) run(program string) string {
 func TestTypeScriptTasks(t *testing.T) {
 	requireTools(t, &node)
 	p := newNodeProject(t)
-	for _, name := range []string{"tasks", "enqueue", "failures", "capture", "queries"} {
+	for _, name := range []string{"tasks", "enqueue", "failures", "capture", "capture-steps", "queries"} {
 		t.Run(name, func(t *testing.T) {
 			nodeProject{&fixture{T: t}, p.env}.run("../../build/integration/" + name + ".test")
 		})
@@ -176,6 +178,13 @@ func TestTypeScriptIntegration(t *testing.T) {
 	})
 
 	t.Run("TasksInTransactions", func(t *testing.T) { newNodeProject(t).run("task-transactions.test") })
+
+	t.Run("Steps", func(t *testing.T) {
+		p := newNodeProject(t)
+		for _, program := range []string{"steps.test", "children.test", "step-transactions.test"} {
+			p.run(program)
+		}
+	})
 
 	t.Run("Sentry", func(t *testing.T) { newNodeProject(t).run("sentry.test") })
 

@@ -482,6 +482,20 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(ran, ['job', ['hook', 9], 1]);
   });
 
+  void test('values of an encrypted queue are not stored as plain text, and in a transaction they must be null', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), STEPS, async (inTransaction: string | null, { step, waitForSignal }) =>
+      [await step('a', () => 'secret result'), await step('b', () => inTransaction, { transaction: pool }), await waitForSignal('go')]);
+    await regent.queue(task.name).configure({ ordered: false, encryptionEnabled: true });
+    await working(regent, async () => {
+      const [job, refused] = await task.enqueueMany([null, 'secret']);
+      await waitsFor(job, 'go').then(() => job.sendSignal('go', 'secret signal'));
+      assert.deepEqual(await job.wait(), ['secret result', null, 'secret signal']);
+      assert.doesNotMatch((await pool.query<{ text: string }>('SELECT queen.get_journal_v1($1)::text AS text', [job.reference])).rows[0].text, /secret/);
+      assert.match(await deadLetter(refused), /encrypted/);
+    });
+  });
+
   void test('journal returns the entries of all pages', async () => {
     const regent = client();
     const names = Array.from({ length: 1001 }, (_, i) => `s${i}`);
