@@ -56,7 +56,8 @@ class StepsCase(Case):
         self.enterContext(self.assertNoLogs("asyncio"))
 
     def task(self, function: Callable[[Any], Any], suffix: object = "", **options: Any) -> Any:
-        return self.regent.task(f"{self.name}{suffix}", **{"steps": True, "backoff": 0} | options)(function)
+        options = {"steps": True, "backoff": 0} | options
+        return self.regent.task(f"{self.name}{suffix}", **options)(function)
 
     def note(self, value: object) -> Callable[[], object]:
         """Return the function of a step that notes its call."""
@@ -276,10 +277,25 @@ class Waits(StepsCase):
             job.send_signal("go")
             self.assertEqual((job.wait(PATIENCE), self.ran), ("right", ["clean"]))
 
+    def test_an_ordered_job_keeps_its_key_while_it_waits(self) -> None:
+        def body(text: str) -> None:
+            if "!" in text:
+                wait_for_signal("go")
+            step("a", self.note(text))
+
+        task = self.task(body, order_by=lambda text: text[0], timeout=PATIENCE, retry_limit=0)
+        jobs = task.enqueue_many(["a1", "a2!", "a3"])
+        with self.working():
+            self.await_postponement(jobs[1])
+            task.enqueue("b1").wait(PATIENCE)
+            jobs[1].send_signal("go")
+            jobs[2].wait(PATIENCE)
+        self.assertEqual(self.ran, ["a1", "b1", "a2!", "a3"])
+
     def test_the_forms_of_a_sleep(self) -> None:
         end = datetime.now(UTC) + timedelta(days=90)
         durations: list[Any] = [-1, 0, 0.05, timedelta(milliseconds=50), end - timedelta(days=91), end]
-        job = self.task(lambda _: [sleep(str(i), duration) for i, duration in enumerate(durations)]).enqueue(1)
+        job = self.task(lambda _: list(map(sleep, "abcdef", durations))).enqueue(1)
         with self.working():
             eventually(lambda: len(job.journal()) == len(durations))
             self.await_postponement(job)
@@ -384,7 +400,7 @@ class Misuse(StepsCase):
 
         cases: dict[str, Callable[[], object]] = {
             "'a' is used for more than one step": lambda: [step("a", int), step("a", self.note("twice"))],
-            "'a' is used for more than one sleep": lambda: [sleep("a", 0) for _ in "12"],
+            "'a' is used for more than one sleep": lambda: list(map(sleep, "aa", [0, 0])),
             "'a' is used for more than one spawn": lambda: [child.spawn("a", 1) for _ in "12"],
             "'outer' cannot contain": lambda: step("outer", lambda: step("inner", self.note("inner"))),
             "'swallows' cannot contain": lambda: step("swallows", swallow_nested),

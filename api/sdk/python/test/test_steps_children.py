@@ -165,7 +165,8 @@ class Children(StepsCase):
         child = self.task(lambda n: self.note(n)(), "child")
 
         def crawl() -> Iterator[object]:
-            yield step("slow page", lambda: time.sleep(1.05) or "slow")
+            step("slow page", lambda: time.sleep(1.05))
+            yield "slow"
             step("until it has run", lambda: eventually(lambda: self.ran))
             yield "before"
             with contextlib.suppress(Suspended):  # which must not look like the end of the items
@@ -185,7 +186,8 @@ class Children(StepsCase):
 
         async def crawl() -> AsyncIterator[int]:
             for page in range(3):
-                yield await astep(f"page {page}", self.note(page), result_type=int)  # type: ignore[misc]
+                await astep(f"page {page}", self.note(page))
+                yield page
                 await asleep(f"pause {page}", 0.05)
 
         async def body(_: int) -> object:

@@ -4,7 +4,7 @@ import asyncio
 import contextlib
 import functools
 from collections.abc import AsyncIterator, Callable, Iterator
-from typing import Any
+from typing import Any, assert_type
 
 import asyncpg  # type: ignore[import-untyped]
 import django.db  # type: ignore[import-untyped]
@@ -136,6 +136,14 @@ class Transactions(StepsCase):
         with self.assertLogs("regent", "WARNING"), self.working():
             job.wait(PATIENCE)
         self.assertCountEqual(self.effects(), "abcd")
+
+    def test_the_types_of_a_step_outside_a_job(self) -> None:
+        def write(session: orm.Session) -> str:
+            session.execute(sqlalchemy.text(self.insert("a")))
+            return "done"
+
+        self.assertEqual(assert_type(self.regent.step("a", write, transaction=self.sessions.begin), str), "done")
+        self.assertEqual(self.effects(), ["a"])
 
     def test_the_entry_counts_after_a_lost_commit_or_if_another_run_was_first(self) -> None:
         @contextlib.contextmanager

@@ -87,6 +87,7 @@ class Resource:
 
 
 C = TypeVar("C", bound=Caller)
+F = TypeVar("F", bound=Callable[..., object], covariant=True)
 P = ParamSpec("P")
 R = TypeVar("R")
 T = TypeVar("T")
@@ -111,6 +112,15 @@ def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Conc
         return await run_async(self, operation(self, *args, **kwargs))
 
     return method
+
+
+class _Static(Protocol[F]):
+    def __get__(self, instance: object, owner: object, /) -> F: ...
+
+
+def static(function: F) -> _Static[F]:  # type: ignore[misc]
+    """Do the same as staticmethod, after which mypy would know only the first of a function's overloads."""
+    return cast(_Static[F], staticmethod(function))
 
 
 def run(caller: Caller, steps: Steps[T]) -> T:

@@ -250,7 +250,8 @@ def journal_page(reference: str, after: str | None) -> Operation[Any]:
 
 def message_of(error: BaseException) -> str:
     """Return the database's message in a driver's error, without the statement and arguments that SQLAlchemy adds."""
-    return message_of(error.__cause__) if sqlstate(error.__cause__) else str(error).partition("\n")[0]
+    cause = error.__cause__
+    return message_of(cause) if cause and sqlstate(cause) else str(error).partition("\n")[0]
 
 
 def _plain_text(name: str) -> str | None:

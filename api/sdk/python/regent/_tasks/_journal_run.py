@@ -274,23 +274,22 @@ def require_run(function: str) -> Run:
     return run
 
 
-def raise_misuse() -> None:
-    """Follow the function of a task without steps, which may have caught the error of a call that needs them."""
-    if error := current_job()._misuse:
-        raise error
-
-
 def call_function(has_steps: bool, function: Callable[..., object], *args: object) -> Any:
     """Call the function of the current job, and return its result or an awaitable for that."""
-    run = _begin(current_job()) if has_steps else None
+    job = current_job()
+    run = _begin(job) if has_steps else None
     try:
         value = function(*args)
     except BaseException as error:
-        _end(run, error)
+        if run:
+            run.drive(run.end(error))
+        _raise_misuse(job, error)
         raise
-    if inspect.isawaitable(value):
-        return _finish(run, value)
-    _end(run, None)
+    if value is not None and inspect.isawaitable(value):
+        return _finish(job, run, value)
+    if run:
+        run.drive(run.end(None))
+    _raise_misuse(job)
     return value
 
 
@@ -301,31 +300,23 @@ def _begin(job: CurrentJob) -> Run:
     return run
 
 
-def _end(run: Run | None, error: BaseException | None) -> None:
+async def _finish(job: CurrentJob, run: Run | None, value: Awaitable[object]) -> object:
     if run:
-        run.drive(run.end(error))
-    elif isinstance(error, Exception | None):
-        raise_misuse()
-
-
-async def _finish(run: Run | None, value: Awaitable[object]) -> object:
-    if run is None:
-        return await _finish_without_steps(value)
-    run.loop = running_loop()
+        run.loop = running_loop()
     try:
         result = await value
     except BaseException as error:
-        await run.drive_async(run.end(error))
+        if run:
+            await run.drive_async(run.end(error))
+        _raise_misuse(job, error)
         raise
-    await run.drive_async(run.end(None))
+    if run:
+        await run.drive_async(run.end(None))
+    _raise_misuse(job)
     return result
 
 
-async def _finish_without_steps(value: Awaitable[object]) -> object:
-    try:
-        result = await value
-    except Exception:
-        raise_misuse()
-        raise
-    raise_misuse()
-    return result
+def _raise_misuse(job: CurrentJob, error: BaseException | None = None) -> None:
+    """The function of a task without steps may have caught the error of a call that needs them."""
+    if job._misuse and isinstance(error, Exception | None):
+        raise job._misuse

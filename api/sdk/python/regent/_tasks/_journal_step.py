@@ -77,7 +77,7 @@ def step(name: str, function: Callable[..., Any], *, transaction: Any = None, re
             try:
                 call.execute()
             except BaseException as error:
-                if not (run and run.drive(call.recover(run, error))):
+                if run is None or not run.drive(call.recover(run, error)):
                     raise
             if run:
                 run.drive(call.record(run))
@@ -117,7 +117,7 @@ async def astep(name: str, function: Callable[..., Any], *, transaction: Any = N
             try:
                 await call.execute_async()
             except BaseException as error:
-                if not (run and await run.drive_async(call.recover(run, error))):
+                if run is None or not await run.drive_async(call.recover(run, error)):
                     raise
             if run:
                 await run.drive_async(call.record(run))

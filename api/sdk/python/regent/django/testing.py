@@ -171,7 +171,8 @@ def _call(task: BaseTask[Any, Any], message: Message) -> None:
             output = async_to_sync(wait)(output)
     if result.is_reserved or (output is not None and _is_leased(message)):
         members = {} if output is None else encode_result(task._function, message, output)
-        if "output" in members:
+        members |= result.members  # a task of django.tasks reports a lost return value there
+        if "output" in members and "outputError" not in members:
             execute(set_output(leased_members(message.info), members["output"]))
         else:
             execute(query(_NO_OUTPUT, **leased_members(message.info), error=members.get("outputError", "")))

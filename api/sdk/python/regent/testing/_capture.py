@@ -17,6 +17,7 @@ from .._core._event_loops import running_loop
 from .._core._middleware import Delivery
 from .._core._types import Message
 from .._django_support import _django
+from .._operations._output import collecting_result
 from .._worker._call import current_cancellation
 from .._worker._current_job import CurrentJob, as_current_job
 from ._captured_job import CapturedJob
@@ -83,11 +84,12 @@ class _Runner(Memory):
         def keep_progress(text: bytes) -> None:
             job._members["progress"] = json.loads(text)
 
-        with self.attempt(job) as message:
+        with self.attempt(job) as message, collecting_result(message.info.lease_id, message.info.offset) as result:
             cancellation = current_cancellation.set(job._cancellation)
             try:
                 with as_current_job(CurrentJob(message, keep_progress, MemoryLink(self, job))):
                     yield message
+                job._members |= result.members  # a task of django.tasks reports a lost return value there
             finally:
                 current_cancellation.reset(cancellation)
 

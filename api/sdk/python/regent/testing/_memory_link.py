@@ -11,7 +11,6 @@ from .._core._items import Encoded
 from .._core._steps import Request, Steps
 from .._core._types import RegentError
 from .._tasks._enqueue import NewJob
-from .._tasks._job import capture_of
 from .._tasks._journal_link import Link, items_of
 from ._captured_job import CapturedJob
 from ._journal import Spawn
@@ -55,7 +54,7 @@ class MemoryLink(Link):
 
     def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
         yield from ()  # it makes no request
-        if capture_of(task.client) is not self._memory:
+        if task.client is not self._job._source.client:
             raise RegentError(f"task {task.name!r} belongs to another client than the captured one", 400, "QN400")
         with self._memory._lock:
             entry, _ = self._journal.add("spawn", body["name"], state="started")
