@@ -68,15 +68,15 @@ class Captured(unittest.TestCase):
             step("charge", lambda: self.ran.append(step_key()))
             sleep("cool-off", HOUR)
             approval = wait_for_signal("approved", Approval, timeout=HOUR)
-            return approval.by, child.spawn_many("parts", [order, 2]).results()
+            return approval.by, child.using(delay=60).spawn_many("parts", [order, 2]).results()
 
         job = self.task(body, expires=HOUR).enqueue(1)
-        self.assertEqual([self.jobs.run(), self.jobs.run(), self.jobs.run(scheduled=True)], [0, 0, 0])
+        self.assertEqual([self.jobs.run(), self.jobs.run()], [0, 0])
         self.assertEqual([job.send_signal("approved", Approval(by), within=object()) for by in "ab"], [False, True])
-        self.assertEqual(self.jobs.run(), 3)
+        self.assertEqual([self.jobs.run(), self.jobs.run(scheduled=True)], [0, 3])
         self.assertEqual((job.wait(), len(self.ran)), (["a", [[1, job.reference], [2, job.reference]]], 1))
         journal = job.journal()
-        self.assertEqual([e.kind for e in journal], ["step", "sleep", "signal_wait", "signal", "spawn", "child_wait"])
+        self.assertEqual([e.kind for e in journal], ["step", "sleep", "signal", "signal_wait", "spawn", "child_wait"])
         self.assertEqual(
             journal[4].children.to_dict(), dict(task="child", total=2, completed=2, failed=0, unfinished=0)
         )
@@ -84,7 +84,6 @@ class Captured(unittest.TestCase):
 
     def test_a_timeout_is_final_and_a_redrive_waits_again(self) -> None:
         job = (task := self.task(lambda _: wait_for_signal("go", timeout=HOUR))).enqueue(1)
-        self.jobs.run()
         self.assertRaises(SignalTimeout, self.jobs.run, scheduled=True)
         self.assertEqual(job.status().state, "dead_letter")
         task.jobs(state="dead_letter").redrive()
@@ -96,7 +95,6 @@ class Captured(unittest.TestCase):
         sleeper, stuck = self.task(lambda n: sleep("nap", n), "sleeper"), self.task(wait_for_signal, "stuck")
         task = self.task(lambda n: (sleeper if n else stuck).spawn("child", n or "never").wait(timeout=HOUR))
         jobs = task.enqueue_many([0, 60])
-        self.jobs.run()
         with self.assertRaises(ChildTimeout):
             self.jobs.run(scheduled=True)
         self.assertEqual([job.status().state for job in jobs], ["dead_letter", "completed"])
@@ -114,7 +112,6 @@ class Captured(unittest.TestCase):
         job = self.task(body, retry_limit=1).enqueue(1)
         for _ in range(2):
             self.assertRaises(ZeroDivisionError, self.jobs.run, scheduled=True)
-            self.jobs.run()
         self.jobs.run(scheduled=True)
         self.assertEqual((job.status().state, self.ran), ("completed", [ZeroDivisionError] * 2 + [StepFailed] * 3))
 

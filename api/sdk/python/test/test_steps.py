@@ -568,6 +568,20 @@ class Async(StepsCase):
         with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual((job.wait(PATIENCE), self.ran), ([None, 1], ["slow"]))
 
+    def test_a_step_that_fails_beside_a_wait_is_retried_before_that_ends(self) -> None:
+        async def ask() -> None:
+            while ("signal_wait", "answer", "waiting") not in await asyncio.to_thread(self.entries, job):
+                await asyncio.sleep(0.02)
+            self.ran.append("asked")
+            await asyncio.to_thread(job.send_signal, "answer", 1 / (len(self.ran) - 1))
+
+        async def body(_: int) -> object:
+            return await asyncio.gather(astep("ask", ask), await_for_signal("answer"))
+
+        job = self.task(body).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            self.assertEqual(job.wait(PATIENCE), [None, 1])
+
     def test_a_step_that_the_function_gives_up_has_failed(self) -> None:
         async def body(_: int) -> str:
             await astep("open", int)

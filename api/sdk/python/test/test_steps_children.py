@@ -3,8 +3,8 @@
 import collections
 import contextlib
 import json
+import sys
 import time
-import tracemalloc
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, assert_type
 
@@ -148,18 +148,17 @@ class Children(StepsCase):
         child, chunks = self.idle_task(), self.chunks(forward=False)
 
         def items() -> Iterator[str]:
-            for i in range(30_000):
-                if i == 5000:
-                    tracemalloc.start()
-                yield f"{i:0500}"
-            self.ran.append(tracemalloc.get_traced_memory()[0])
+            for i in range(50_000):
+                if i % 5000 == 0:
+                    blocks.append(sys.getallocatedblocks())
+                yield str(i)
 
-        self.addCleanup(tracemalloc.stop)
+        blocks: list[int] = []
         job = self.task(lambda _: bool(child.spawn_many("parts", items()))).enqueue(1)
         with self.working():
             job.wait(PATIENCE)
-        self.assertEqual(sum(size for _, size, _ in chunks), 30_000)
-        self.assertLess(self.ran[0], 25_000 * 500 / 2)  # type: ignore[misc]
+        self.assertEqual(sum(size for _, size, _ in chunks), 50_000)
+        self.assertLess(blocks[-1] - blocks[1], 20_000)  # 40,000 items lie between them
 
     def test_children_start_while_a_generator_pauses_or_waits(self) -> None:
         child = self.task(lambda n: self.note(n)(), "child")

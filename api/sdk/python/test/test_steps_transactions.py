@@ -3,8 +3,10 @@
 import asyncio
 import contextlib
 import functools
+import os
 from collections.abc import AsyncIterator, Callable, Iterator
 from typing import Any, assert_type
+from unittest import mock
 
 import asyncpg  # type: ignore[import-untyped]
 import django.db  # type: ignore[import-untyped]
@@ -18,7 +20,7 @@ from sqlalchemy import orm
 from sqlalchemy.ext import asyncio as aio
 from test_steps import StepsCase
 
-from regent import astep, current_job, step
+from regent import Regent, astep, current_job, step, wait_for_signal
 
 Way = tuple[Any, Callable[..., Any]]
 """The argument transaction, and a function that takes SQL and what the step's function receives."""
@@ -214,3 +216,27 @@ class Transactions(StepsCase):
         with self.assertLogs("regent", "ERROR"), self.working():
             self.dead_letter(job, "has suppressed an error", attempts=2)
         self.assertEqual((self.effects(), job.journal()), ([], []))
+
+    def test_an_encrypted_task(self) -> None:
+        self.enterContext(mock.patch.dict(os.environ, QUEEN_ENCRYPTION_KEY="ab" * 32))
+        self.regent, connect = self.enterContext(Regent.start(DSN)), functools.partial(psycopg.connect, DSN)
+
+        def body(result: str | None) -> object:
+            step("in SQL", lambda _: result, transaction=connect)
+            return child.spawn("child", step("plain", self.note("secret")) + wait_for_signal("go")).result()
+
+        child, task = self.task(lambda text: text, "child"), self.task(body)
+        for each in child, task:
+            each.enqueue(None).cancel()
+            self.addCleanup(self.regent.queue(each.name).delete)
+            self.regent.queue(each.name).configure(encryption_enabled=True)
+        job, with_value = task.enqueue_many([None, "secret"])
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.dead_letter(with_value, "step 'in SQL'.*encrypted")
+            self.await_postponement(job)
+            job.send_signal("go", " secret")
+            self.assertEqual((job.wait(PATIENCE), self.ran), ("secret secret", ["secret"]))
+        self.assertEqual([entry.value for entry in job.journal()[:2]], [None, "secret"])
+        with connect() as connection:
+            rows = connection.execute("SELECT queen.get_journal_v1(%s)::text", [job.reference]).fetchall()
+        self.assertNotIn("secret", str(rows))

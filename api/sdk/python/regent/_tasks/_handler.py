@@ -20,6 +20,7 @@ _MAX_OUTPUT = 65536
 def task_handler(task: BaseTask[Any, Any]) -> Handler:
     """Return a handler of the same kind as the task's function."""
     function, original, rollout = task._function, task._original, task._settings.rollout
+    call = task._call if task._settings.steps else function.call
     may_have_value = function._signature.return_annotation not in (None, "None")
 
     def keep(message: Message, value: object) -> None:
@@ -33,7 +34,7 @@ def task_handler(task: BaseTask[Any, Any]) -> Handler:
     def handle(message: Message) -> Awaitable[None] | None:
         current_rollout.set(math.ceil(rollout))
         result_of(message.info).may_have_value = may_have_value
-        if inspect.isawaitable(value := task._call(message)):
+        if inspect.isawaitable(value := call(message)):
             return finish(message, value)  # the worker awaits it on its event loop
         keep(message, value)
         return None

@@ -60,7 +60,7 @@ class Run:
         self.message, self.link, self.lease = message, link, leased_members(message.info)
         self.loop: asyncio.AbstractEventLoop | None = None  # that of an async function
         self.has_executed = self.has_failed = False  # a step
-        self.failures: dict[str, str] = {}  # the errors of the failed steps, until a wait records them
+        self.failures: dict[str, BaseException] = {}  # the errors of the failed steps, until a wait records them
         self.failed_wait: tuple[BaseException, Key] | None = None  # until the next call
         self.is_canceled = False
         self._lock = threading.Lock()
@@ -210,6 +210,9 @@ class Run:
                 return  # a cancellation or an exit must not wait
             yield from self._finish_calls()
             if isinstance(self._reason, Suspended):
+                # This step has failed beside the wait, which may never end unless a retry repeats the step.
+                if failure := next((each for each in self.failures.values() if isinstance(each, Exception)), None):
+                    raise failure
                 raise Postpone(self._delay, str(self._reason)) from None
             if self._reason:
                 raise self._reason
@@ -221,6 +224,7 @@ class Run:
         finally:
             del ack_refusals[self.lease["leaseId"], self.lease["offset"]]
             self._reason = self.failed_wait = None  # their tracebacks refer to this run
+            self.failures = {}
 
 
 def _describe(kind: str) -> str:

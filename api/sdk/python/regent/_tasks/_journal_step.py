@@ -17,7 +17,6 @@ from .._core._statement import Operation, sqlstate
 from .._core._steps import drive, drive_async
 from .._operations._journal import check_name
 from .._sql import _drivers, _statements, _step_transaction
-from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
 from ._arrival import check_arrival
 from ._function import evaluate, is_callable
@@ -244,7 +243,7 @@ class _Step:
             run.check_step(self._key.name)
             if self._transaction is not None and (yield from self._look_up(run)):
                 return True
-        run.failures[self._key.name], run.has_failed = error_text(error) or type(error).__name__, True
+        run.failures[self._key.name], run.has_failed = error, True
         return False
 
     def record(self, run: Run) -> Work[None]:

@@ -9,6 +9,7 @@ from .._core._journal_errors import RecordedFailure, SignalTimeout, Suspended
 from .._core._numbers import check_numbers
 from .._core._types import DeadLetter
 from .._operations._timers import time_text
+from .._worker._lease import error_text
 from ._enqueue import milliseconds
 from ._journal_run import Entry, Key, Run, Work, misuse, require_run
 
@@ -99,11 +100,12 @@ def failure(run: Run, key: Key, error: RecordedFailure) -> RecordedFailure:
 
 def _wait(run: Run, key: Key, limit: dict[str, Any]) -> Work[Entry]:
     """Return the entry of a wait that has ended, or suspend the run."""
+    failures = dict(run.failures)
     entry = yield from run.entry(key)
     # The function has gone on without these steps, so they must not take effect in a later run.
-    for name in list(run.failures):
-        yield from run.post("record", name=name, error=run.failures[name])
-        del run.failures[name]
+    for name, error in failures.items():
+        yield from run.post("record", name=name, error=error_text(error) or type(error).__name__)
+        run.failures.pop(name, None)
     if entry:
         return entry
     response = yield from run.post("await", **key._asdict(), **limit)

@@ -91,6 +91,8 @@ class Call(RunningCall):
                 await self.ended
             if self._progress.latest is not None:
                 await self._progress.finish()
+            if self._job._misuse and isinstance(self._result, Exception | None):  # the handler may have caught it
+                return self._job._misuse
             return Outcome.REFUSED if self._unstarted else self._result
         finally:
             self._result = None  # an error's traceback refers to this call, and the cycle would keep the handler's data

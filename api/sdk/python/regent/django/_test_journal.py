@@ -13,6 +13,7 @@ from .._tasks._enqueue import NewJob, without
 from .._tasks._journal_link import Link, items_of
 from .._tasks._query import Jobs
 from .._tasks._task import BaseTask
+from ..testing._journal import next_waits
 from ._client import DjangoScope, _as_request, regent
 from ._database import execute, in_transaction
 
@@ -42,22 +43,31 @@ _CHECK = """
 SELECT s.worked::text
 FROM json_to_record(CAST($1 AS text)::json) AS i (rows integer), queen.log_check_jobs_step_v1(i.rows) AS s"""
 
+_MAKE_CHILDREN_DUE = """
+WITH due AS (
+    UPDATE queen.log_timers SET fire_at = now()
+    WHERE fire_at > now() AND headers::json ->> 'regent-parent' IS NOT NULL
+      AND queue IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues'))
+    RETURNING 1)
+SELECT count(*)::text FROM due"""
+
 _WAITS = """
 SELECT coalesce(json_agg(json_build_object('queue', q.name, 'partition_id', e.partition_id, 'offset', e."offset",
-                                           'kind', e.kind, 'name', e.name, 'number', e.number)), '[]')::text
+                                           'kind', e.kind, 'name', e.name, 'number', e.number)
+                         ORDER BY e.until), '[]')::text
 FROM queen.job_journal AS e
 JOIN queen.log_partitions AS p ON p.id = e.partition_id
 JOIN queen.queues AS q ON q.id = p.queue_id
-WHERE e.state = 'waiting' AND e.until IS NOT NULL
+WHERE e.state = 'waiting' AND e.until > clock_timestamp()
   AND q.name IN (SELECT json_array_elements_text(CAST($1 AS text)::json -> 'queues'))"""
 
 _END_WAITS = """
 WITH ended AS (
-    UPDATE queen.job_journal AS e SET until = least(e.until, clock_timestamp())
+    UPDATE queen.job_journal AS e SET until = clock_timestamp()
     FROM json_to_recordset(CAST($1 AS text)::json -> 'waits')
              AS w (partition_id uuid, "offset" bigint, kind text, name text, number integer)
-    WHERE (e.partition_id, e."offset", e.kind, e.name, e.number, e.state)
-        = (w.partition_id, w."offset", w.kind, w.name, w.number, 'waiting'))
+    WHERE (e.partition_id, e."offset", e.kind, e.name, e.number)
+        = (w.partition_id, w."offset", w.kind, w.name, w.number))
 SELECT 'null'"""
 
 
@@ -87,15 +97,13 @@ def check_jobs() -> None:
             pass
 
 
-def timed_waits(tasks: list[BaseTask[Any, Any]]) -> list[Encoded]:
-    """Return the current sleeps of the tasks' jobs, and their waits that have a timeout."""
-    return list(execute(query(_WAITS, queues=[task.name for task in tasks]))) if tasks else []
-
-
-def end_waits(tasks: list[BaseTask[Any, Any]], waits: list[Encoded]) -> None:
-    """Let the time of some waits pass. Other jobs of their tasks replay too, and then continue to wait."""
-    queues = {wait["queue"] for wait in waits}
-    if waits:
+def skip_ahead(tasks: list[BaseTask[Any, Any]]) -> bool:
+    """End the sleeps and the delays of children, or else the earliest timeout. Report whether there were any."""
+    queues = [task.name for task in tasks]
+    delayed = execute(query(_MAKE_CHILDREN_DUE, queues=queues))
+    if waits := next_waits(execute(query(_WAITS, queues=queues)), bool(delayed)):
         execute(query(_END_WAITS, waits=waits))
-    for task in (task for task in tasks if task.name in queues):
-        Jobs[Any, Any](DjangoScope(regent, {task.name: task}, task.name), {"state": "postponed"}).retry()
+    for task in tasks:
+        if any(wait["queue"] == task.name for wait in waits):  # its other jobs replay too, and wait again
+            Jobs[Any, Any](DjangoScope(regent, {task.name: task}, task.name), {"state": "postponed"}).retry()
+    return bool(delayed or waits)

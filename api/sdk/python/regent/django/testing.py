@@ -22,10 +22,11 @@ from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
 from .._worker._current_job import CurrentJob, as_current_job
 from ..testing import message as new_message
+from ..testing._journal import skips
 from ._client import regent
 from ._database import alias, execute, in_transaction
 from ._discovery import discover
-from ._test_journal import DatabaseLink, check_jobs, end_waits, timed_waits
+from ._test_journal import DatabaseLink, check_jobs, skip_ahead
 
 __all__ = ["run_tasks"]
 
@@ -84,28 +85,26 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     They run one at a time on the test's connection, without a server or a timeout, so it also works in a TestCase. The
     first error is raised after it has been recorded, and the next call makes the retry, if the queue allows one, or
     calls on_failure. A job that is not understood fails at once.
-    scheduled makes the jobs due that are waiting for their time when the call begins. It also ends the sleeps and
-    timeouts that have begun by then, those of waits for children last.
+    scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and the
+    delay of every child, and lets a wait time out when nothing else can run.
     """
     tasks = discover(queues)
     tasks = [task._hook for task in tasks if task._hook] + tasks  # the queue of a hook must exist before a failure
-    if not scheduled:
-        return _run_due(tasks)
-    execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
-    waits = timed_waits([task for task in tasks if task._settings.steps])
-    end_waits(tasks, [wait for wait in waits if wait["kind"] != "child_wait"])
-    succeeded = _run_due(tasks)
-    if for_children := [wait for wait in waits if wait["kind"] == "child_wait"]:
-        end_waits(tasks, for_children)
-        succeeded += _run_due(tasks)
+    if scheduled:
+        execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
+    has_steps, succeeded = any(task._settings.steps for task in tasks), 0
+    for _ in skips():
+        succeeded += _run_due(tasks, has_steps)
+        if not (scheduled and has_steps and skip_ahead(tasks)):
+            break
     return succeeded
 
 
-def _run_due(tasks: list[BaseTask[Any, Any]]) -> int:
+def _run_due(tasks: list[BaseTask[Any, Any]], has_steps: bool) -> int:
     succeeded = 0
     while True:
         _fire_timers()
-        if any(task._settings.steps for task in tasks):
+        if has_steps:
             check_jobs()
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:

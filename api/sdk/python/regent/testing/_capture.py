@@ -21,7 +21,7 @@ from .._operations._output import collecting_result
 from .._worker._call import current_cancellation
 from .._worker._current_job import CurrentJob, as_current_job
 from ._captured_job import CapturedJob
-from ._journal import end_wait
+from ._journal import next_waits, skips
 from ._memory import Memory
 from ._memory_link import MemoryLink
 from ._redirect import replacing
@@ -148,8 +148,8 @@ class CapturedJobs(Sequence[CapturedJob]):
 
         Priorities, order and handler middleware apply, but timeouts, limits and cron do not. The first error is raised
         after it has been recorded. The next call makes the retry, if the task allows one, or calls on_failure.
-        scheduled makes the jobs due that are waiting for their time when the call begins. It also ends the sleeps and
-        timeouts that have begun by then, those of waits for children last.
+        scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and
+        the delay of every child, and lets a wait time out when nothing else can run.
         """
         succeeded = 0
         for job in self._due(scheduled):
@@ -166,16 +166,25 @@ class CapturedJobs(Sequence[CapturedJob]):
         return succeeded
 
     def _due(self, scheduled: bool) -> Iterator[CapturedJob]:
-        waits = [wait for job in self if scheduled and (wait := job._journal.waiting) and "until" in wait]
         for waiting in self if scheduled else ():
             if not waiting._journal.waiting:
                 waiting._due = min(waiting._due, datetime.now(UTC))
-        for is_for_children in False, True:
-            for wait in waits:
-                if (wait["kind"] == "child_wait") == is_for_children:
-                    end_wait(wait)
+        for _ in skips():
             while job := self._runner.next_job(self._runner.unfinished()):
                 yield job
+            if not (scheduled and self._skip_ahead()):
+                return
+
+    def _skip_ahead(self) -> bool:
+        """End the sleeps and the delays of children, or else the earliest timeout. Report whether there were any."""
+        waiting = [job for job in self if job._is_waiting() and not job._is_due(datetime.now(UTC))]
+        delayed = [job for job in waiting if job._parent and job.state == "scheduled"]
+        for child in delayed:
+            child._due = datetime.now(UTC)
+        waits = [wait for job in waiting if (wait := job._journal.waiting) and "until" in wait]
+        for wait in next_waits(sorted(waits, key=lambda wait: wait["until"]), bool(delayed)):
+            wait["until"] = datetime.now(UTC).isoformat()
+        return bool(delayed or waits)
 
 
 def _identity(task: Any) -> object:

@@ -1,8 +1,10 @@
 """The journal of a job in memory. It follows the stored functions in 099_journal."""
 
 import collections
+import itertools
 import math
 import uuid
+from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -12,6 +14,7 @@ from .._core._types import RegentError
 Entry = dict[str, Any]
 
 _MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
+_MAX_SKIPS = 1000
 _MAX_DELAY = timedelta(days=365)
 
 
@@ -120,10 +123,16 @@ class Journal:
         return {"entries": list(map(shown, self.entries.values()))}
 
 
-def end_wait(wait: Entry) -> None:
-    """Let the time of a sleep or a timeout pass."""
-    if wait["state"] == "waiting":
-        wait["until"] = _now()
+def skips() -> Iterator[None]:
+    """Limit how often one call with scheduled lets time pass, because a job may wait in an endless loop."""
+    yield from itertools.repeat(None, _MAX_SKIPS)
+    raise RuntimeError(f"jobs are still waiting after scheduled has ended {_MAX_SKIPS} sleeps or timeouts in turn")
+
+
+def next_waits(waits: list[Entry], has_other_work: bool) -> list[Entry]:
+    """Return those that scheduled ends now, of waits in the order of their ends."""
+    sleeps = [wait for wait in waits if wait["kind"] == "sleep"]
+    return sleeps if sleeps or has_other_work else waits[:1]
 
 
 def _now() -> str:

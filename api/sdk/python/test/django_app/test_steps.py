@@ -6,7 +6,7 @@ _SCRIPT = """
 from pipeline.tasks import sum_of_squares, summarize, summarize_async
 from regent.django import job_of
 
-plain, typed = job_of(summarize.enqueue("plain")), sum_of_squares.enqueue([2, 3])
+plain, typed = job_of(summarize.enqueue("plain", 0.5)), sum_of_squares.enqueue([2, 3])
 for job, name in (plain, "number"), (typed, "more"):
     next(status for status in job.watch() if status.state == "postponed")
     job.send_signal(name, 2)

@@ -1,7 +1,6 @@
 """The tests that a project would write for tasks with steps."""
 
 import contextlib
-import time
 from typing import Any
 
 from django.db import connection, transaction
@@ -21,9 +20,8 @@ class InDatabase(TestCase):
         return run_tasks(scheduled=scheduled)
 
     def finished(self, result: Any) -> Any:
-        while result.refresh() or not result.is_finished:
-            time.sleep(0.05)
-            self.run_jobs()
+        self.run_jobs(scheduled=True)
+        result.refresh()
         return result
 
     def test_a_wait_is_no_failure(self) -> None:
@@ -55,12 +53,13 @@ class InDatabase(TestCase):
 
     def test_scheduled_ends_a_sleep_and_then_a_timeout(self) -> None:
         result = tasks.nap.enqueue()
-        self.assertEqual([self.run_jobs(), self.run_jobs(), self.run_jobs(scheduled=True)], [0, 0, 0])
-        self.assertEqual([entry.state for entry in job_of(result).journal()], ["completed", "waiting"])
+        self.assertEqual([self.run_jobs(), self.run_jobs()], [0, 0])
+        self.assertEqual([entry.state for entry in job_of(result).journal()], ["waiting"])
         with self.assertLogs(level="ERROR"):
             self.assertRaises(SignalTimeout, self.run_jobs, scheduled=True)
         result.refresh()
         self.assertEqual(result.status, "FAILED")
+        self.assertEqual([entry.state for entry in job_of(result).journal()][:1], ["completed"])
 
     def test_a_task_without_the_option(self) -> None:
         tasks.lacks_steps.enqueue()

@@ -31,14 +31,14 @@ def oversized() -> str:
 
 @task
 @options(steps=True)
-def summarize(name: str) -> list[Any]:
+def summarize(name: str, delay: float = HOUR) -> list[Any]:
     def calls() -> Iterator[Any]:
         yield (1,)
         yield {"number": regent.wait_for_signal("number", int, timeout=HOUR)}
 
     write(name)
     parts = spawn_many(invert, "parts", calls()).results()
-    later = invert.using(run_after=timezone.now() + timedelta(milliseconds=50))
+    later = invert.using(run_after=timezone.now() + timedelta(seconds=delay))
     return [*parts, spawn(later, "last", number=4).result()]
 
 
