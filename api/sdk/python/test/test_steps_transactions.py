@@ -228,7 +228,7 @@ class Transactions(StepsCase):
         child, task = self.task(lambda text: text, "child"), self.task(body)
         for each in child, task:
             each.enqueue(None).cancel()
-            self.addCleanup(self.regent.queue(each.name).delete)
+            self.addCleanup(self.regent.queue(each.name).configure, encryption_enabled=False)
             self.regent.queue(each.name).configure(encryption_enabled=True)
         job, with_value = task.enqueue_many([None, "secret"])
         with self.assertLogs("regent", "ERROR"), self.working():

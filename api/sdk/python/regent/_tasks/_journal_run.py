@@ -210,6 +210,7 @@ class Run:
                 return  # a cancellation or an exit must not wait
             yield from self._finish_calls()
             if isinstance(self._reason, Suspended):
+                self._reason.__traceback__ = None  # in a cycle, it would keep the function's variables
                 # This step has failed beside the wait, which may never end unless a retry repeats the step.
                 if failure := next((each for each in self.failures.values() if isinstance(each, Exception)), None):
                     raise failure
