@@ -58,6 +58,10 @@ func (d *quietDatabase) FireTimersStep(context.Context, db.FireTimersStepParams)
 	return nil, nil
 }
 
+func (d *quietDatabase) CheckJobsStep(context.Context, int32) (db.StepRow, error) {
+	return db.StepRow{Done: true}, nil
+}
+
 func (d *quietDatabase) SecondsUntilTimer(context.Context) (seconds float64, _ error) {
 	d.locked(func() {
 		d.calls++

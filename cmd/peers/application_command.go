@@ -219,7 +219,11 @@ func (f applicationFlags) command() *exec.Cmd {
 	case "typescript":
 		return exec.Command("node", "cmd/peers/apps/ts/build/cmd/peers/apps/ts/main.js")
 	}
-	cmd := exec.Command(".cache/bench-python/bin/python", "cmd/peers/apps/python/main.py")
+	program := "main.py"
+	if f.client == "steps" {
+		program = "steps.py"
+	}
+	cmd := exec.Command(".cache/bench-python/bin/python", "cmd/peers/apps/python/"+program)
 	// Without cached bytecode, the modules that a client imports at its first request would be compiled during the run.
 	cmd.Env = append(os.Environ(), "PYTHONPATH="+filepath.Join(f.tree, "api/sdk/python"),
 		"PYTHONPYCACHEPREFIX=.cache/bench-python/pycache", "PYTHONDONTWRITEBYTECODE=")

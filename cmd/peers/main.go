@@ -27,7 +27,7 @@ func main() {
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
 	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(),
-		newWaitingCmd(), newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newBuffersCmd(), newHostCmd(), newRetentionCmd())
+		newWaitingCmd(), newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newBuffersCmd(), newHostCmd(), newRetentionCmd(), newStepsCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)

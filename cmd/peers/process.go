@@ -73,8 +73,9 @@ type processConfig struct {
 
 type processReport struct {
 	Pushed, Handled, Distinct int64
-	Timings                   []timing   // of every message that a caller has pushed
-	Starts                    []jobStart // of every handler call in the mixed workload
+	Timings                   []timing           // of every message that a caller has pushed
+	Starts                    []jobStart         // of every handler call in the mixed workload
+	Counts                    map[string]float64 // only from steps.py
 }
 
 // startProcess returns when the program is ready.

@@ -84,6 +84,9 @@ func TestReportHoldsTheMixedWorkloadToNoLateJob(t *testing.T) {
 
 func TestEveryWorkloadIsComparedWithTheRelease(t *testing.T) {
 	for _, topic := range topics {
+		if topic.name == "steps" {
+			continue // the release has none
+		}
 		for _, w := range topic.workloads {
 			require.True(t, slices.ContainsFunc(w.rows, func(r row) bool {
 				return slices.Contains(r.comparisons, comparison{released, 0.9}) || slices.Contains(r.comparisons, comparison{released, 1 / 0.9})

@@ -25,6 +25,7 @@ var topics = []topic{
 	{"waiting", false, waitingWorkloads},
 	{"host", false, hostWorkloads},
 	{"retention", false, retentionWorkloads},
+	{"steps", false, stepWorkloads},
 	{"instructions", false, slices.Concat(instructionWorkloads, unorderedInstructionWorkloads)},
 }
 

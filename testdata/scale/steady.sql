@@ -146,6 +146,31 @@ BEGIN
     CALL pg_temp.drain('postponed', NULL);
 END $$;
 
+-- Parents with a step, a signal and children, of which some are delayed, fail or are canceled.
+CREATE PROCEDURE pg_temp.steps() LANGUAGE plpgsql AS $$
+DECLARE
+    r record;
+BEGIN
+    PERFORM queen.ensure_job_queue_v1('parent'), queen.signal_job_v1(queen.enqueue_v1('parent', '1', 'kept', p_deliver_at => now()), 'go')
+    FROM generate_series(1, 20);
+    COMMIT;
+    CALL queen.run_maintenance_v1();
+    FOR r IN SELECT p.*, i FROM generate_series(1, 20) i, queen.pop_v2('parent', sign(i)::integer) p LOOP
+        PERFORM queen.record_result_v1(r.partition_id, r."offset", r.lease_id, 'step', '1'),
+            queen.log_spawn_jobs_v1(r.partition_id, r."offset", r.lease_id, 'parts', 0, true, 'task', '{1,2,3}', '[{}, {}, {"delayMs": 1}]', '{1,2,3}'),
+            queen.log_await_entry_v1(r.partition_id, r."offset", r.lease_id, 'child_wait', 'parts');
+        PERFORM queen.cancel_job_v1(queen.reference_v1('parent', 'kept', r.transaction_id, r."offset")) WHERE r.i % 4 = 0;
+        PERFORM queen.nack_v1(r.partition_id, ARRAY[r.transaction_id], r.lease_id, NULL, 'retry');
+        COMMIT;
+    END LOOP;
+    CALL queen.run_maintenance_v1();
+    PERFORM queen.nack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v2('task', 1) p;
+    COMMIT;
+    CALL pg_temp.drain('task', NULL);
+    CALL queen.run_maintenance_v1();
+    CALL pg_temp.drain('parent', NULL);
+END $$;
+
 CREATE PROCEDURE pg_temp.kafka(n integer) LANGUAGE plpgsql AS $$
 DECLARE
     v_name text;
@@ -218,6 +243,8 @@ BEGIN
     CALL pg_temp.jobs(n);
     COMMIT;
     CALL pg_temp.postponed(n);
+    COMMIT;
+    CALL pg_temp.steps();
     COMMIT;
     CALL pg_temp.others(n);
     COMMIT;

@@ -54,6 +54,38 @@ var jobIDHistory = []historyTopic{{
 	},
 }}
 
+// journalHistory has a running job with as many unfinished children as there are partitions, and a step for every ten.
+var journalHistory = []historyTopic{{
+	name: "journals",
+	setup: func(size historySize) []string {
+		return []string{
+			`SELECT queen.ensure_job_queue_v1('parent'), queen.ensure_job_queue_v1('child'), queen.enqueue_v1('parent', '1', 'p', 'job')`,
+			`CREATE TABLE parent AS SELECT queen.reference_v1('parent', 'p', 'job', p."offset") AS reference, p.partition_id AS id, p."offset" AS at,
+				p.lease_id AS lease FROM queen.pop_v2('parent', p_lease_seconds => 86400) p`,
+			fmt.Sprintf(`SELECT count(queen.record_result_v1(p.id, p.at, p.lease, i::text, '1')),
+					count(queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', 10 * i, false, 'child', array_fill('1'::text, '{10}'),
+						to_jsonb(array_fill('{}'::jsonb, '{10}')), ARRAY(SELECT generate_series(10 * i, 10 * i + 9)::text)))
+				FROM parent p, generate_series(0, %d / 100 * 10 + 1) i`, size.partitions),
+			`VACUUM ANALYZE queen.job_journal, queen.job_children, queen.job_child_keys, queen.job_checks`,
+		}
+	},
+	calls: []historyCall{
+		{name: "record_result_v1", sql: `SELECT queen.record_result_v1(p.id, p.at, p.lease, 'new', '1') FROM parent p`},
+		{name: "log_record_result_v1", sql: `SELECT queen.log_record_result_v1(p.id, p.at, p.lease, '1', '1') FROM parent p`},
+		{name: "log_open_journal_v1, one step", sql: `SELECT queen.log_open_journal_v1(p.id, p.at, p.lease, p_step => '1') FROM parent p`},
+		{name: "log_await_entry_v1", sql: `SELECT queen.log_await_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go', 0, 0),
+			queen.log_reopen_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go') FROM parent p`},
+		{name: "log_spawn_jobs_v1", sql: `SELECT queen.log_spawn_jobs_v1(p.id, p.at, p.lease, 'parts', s.items, true, 'child', '{1}', '[{}]', '{new}')
+			FROM parent p, queen.job_spawns s`},
+		{name: "signal_job_v1", sql: `SELECT queen.signal_job_v1(p.reference, 'go'), queen.log_check_jobs_step_v1() FROM parent p`},
+		{name: "get_journal_v1", sql: `SELECT queen.get_journal_v1(p.reference, p_limit => 3), queen.describe_job_v1(p.reference) FROM parent p`},
+		{name: "list_children_v1", sql: `SELECT queen.list_children_v1(p.reference, 'parts', p_limit => 3),
+			queen.list_children_v1(p.reference, 'parts', p_failed => true) FROM parent p`},
+		{name: "the end of a child", sql: `SELECT (SELECT count(*) FROM queen.log_check_jobs_step_v1() WHERE a.success)
+			FROM queen.pop_v2('child', 1) p, queen.ack_lease_v1(p.lease_id) a`},
+	},
+}}
+
 func deliveryTopic(name, queue string, setup ...string) historyTopic {
 	const (
 		// Each of these gives p the columns of a delivered message or slice.

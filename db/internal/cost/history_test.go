@@ -45,6 +45,7 @@ func historyTopics() []historyTopic {
 		maintenanceHistory,
 		kafkaHistory,
 		jobIDHistory,
+		journalHistory,
 	)
 }
 

@@ -11,7 +11,7 @@ BEGIN
 END $$;
 
 -- Returns a page of documents under the member p_name.
-CREATE OR REPLACE FUNCTION queen._page_document(p_name text, p_documents json[], p_next integer) RETURNS json
+CREATE OR REPLACE FUNCTION queen._numbered_page(p_name text, p_documents json[], p_next integer) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_next IS NULL THEN json_build_object(p_name, p_documents) ELSE json_build_object(p_name, p_documents, 'next', p_next::text) END
 $$;

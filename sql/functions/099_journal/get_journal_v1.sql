@@ -33,7 +33,7 @@ BEGIN
         v_entries := array_append(v_entries, queen._entry_document(e,
             CASE WHEN e.kind = 'spawn' THEN (SELECT to_json(c) FROM queen._child_counts(e.partition_id, e."offset", e.name) c) END));
     END LOOP;
-    RETURN queen._page_document('entries', v_entries, v_next);
+    RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;
 COMMENT ON FUNCTION queen.get_journal_v1(text, text, integer, uuid) IS
 'Returns a page of the steps, waits, signals and spawns of a job, in the order of their creation. A spawn has the counts of its '

@@ -1,0 +1,147 @@
+package httpapi_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/api/wire"
+)
+
+// startJob enqueues a job of the task q, and leases it.
+func startJob(ts *apitest.Server) (reference string, m wire.PoppedMessage) {
+	ts.Exec(`SELECT queen.define_job_queue_v1('q', '{"retryBackoffMs": 0}'), queen.ensure_job_queue_v1('child')`)
+	return enqueueJobs(ts, `{"payload":1}`)[0].Reference, ts.Pop("q", "").Messages[0]
+}
+
+func postJournal(ts *apitest.Server, route string, m wire.PoppedMessage, members string) apitest.Response {
+	return ts.Post("/api/v1/journal/"+route, fmt.Sprintf(`{"partitionId":%q,"offset":%d,"leaseId":%q%s}`, m.PartitionID, m.Offset, m.LeaseID, members))
+}
+
+func ackJob(ts *apitest.Server, m wire.PoppedMessage, members string) {
+	require.True(ts.T, ts.Ack(fmt.Sprintf(`{"partitionId":%q,"transactionId":%q,"leaseId":%q,%s}`, m.PartitionID, m.TransactionID, m.LeaseID, members)).Success)
+}
+
+func childrenOf(ts *apitest.Server, reference string) []wire.Child {
+	return apitest.DecodeOK[wire.ChildPage](ts.T, ts.Get("/api/v1/jobs/"+reference+"/children?name=parts")).Children
+}
+
+func TestJournalKeepsValuesAndMarksDeliveries(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	reference, m := startJob(ts)
+	require.False(t, m.HasJournal)
+	const value = `{"a":"\u0000<","b":null,"n":12345678901234567890.10,"like":{"authTag":"","encrypted":"","iv":"","kid":""}}`
+	require.Nil(t, apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","value":`+value)).Earlier)
+	repeated := apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","error":"late"`))
+	require.JSONEq(t, value, string(repeated.Earlier.Value))
+	require.Contains(t, string(repeated.Earlier.Value), "12345678901234567890.10")
+
+	wait := apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"signal_wait","name":"go"`))
+	require.Equal(t, int64(365*86400000), wait.PostponeMs)
+	ackJob(ts, m, `"status":"unstarted","retryAfterMs":3600000`)
+	require.False(t, apitest.DecodeOK[wire.SignalResponse](t, ts.Post("/api/v1/jobs/"+reference+"/signals", `{"name":"go"}`)).Duplicate)
+	ts.FireTimers()
+	m = ts.Take("q", "").Messages[0]
+	require.True(t, m.HasJournal)
+	wait = apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"signal_wait","name":"go"`))
+	require.Equal(t, []any{"completed", "null", int64(0)}, []any{wait.Entry.State, string(wait.Entry.Value), wait.PostponeMs})
+
+	ts.Do("POST", "/api/v1/jobs/"+reference+"/cancel", "")
+	opened := apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, `,"step":"a"`))
+	require.Equal(t, []any{true, 1}, []any{opened.Canceled, len(opened.Entries)})
+}
+
+func TestJournalNamesTheInvalidField(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, func(cfg *api.Config) { cfg.TenancyHeader, cfg.TrustedProxy = true, true })
+	reference, m := startJob(ts)
+	const spawn = `,"name":"parts","queue":"child","position":0`
+	for _, c := range []struct {
+		route, members, field string
+		status                int
+	}{
+		{"record", `,"name":""`, "name", 400},
+		{"record", `,"name":"\u0000"`, "name", 400},
+		{"record", `,"name":"a","value":"` + strings.Repeat("x", 1<<20-1) + `"`, "value", 413},
+		{"await", `,"kind":"sleep","name":"a"`, "timeoutMs", 400},
+		{"await", `,"kind":"sleep","name":"a","until":"9999-01-01T00:00:00Z"`, "until", 400},
+		{"spawn", spawn + `,"jobs":[{"payload":1},{"payload":1,"priority":"urgent"}]`, "jobs[1].priority", 400},
+		{"spawn", spawn + `,"jobs":[{"payload":1}],"items":[1,2]`, "items", 400},
+		{"spawn", `,"name":"parts","queue":"child","position":1,"jobs":[]`, "position", 400},
+	} {
+		r := postJournal(ts, c.route, m, c.members)
+		require.Equal(t, []any{c.status, c.field}, []any{r.Status, r.Failure(t).Invalid}, "%s: %.200s", c.route, r.Body)
+	}
+	require.Empty(t, apitest.DecodeOK[wire.JournalPage](t, ts.Get("/api/v1/jobs/"+reference+"/journal")).Entries)
+	require.Equal(t, "after", ts.Get("/api/v1/jobs/"+reference+"/journal?after=x").Failure(t).Invalid)
+	require.Equal(t, http.StatusNotFound, ts.Get("/api/v1/jobs/"+reference+"/children?name=parts").Status)
+
+	stranger := ts.WithHeader("x-queen-tenant", apitest.TenantB)
+	require.Equal(t, http.StatusConflict, postJournal(stranger, "open", m, "").Status)
+	require.Equal(t, http.StatusNotFound, stranger.Get("/api/v1/jobs/"+reference+"/journal").Status)
+	require.Equal(t, http.StatusNotFound, stranger.Post("/api/v1/jobs/"+reference+"/signals", `{"name":"go"}`).Status)
+}
+
+func TestSpawnRecognizesItemsAndObeysQuotas(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	reference, m := startJob(ts)
+	spawn := func(members string) apitest.Response {
+		return postJournal(ts, "spawn", m, `,"name":"parts","queue":"child","position":0,`+members)
+	}
+	apitest.DecodeOK[wire.SpawnResponse](t, spawn(`"jobs":[{"payload":{"a":1,"b":2}},{"payload":"9:00","transactionId":"i"},
+		{"payload":"9:00","transactionId":"generated-1"}],"items":[null,null,["x"]]`))
+	ackJob(ts, m, `"status":"failed"`)
+	m = ts.Take("q", "").Messages[0]
+
+	ts.SetQuota("p_max_timers => 1")
+	require.Contains(t, string(spawn(`"jobs":[{"payload":1,"delayMs":1},{"payload":2,"delayMs":1}]`).Body), "timers_quota_exceeded")
+	apitest.DecodeOK[wire.SpawnResponse](t, spawn(`"last":true,"jobs":[{"payload":"9:05","transactionId":"generated-2"},{"payload":{"b":2.0, "a":1}},
+		{"payload":"9:05","transactionId":"i"},{"payload":{"a":1,"b":2},"partition":"other"}],"items":[["x"],null,null,null]`))
+	require.Len(t, childrenOf(ts, reference), 4, "only the job with another partition is new")
+}
+
+func TestJournalOfAnEncryptedQueue(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))
+	reference, m := startJob(ts)
+	spawn := func(last bool, jobs string) {
+		apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, fmt.Sprintf(`,"name":"parts","queue":"child","position":0,"last":%t,"jobs":[%s]`, last, jobs)))
+	}
+	spawn(false, `{"payload":1}`)
+	ackJob(ts, m, `"status":"failed"`)
+	m = ts.Take("q", "").Messages[0]
+	ts.Exec(`SELECT queen.configure_queue_v1(q, '{"encryptionEnabled": true}') FROM unnest('{q,child}'::text[]) q`) // the server has yet to learn of it
+	spawn(true, `{"payload":"secret"},{"payload":1}`)
+	require.Len(t, childrenOf(ts, reference), 2, "a spawn recognizes its items from before the encryption")
+
+	secret := apitest.Quote(strings.Repeat("secret", 174762) + "ab") // exactly 1 MiB
+	apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","value":`+secret))
+	apitest.DecodeOK[wire.SignalResponse](t, ts.Post("/api/v1/jobs/"+reference+"/signals", `{"name":"go","value":"secret"}`))
+	for range 2 {
+		child := ts.Take("child", "").Messages[0]
+		require.Equal(t, http.StatusNoContent, postOutput(ts, child, `"secret"`).Status)
+		ackJob(ts, child, `"status":"completed"`)
+	}
+	ts.FireTimers()
+	require.Zero(t, ts.QueryInt(`SELECT (SELECT count(*) FROM queen.job_journal WHERE value LIKE '%secret%')
+		+ (SELECT count(*) FROM queen.job_children WHERE output LIKE '%secret%') + (SELECT count(*) FROM queen.log_segments WHERE payloads::text LIKE '%secret%')`))
+	require.Equal(t, secret, string(apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, `,"step":"a"`)).Entries[0].Value))
+	require.Equal(t, `"secret"`, string(apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"signal_wait","name":"go"`)).Entry.Value))
+	require.Equal(t, `"secret"`, string(childrenOf(ts, reference)[1].Output))
+
+	keyless := apitest.NewServerOn(t, ts.DB)
+	for _, r := range []apitest.Response{
+		postJournal(keyless, "open", m, ""), postJournal(keyless, "record", m, `,"name":"b","value":1`),
+		postJournal(keyless, "await", m, `,"kind":"signal_wait","name":"go"`), keyless.Get("/api/v1/jobs/" + reference + "/children?name=parts"),
+	} {
+		require.Equal(t, http.StatusServiceUnavailable, r.Status, "%.200s", r.Body)
+	}
+	require.True(t, apitest.DecodeOK[wire.JournalPage](t, keyless.Get("/api/v1/jobs/"+reference+"/journal")).Entries[1].Encrypted)
+}
