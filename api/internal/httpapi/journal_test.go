@@ -125,7 +125,7 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","value":`+secret))
 	apitest.DecodeOK[wire.SignalResponse](t, ts.Post("/api/v1/jobs/"+reference+"/signals", `{"name":"go","value":"secret"}`))
 	for range 2 {
-		child := ts.Take("child", "").Messages[0]
+		child := ts.Take("child", "batch=1").Messages[0]
 		require.Equal(t, http.StatusNoContent, postOutput(ts, child, `"secret"`).Status)
 		ackJob(ts, child, `"status":"completed"`)
 	}

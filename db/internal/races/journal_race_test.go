@@ -7,7 +7,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
 
@@ -23,7 +22,7 @@ const (
 	checkJobs = `SELECT count(*) FROM queen.log_check_jobs_step_v1()`
 )
 
-func newJournalRace(t *testing.T, definition string) *enginetest.Race {
+func newJournalRace(t *testing.T, definition string) enginetest.Race {
 	r := enginetest.NewRace(t)
 	r.Exec(`CREATE TABLE held (reference text, id uuid, at bigint, lease text, txn text)`)
 	r.Exec(fmt.Sprintf(`SELECT queen.define_job_queue_v1('q', '%s')`, definition))
@@ -31,7 +30,7 @@ func newJournalRace(t *testing.T, definition string) *enginetest.Race {
 }
 
 // requireWoken runs the checks until none is due soon, and fails if the job is still postponed.
-func requireWoken(t *testing.T, r *enginetest.Race, moves string) {
+func requireWoken(t *testing.T, r enginetest.Race, moves string) {
 	t.Helper()
 	for range 3 {
 		r.Exec(`UPDATE queen.job_checks SET due_at = now() WHERE due_at < now() + '10 minutes'`)
@@ -57,10 +56,11 @@ func TestSignalIsNeverMissed(t *testing.T) {
 	}
 }
 
-func signalInOrder(t *testing.T, r *enginetest.Race, isolation string, moves []rune) {
+func signalInOrder(t *testing.T, r enginetest.Race, isolation string, moves []rune) {
 	r.Exec(`SELECT queen.enqueue_v1('q', '1', gen_random_uuid()::text)`)
 	r.Exec(leaseJob)
-	r.A.Exec(t, "BEGIN ISOLATION LEVEL "+isolation+"; SELECT 1")
+	r.A.Exec(t, "BEGIN ISOLATION LEVEL "+isolation)
+	r.A.Exec(t, "SELECT 1")
 	waits := false
 	for _, move := range moves {
 		switch move {
@@ -118,7 +118,7 @@ func TestStepCommitsOnce(t *testing.T) {
 		r.Blocked(r.B, record)
 		r.A.Exec(t, end)
 		if err := r.B.Wait(t); end == enginetest.Commit {
-			dbtest.RequireState(t, err, "QN409")
+			require.Equal(t, "QN409", enginetest.SQLState(err))
 		} else {
 			require.NoError(t, err)
 		}
