@@ -99,6 +99,7 @@ var pairChanges = []pairChange{
 	{name: "repairs", sql: `SELECT queen.repair_clock_v1(), queen.repair_sequences_v1()`},
 	{name: "retrying at once", traits: endsWaits,
 		sql: `SELECT queen.retry_job_v1(reference) FROM jobs WHERE name = 'retrying'; SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`},
+	{name: "signals", sql: `SELECT queen.signal_job_v1(reference, 'unused') FROM jobs WHERE name IN ('postponed', 'pending', 'delayed', 'failed')`},
 	{name: "changing a schedule", traits: storesPayload, sql: `SELECT queen.pause_schedule_v1('q', 'user-1'); SELECT queen.pause_schedule_v1('q', 'user-1', false);
 		SELECT queen.set_schedule_v1('q', 'unused', '@yearly', '0'); SELECT queen.delete_schedule_v1('q', 'unused')`},
 
@@ -143,7 +144,7 @@ func isWaiting(j *sceneJob) bool {
 // notActions matches the public functions that are no actions on a queue: those that only read, those of producers and
 // workers, and those for stored keys, stream state, traces and API keys. It also matches the procedures that only repeat a listed step.
 var notActions = regexp.MustCompile(`^(get|list|verify|doctor|measure|` +
-	`push|enqueue|schedule|fire_schedule|ensure_job_queue|pop|ack|nack|refuse_job|set_output|set_progress|run_maintenance|(cancel|retry|redrive)_jobs|` +
+	`push|enqueue|schedule|fire_schedule|ensure_job_queue|pop|ack|nack|refuse_job|set_output|set_progress|record_result|run_maintenance|(cancel|retry|redrive)_jobs|` +
 	`kv|put_stream_state|record_trace|create_api_key|revoke_api_key)_`)
 
 func TestPairsListEveryChange(t *testing.T) {

@@ -96,7 +96,7 @@ func sceneCases(rng *rand.Rand, exploring bool) (cases []sceneCase) {
 type sceneJob struct {
 	name, state, reference string
 	storedAt               time.Duration
-	expires                bool
+	expires, hasStep       bool
 	staysStarted           bool // it is pending again, but a seek back leaves it alone
 	options                map[string]any
 	runs                   int // since the workers have returned
@@ -128,6 +128,7 @@ func (s *scene) run() {
 	s.finishAttempt(other, s.enqueue(other, "retrying", nil), "failed", new(int32(86_400_000)))
 	s.enqueue(other, "pending", nil)
 	s.enqueue(other, "delayed", map[string]any{"delayMs": 86_400_000}).state = "scheduled"
+	parent := s.addParent(other, task)
 	s.wait(time.Hour)
 	s.middle = s.db.clock.Now().Add(-30 * time.Minute)
 	s.finishAttempt(task, s.enqueue(task, "later", nil), "completed", nil)
@@ -149,7 +150,9 @@ func (s *scene) run() {
 	for _, t := range []*sceneTask{task, other} {
 		s.drain(t)
 		s.checkJobs(t)
+		s.runDueChecks() // the parent can now run
 	}
+	s.checkChild(parent, task)
 	s.checkIDs(task)
 	s.checkFeed(task)
 }
@@ -217,6 +220,7 @@ func (s *scene) addEarlierJobs(task *sceneTask) {
 	s.finishAttempt(task, s.enqueue(task, "running", nil), "", nil)
 	s.enqueue(task, "pending", map[string]any{"partition": "backlog"})
 	s.enqueue(task, "delayed", map[string]any{"delayMs": 86_400_000}).state = "scheduled"
+	s.exec(`SELECT queen.signal_job_v1(reference, 'early') FROM jobs WHERE name = 'delayed'`)
 	for _, user := range []string{"user-1", "user-2"} {
 		s.exec(`SELECT queen.set_schedule_v1($1, $2, '@every 489h', to_json($2::text), p_partition => $3, p_catch_up => 'all')`, task.queue, user, s.keyOf(user))
 		task.jobs = append(task.jobs, &sceneJob{name: user, state: "scheduled"})
@@ -245,6 +249,10 @@ func (s *scene) finishAttempt(task *sceneTask, j *sceneJob, status string, delay
 	require.NoError(s.t, s.conn.QueryRow(s.ctx, `SELECT m.partition_id::text, m.lease_id, m.transaction_id FROM queen.get_job_v2($1) j,
 		queen.pop_v2(j.queue, 1, $2, j.partition, 7200) m`, j.reference, s.group()).Scan(&partitionID, &lease, &name), "%s does not start", j.name)
 	require.Equal(s.t, j.name, name)
+	if task.queue == "q" {
+		s.exec(`SELECT queen.record_result_v1($1, j.offset, $2, 'early', '1', $3) FROM queen.get_job_v2($4) j`, partitionID, lease, s.group(), j.reference)
+		j.hasStep = true
+	}
 	j.state = map[string]string{"": "running", "completed": "completed", "dlq": "dead_letter", "failed": "retrying", "unstarted": "retrying"}[status]
 	if status != "" {
 		s.exec(`SELECT queen.log_ack_v2(ARRAY[$1::uuid], ARRAY[$2], ARRAY[$3], '{1}', ARRAY[$4], ARRAY[$5], p_retry_after_ms => ARRAY[coalesce($6, -1)])`,
@@ -299,6 +307,9 @@ func (s *scene) drain(task *sceneTask) {
 			require.NoError(s.t, err)
 			s.note("round %d of %s runs %s", round, task.queue, name)
 			j := task.jobs[slices.IndexFunc(task.jobs, is(name))]
+			if j.hasStep || j.name == "delayed" && task.queue == "q" {
+				s.checkEntryIsKept(j)
+			}
 			j.runs, leases, misses = j.runs+1, append(leases, lease), 0
 			if round > 0 && j.runs == 1 && !task.has(limitsJobs) {
 				s.excuseWaiting(task, j)

@@ -33,7 +33,8 @@ func TestModelPairs(t *testing.T) {
 		db := newPairsDatabase(t)
 		for i, c := range pairCases(rand.New(rand.NewPCG(seed, 0)), dbtest.IsExploring()) {
 			db.runCase(t, fmt.Sprint(i, ";", c), rand.New(rand.NewPCG(seed, uint64(i))), func(m *modelRun) {
-				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, requestedAt: map[*enqueued]int{}, startedAt: map[*progress]int{}}
+				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, requestedAt: map[*enqueued]int{}, startedAt: map[*progress]int{},
+					journals: map[*enqueued]*jobJournal{}}
 				r.statesRun = &statesRun{modelRun: m, clock: db.clock, other: db.other, began: db.clock.Now(), jobHistory: newJobHistory(),
 					starts: map[string][]time.Duration{}}
 				r.run(c)
@@ -98,6 +99,8 @@ type pairsRun struct {
 	hasSoughtBack                      bool
 	orderedFrom                        int // the first job that was enqueued with the current order_by
 	hooks                              int // the jobs for on_failure
+	journals                           map[*enqueued]*jobJournal
+	signals                            []sentSignal
 }
 
 func (r *pairsRun) run(c pairCase) {
@@ -110,6 +113,7 @@ func (r *pairsRun) run(c pairCase) {
 		r.note("EVENT: %s", pairEvents[i].name)
 		pairEvents[i].happen(r)
 		r.expireJobs()
+		r.runChecks()
 		r.checkStatuses("", r.main)
 	}
 	r.note("BYSTANDER")
@@ -173,6 +177,8 @@ func (r *pairsRun) checkGuarantees(p *progress) {
 		}
 	}
 	r.startedAt[p] = len(r.trace) - 1
+	require.Equal(r.t, r.journalOf(p.job).hasEntries(), p.hasJournal, "whether %s is delivered with hasJournal", p)
+	r.replay(p)
 }
 
 func (r *pairsRun) startsThisHour() (n int) {
@@ -277,9 +283,10 @@ func (r *pairsRun) checkCleanup() {
 	r.applyRetention()
 	r.exec(`SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq; SELECT queen.log_forget_groups_step_v1()`)
 	r.checkNothingIsLeft()
+	r.checkNoJournalIsLeft()
 }
 
-// wait lets hours pass, and fires the timers. It takes away those for on_failure, because the model knows only one queue.
+// wait lets hours pass, fires the timers and runs the checks. It takes away those for on_failure, because the model knows only one queue.
 func (r *pairsRun) wait(hours int) {
 	if r.code.hasHook {
 		tag, err := r.conn.Exec(r.ctx, `DELETE FROM queen.log_timers WHERE queue = 'q.on_failure'`)
@@ -293,4 +300,5 @@ func (r *pairsRun) wait(hours int) {
 		r.fireTimers()
 	}
 	r.expireJobs()
+	r.runChecks()
 }

@@ -67,6 +67,7 @@ func (r *statesRun) claim(group, mode string) bool {
 			if l == nil || l.id != id || l.messages[0].partition != p.partition {
 				l = &heldLease{id: id, worker: worker, since: r.now, until: r.now + statesLease, conflated: r.isConflated(p)}
 			}
+			p.hasJournal = slices.Contains(row.Journaled, offset)
 			r.receive(p, l, int(row.DeliveryAttempt))
 			if mode == "none" {
 				r.end(p, "completed", l.conflated).leased = false

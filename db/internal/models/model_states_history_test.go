@@ -73,6 +73,8 @@ type progress struct {
 	lastError string
 	output    string
 	ending    *ending
+	// hasJournal is the flag of its last delivery.
+	hasJournal bool
 	// postponedUntil is set by TestModelPairs.
 	postponedUntil time.Duration
 }
