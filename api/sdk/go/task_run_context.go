@@ -41,7 +41,10 @@ func findRun(ctx context.Context) (*jobRun, error) {
 		}
 		return nil, err
 	}
-	if innermostCaller() != "" {
+	switch innermostCaller() {
+	case stepCaller:
+		return nil, misuse("%w", errInsideStep)
+	case handlerCaller:
 		return nil, misuse("steps, waits and spawns need the handler's context, or one that is derived from it")
 	}
 	return nil, nil

@@ -70,7 +70,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"failed children": f.failedChildren, "child timeout": f.childTimeout, "lost outputs": f.lostChildOutputs,
 			"interrupted spawn": f.interruptedSpawn, "crawl": f.crawl, "chunks": f.spawnChunks, "ignored add error": f.ignoredAddError,
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
-			"signal during a back-off": f.signalDuringBackoff,
+			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
 		}
 	})
 }
@@ -423,6 +423,51 @@ func (f stepFixture) errgroup(t *testing.T) {
 	require.Len(t, course(t, job), 23)
 }
 
+// The suspension cancels the group's context, and with it a step. That failure must not become final.
+func (f stepFixture) waitInErrgroup(t *testing.T) {
+	var calls atomic.Int32
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (value int32, _ error) {
+		g, ctx := errgroup.WithContext(ctx)
+		started := make(chan struct{})
+		g.Go(func() (err error) {
+			value, err = regent.Step(ctx, "slow", func(ctx context.Context) (int32, error) {
+				close(started)
+				if calls.Add(1) == 1 {
+					<-ctx.Done()
+				}
+				return calls.Load(), ctx.Err()
+			})
+			return err
+		})
+		g.Go(func() error {
+			<-started
+			return errorOf(regent.WaitForSignal[any](ctx, "go", 0))
+		})
+		err := g.Wait()
+		return value, err
+	})
+	job := start(t, f.c, task)
+	awaitEntry(t, job, "go")
+	require.Equal(t, []string{"signal_wait go waiting"}, course(t, job))
+	must(job.SendSignal(t.Context(), "go", nil))
+	require.EqualValues(t, 2, must(wait(t, job)))
+}
+
+func (f stepFixture) longJournal(t *testing.T) {
+	const steps = 1001 // more than a page
+	var calls atomic.Int32
+	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (sum int, _ error) {
+		for i := range steps {
+			sum += must(regent.Step(ctx, fmt.Sprint(i), func(context.Context) (int, error) { return int(calls.Add(1)), nil }))
+		}
+		return sum, map[int]error{1: errDeclined}[m.Attempt]
+	}))
+	require.Equal(t, steps*(steps+1)/2, must(wait(t, job)))
+	entries := course(t, job)
+	require.Len(t, entries, steps)
+	require.Equal(t, "step 1000 completed", entries[steps-1])
+}
+
 func (f stepFixture) lateGoroutines(t *testing.T) {
 	var ran trail
 	returned, release, late := make(chan struct{}, 10), make(chan struct{}), make(chan error, 1)
@@ -717,6 +762,9 @@ func TestStepsOutsideAJob(t *testing.T) {
 	require.ErrorContains(t, errorOf(task.Call(t.Context(), 0)), "regenttest.Capture")
 	require.ErrorContains(t, errorOf(task.Spawn(t.Context(), "a", 0)), "regenttest.Capture")
 	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "", nothing)), "the name must have")
+	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "a", func(ctx context.Context) (any, error) {
+		return regent.Step(ctx, "b", nothing)
+	})), "a step cannot contain a step")
 	require.Equal(t, keys[0], keys[1])
 	require.NotEqual(t, keys[0], keys[2])
 }

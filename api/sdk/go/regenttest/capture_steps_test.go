@@ -80,14 +80,19 @@ func TestCaptureEndsWaitsInTheOrderOfTheirTimes(t *testing.T) {
 	hasty, patient := must(parent.Enqueue(ctx, c, 90)), must(parent.Enqueue(ctx, c, 150))
 	require.Equal(t, 1202, jobs.RunWith(t, scheduled, parent))
 	require.Equal(t, []bool{true, false}, []bool{must(hasty.Wait(ctx)), must(patient.Wait(ctx))})
+}
 
+//test:slow
+func TestCaptureEndsATestWhoseJobNeverStopsSleeping(t *testing.T) {
+	t.Parallel()
+	c, jobs := regenttest.Capture(t)
 	endless := regent.NewTask("endless", withSteps, func(ctx context.Context, _ regent.Message[int]) (err error) {
 		for i := 0; err == nil; i++ {
 			err = regent.Sleep(ctx, fmt.Sprint(i), time.Hour)
 		}
 		return err
 	})
-	must(endless.Enqueue(ctx, c, 0))
+	must(endless.Enqueue(t.Context(), c, 0))
 	require.Contains(t, failure(t, func(t testing.TB) { jobs.RunWith(t, scheduled, endless) }), "still waits")
 }
 
