@@ -47,11 +47,11 @@ func (k entryKey) String() string {
 }
 
 func checkName(name string) error {
-	switch length := utf8.RuneCountInString(name); {
-	case length == 0 || length > maxNameLength:
-		return fmt.Errorf("the name must have from 1 to %d characters, not %d", maxNameLength, length)
-	case !utf8.ValidString(name) || strings.ContainsFunc(name, unicode.IsControl):
-		return errors.New("the name must be UTF-8 without control characters")
+	switch {
+	case !utf8.ValidString(name):
+		return errors.New("name must be valid UTF-8")
+	case name == "" || utf8.RuneCountInString(name) > maxNameLength || strings.ContainsFunc(name, unicode.IsControl):
+		return fmt.Errorf("name must have 1 to %d characters and no control character", maxNameLength)
 	}
 	return nil
 }

@@ -58,6 +58,7 @@ type jobRun struct {
 	ended   bool               // the handler has returned
 	uses    map[entryKey]int32 // the number of calls with each kind and name
 	waiting *entryKey          // the wait that is in progress
+	steps   []string           // the names of the steps that are in progress
 	// failedWait is the wait that has returned waitError, unless another call has begun since.
 	failedWait entryKey
 	waitError  error
@@ -228,11 +229,13 @@ func (r *jobRun) admit(kind, name string) (entryKey, error) {
 	case invalid != nil:
 		return key, r.stopLocked(misuse("%v: %w", key, invalid))
 	case key.number > 0 && kind != kindSignalWait && kind != kindChildWait:
-		return key, r.stopLocked(misuse("%v: the name is used twice; in a loop, add a number to it", key))
+		return key, r.stopLocked(misuse("the name %q is used for more than one %s; in a loop, add a number to it", name, kind))
 	case key.isWait() && r.waiting != nil:
 		return key, r.stopLocked(misuse("%v: a job cannot wait for two things at once, and %v is in progress", key, *r.waiting))
 	case key.isWait():
 		r.waiting = &key
+	case kind == kindStep:
+		r.steps = append(r.steps, name)
 	}
 	r.uses[first]++
 	r.waitError = nil
@@ -245,6 +248,8 @@ func (r *jobRun) leave(key entryKey) {
 	defer r.mu.Unlock()
 	if key.isWait() {
 		r.waiting = nil
+	} else if key.kind == kindStep {
+		r.steps = without(r.steps, key.name)
 	}
 	r.calls.Done()
 }
@@ -267,5 +272,5 @@ func refuseOwnAck(m *rest.PoppedMessage) error {
 	if !found {
 		return nil
 	}
-	return r.(*jobRun).stop(misuse("a task with Steps cannot acknowledge its own job, because the rest of the job would be lost; use StepPgx or StepSQL"))
+	return r.(*jobRun).stop(misuse("a task with steps cannot acknowledge its own job, because the rest of the job would be lost; use StepPgx or StepSQL"))
 }

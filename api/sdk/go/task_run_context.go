@@ -3,6 +3,7 @@ package regent
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"runtime"
 )
@@ -16,15 +17,28 @@ type (
 	stepKey struct{}
 )
 
-var errInsideStep = errors.New("a step cannot contain a step, wait or spawn, because a replay would skip it")
+var errInsideStep = errors.New("cannot contain another step, a wait or a spawn, because a replay would skip it")
 
 // runOf returns the run in which ctx may make a call, or nil outside a job.
 func runOf(ctx context.Context) (*jobRun, error) {
 	r, err := findRun(ctx)
 	if r != nil && (stepOf(ctx, r) != nil || innermostCaller() == stepCaller) {
-		return nil, r.stop(misuse("%w", errInsideStep))
+		return nil, r.refuseNestedCall(stepOf(ctx, r))
 	}
 	return r, err
+}
+
+// refuseNestedCall stops the run for a call inside a step, which is nil if only the stack has shown it.
+func (r *jobRun) refuseNestedCall(outer *runningStep) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	subject := "a step"
+	if outer != nil {
+		subject = fmt.Sprintf("step %q", outer.name)
+	} else if len(r.steps) == 1 {
+		subject = fmt.Sprintf("step %q", r.steps[0])
+	}
+	return r.stopLocked(misuse("%s %w", subject, errInsideStep))
 }
 
 // findRun is runOf for a context that may be that of a step.
@@ -35,7 +49,7 @@ func findRun(ctx context.Context) (*jobRun, error) {
 		return r, nil
 	}
 	if job != nil || ctx.Value(workerKey{}) != nil {
-		err := misuse("steps, waits and spawns need a task with the option Steps")
+		err := misuse("steps, sleeps, signals and child jobs need a task with the option Steps")
 		if job != nil {
 			job.misuse.Store(&err)
 		}
@@ -43,9 +57,9 @@ func findRun(ctx context.Context) (*jobRun, error) {
 	}
 	switch innermostCaller() {
 	case stepCaller:
-		return nil, misuse("%w", errInsideStep)
+		return nil, misuse("a step %w", errInsideStep)
 	case handlerCaller:
-		return nil, misuse("steps, waits and spawns need the handler's context, or one that is derived from it")
+		return nil, misuse("steps, sleeps, signals and child jobs need the handler's context, or one that is derived from it")
 	}
 	return nil, nil
 }

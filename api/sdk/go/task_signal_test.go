@@ -37,7 +37,7 @@ func (f stepFixture) signals(t *testing.T) {
 	requireStatus(t, http.StatusConflict, errorOf(early.SendSignal(ctx, "other", nil)))
 	unknown := must(task.Job(f.c, regent.JobReference(task.Name(), "", "none")))
 	requireStatus(t, http.StatusNotFound, errorOf(unknown.SendSignal(ctx, "go", nil)))
-	require.ErrorContains(t, errorOf(job.SendSignal(ctx, "", nil)), "the name must have")
+	require.ErrorContains(t, errorOf(job.SendSignal(ctx, "", nil)), "name must have")
 	require.ErrorContains(t, errorOf(job.SendSignal(ctx, "go", errDeclined)), "no exported field")
 
 	awaitEntry(t, job, "go")

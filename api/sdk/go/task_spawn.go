@@ -108,7 +108,7 @@ func (s *spawn[P, R]) add(payload P, o EnqueueOptions) error {
 
 func (s *spawn[P, R]) append(payload P, o EnqueueOptions) error {
 	if s.isStream && innermostCaller() == stepCaller {
-		return s.run.stop(misuse("%w", errInsideStep))
+		return s.run.refuseNestedCall(nil)
 	}
 	if err := cmp.Or(s.run.check(), s.ctx.Err()); err != nil {
 		return err

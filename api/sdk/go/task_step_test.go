@@ -229,22 +229,23 @@ func (f stepFixture) misuse(t *testing.T) {
 			return nil, nil
 		})
 	}
-	const nested = "a step cannot contain a step, wait or spawn"
+	const nested = `step "outer" cannot contain another step, a wait or a spawn`
+	const badName = "name must have 1 to 255 characters and no control character"
 	cases := []struct {
 		want string
 		call func(context.Context, regent.Message[int])
 	}{
-		{`step "a": the name is used twice`, func(ctx context.Context, _ regent.Message[int]) {
+		{`the name "a" is used for more than one step`, func(ctx context.Context, _ regent.Message[int]) {
 			regent.Step(ctx, "a", nothing)
 			regent.Step(ctx, "a", nothing)
 		}},
-		{`sleep "a": the name is used twice`, func(ctx context.Context, _ regent.Message[int]) {
+		{`the name "a" is used for more than one sleep`, func(ctx context.Context, _ regent.Message[int]) {
 			regent.Sleep(ctx, "a", -time.Hour)
 			regent.Sleep(ctx, "a", 0)
 		}},
-		{"from 1 to 255 characters, not 0", func(ctx context.Context, _ regent.Message[int]) { regent.Step(ctx, "", nothing) }},
-		{"from 1 to 255 characters, not 256", func(ctx context.Context, _ regent.Message[int]) { regent.Sleep(ctx, strings.Repeat("é", 256), 0) }},
-		{"without control characters", func(ctx context.Context, _ regent.Message[int]) { child.Spawn(ctx, "a\nb", 1) }},
+		{badName, func(ctx context.Context, _ regent.Message[int]) { regent.Step(ctx, "", nothing) }},
+		{badName, func(ctx context.Context, _ regent.Message[int]) { regent.Sleep(ctx, strings.Repeat("é", 256), 0) }},
+		{badName, func(ctx context.Context, _ regent.Message[int]) { child.Spawn(ctx, "a\nb", 1) }},
 		{nested, func(ctx context.Context, _ regent.Message[int]) {
 			inStep(ctx, func(context.Context) { regent.Sleep(ctx, "outer context", 0) })
 		}},
@@ -761,10 +762,10 @@ func TestStepsOutsideAJob(t *testing.T) {
 	require.Equal(t, 7.0, must(task.Call(t.Context(), 7)), "the result passes through JSON")
 	require.ErrorContains(t, errorOf(task.Call(t.Context(), 0)), "regenttest.Capture")
 	require.ErrorContains(t, errorOf(task.Spawn(t.Context(), "a", 0)), "regenttest.Capture")
-	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "", nothing)), "the name must have")
+	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "", nothing)), "name must have")
 	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "a", func(ctx context.Context) (any, error) {
 		return regent.Step(ctx, "b", nothing)
-	})), "a step cannot contain a step")
+	})), "a step cannot contain another step")
 	require.Equal(t, keys[0], keys[1])
 	require.NotEqual(t, keys[0], keys[2])
 }
