@@ -162,11 +162,11 @@ await test('a delayed job that is replaced keeps its signals, and outcomes does 
 await test('misuse and limits make a dead letter, as with a server', async () => {
   const regent = client();
   const misuses: [RegExp, (m: StepMessage) => Promise<unknown>][] = [
-    [/used twice/, ({ step }) => Promise.all([step('a', () => 1), step('a', () => 1)])],
+    [/more than one step/, ({ step }) => Promise.all([step('a', () => 1), step('a', () => 1)])],
     [/larger than 1 MiB/, ({ step }) => step('a', () => 'x'.repeat(1 << 20))],
     [/16 MiB/, ({ step }) => Promise.all(Array.from({ length: 17 }, (_, i) => step(`s${i}`, () => 'x'.repeat(1_000_000))))],
     [/10000 entries/, async ({ step }) => { for (let i = 0; ; i++) await step(`s${i}`, () => {}); }],
-    [/cannot acknowledge itself/, async (m) => regent.commit(new Transaction().ack(m))],
+    [/cannot acknowledge its own job/, async (m) => regent.commit(new Transaction().ack(m))],
     [/has not committed/, ({ step }) => step('a', () => 1, { transaction: { transaction() {} } })],
   ];
   const task = regent.task('a', STEPS, (i: number, m) => misuses[i][1](m).catch(() => {}));
@@ -175,7 +175,7 @@ await test('misuse and limits make a dead letter, as with a server', async () =>
   const timed = regent.task('d', STEPS, (_: void, m) => m.waitForSignal('a', { timeoutMs: 0 }));
   using jobs = capture(regent);
   for (const [i, [text]] of misuses.entries()) await assert.rejects((await task.enqueue(i)).wait(), text);
-  await assert.rejects((await plain.enqueue()).wait(), /dead letter: sleep "a" needs a task with the option steps/);
+  await assert.rejects((await plain.enqueue()).wait(), /dead letter: .* need a task with steps: true/);
   await assert.rejects((await replaced.enqueue()).wait(), /cannot wait/);
   await timed.enqueue();
   await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof SignalTimeout);

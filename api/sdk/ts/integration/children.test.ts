@@ -64,7 +64,7 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     const [chunks, sizes]: [SpawnRequest[], number[]] = [[], []];
     const regent = recording(chunks);
     const child = client({ pushMiddleware: [(messages, next) => (sizes.push(messages.length), messages.forEach((m) => (m.headers.via = 'middleware')), next())] })
-      .task(randomUUID(), {}, (_: number | string) => {});
+      .task(randomUUID(), {}, (payload: number | string) => void payload);
     function* items() {
       for (const i of range(2001)) {
         assert.ok(i - chunks.reduce((sum, { jobs }) => sum + jobs.length, 0) < 1000, 'an item was read ahead');
@@ -85,7 +85,7 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
 
   void test('an interrupted spawn recognizes its items in any order', async () => {
     const regent = client();
-    const child = client().task(randomUUID(), {}, (_: number) => {});
+    const child = client().task(randomUUID(), {}, (payload: number) => void payload);
     function* items(attempt: number) {
       if (attempt > 1) return yield* [-1, ...range(1200).reverse(), -1, -1];
       yield* [-1, -1, ...range(1100)];
@@ -186,7 +186,7 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
 
   void test('a cancellation ends an endless spawn, closes its generator and reaches the children', async () => {
     const regent = client();
-    const child = client().task(randomUUID(), {}, (_: number) => {});
+    const child = client().task(randomUUID(), {}, (payload: number) => void payload);
     const [closed, noteClose] = gate();
     async function* endless() {
       try {
@@ -207,10 +207,10 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
 
   void test('misuse makes a dead letter, and a bad item names its position', async () => {
     const regent = client();
-    const child = regent.task(randomUUID(), {}, (_: unknown) => {});
+    const child = regent.task(randomUUID(), {}, (payload: unknown) => void payload);
     const misuses: [RegExp, (message: StepMessage) => Promise<unknown>][] = [
-      [/spawn "a" is used twice/, async (m) => [await child.spawn(m, 'a', 1), await child.spawn(m, 'a', 1)]],
-      [/spawn "b" cannot be called inside step "a"/, (m) => m.step('a', () => child.spawn(m, 'b', 1))],
+      [/the name "a" is used for more than one spawn/, async (m) => [await child.spawn(m, 'a', 1), await child.spawn(m, 'a', 1)]],
+      [/step "a" cannot contain/, (m) => m.step('a', () => child.spawn(m, 'b', 1))],
       [/two things at once/, async (m) => Promise.all([await child.spawn(m, 'a', 1), await child.spawn(m, 'b', 1)].map(({ result }) => result()))],
       [/within is not an option of spawn/, (m) => child.spawn(m, 'a', 1, { within: {} } as never)],
       [/id is not an option of spawnMany/, (m) => child.spawnMany(m, 'a', [1], { id: 'x' } as never)],

@@ -94,7 +94,7 @@ await describe('steps in transactions', { concurrency: 3, timeout: 300_000 }, ()
         const [retried, overtaken, large, map] = await task.enqueueMany(ids.map((id) => task.prepare(id.split('-')[0], { id })));
         assert.deepEqual([await retried.wait(), await overtaken.wait()], [[awkward, 2], 'other']);
         assert.match(await deadLetter(large), /^(?!SELECT).*the value of step.*MiB/);
-        assert.match(await deadLetter(map), /^step "a": result holds a Map/);
+        assert.match(await deadLetter(map), /^the result of step "a" cannot be stored: result holds a Map/);
       });
       assert.deepEqual(await Promise.all(ids.map(effects)), [1, 0, 0, 0]);
     });

@@ -9,6 +9,7 @@ import {
   JobCanceled, Postpone, Regent, SignalTimeout, StepFailed, Suspended, Transaction,
   type Failure, type RegentOptions, type StepMessage, type TaskJob, type TaskMessage, type TaskOptions,
 } from 'regent-client';
+import { z } from 'zod';
 import { deadLetter, gate, until, waitsFor, working } from './support.js';
 
 const client = (options?: RegentOptions) => new Regent(process.env.REGENT_URL ?? '', options);
@@ -42,9 +43,12 @@ export function types(regent: Regent, released: TaskOptions<number>, mock: TaskM
     return { stored, found, rows, by: (await waitForSignal<{ by: string }>('e')).by };
   });
   const output: Promise<{ by: string }> = task.job('').wait();
+  const parsed = regent.task('d', { steps: true, schema: z.coerce.date(), orderBy: (date) => date.getTime() }, (date, { sleep }) => sleep('a', date).then(() => date.getTime()));
+  // @ts-expect-error there is no such option
+  regent.task('e', { steps: true, retries: 1 }, () => {});
   // Programs of earlier releases still compile.
   const wrapped = regent.task('c', { ...released, onFailure: (failure, hint?: string) => hint ?? released.onFailure?.(failure) }, (n: number) => n);
-  return [output, wrapped(1, mock), task(1, mock)];
+  return [output, parsed.enqueue('2030-01-01'), wrapped(1, mock), task(1, mock)];
 }
 
 await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
@@ -103,7 +107,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     });
     await assert.rejects(job.sendSignal('new'), { status: 409 });
     await assert.rejects(task.job(Buffer.from(`${task.name}\x1fDefault\x1fnone\x1f`).toString('base64url')).sendSignal('new'), { status: 404 });
-    await assert.rejects(job.sendSignal('a\nb'), /name must be/);
+    await assert.rejects(job.sendSignal('a\nb'), /name must have 1 to 255/);
     await assert.rejects(job.sendSignal('new', new Map()), /value holds a Map/);
   });
 
@@ -349,24 +353,24 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
   void test('misuse makes a dead letter at once, even if it is caught', async () => {
     const regent = client();
     const misuses: [RegExp, (message: StepMessage) => Promise<unknown>][] = [
-      [/step "a" is used twice/, async ({ step }) => [await step('a', () => 1), await step('a', () => 2)]],
-      [/sleep "a" is used twice/, async ({ sleep }) => [await sleep('a', 0), await sleep('a', 0)]],
-      [/step "b" cannot be called inside step "a"/, ({ step }) => step('a', () => sleep(1).then(() => step('b', () => 1)).catch(() => 'caught'))],
-      [/sleep "b" cannot be called inside step "a"/, (m) => m.step('a', () => m.sleep('b', 1))],
+      [/the name "a" is used for more than one step/, async ({ step }) => [await step('a', () => 1), await step('a', () => 2)]],
+      [/the name "a" is used for more than one sleep/, async ({ sleep }) => [await sleep('a', 0), await sleep('a', 0)]],
+      [/step "a" cannot contain/, ({ step }) => step('a', () => sleep(1).then(() => step('b', () => 1)).catch(() => 'caught'))],
+      [/step "a" cannot contain/, (m) => m.step('a', () => m.sleep('b', 1))],
       [/two things at once/, (m) => Promise.race([m.sleep('a', HOUR_MS), m.waitForSignal('b')])],
-      [/name must be .* not ''/, ({ step }) => step('', () => 1)],
-      [/name must be/, ({ step }) => step('x'.repeat(256), () => 1)],
-      [/name must be/, (m) => m.waitForSignal('a\0')],
+      [/name must have .* unlike ''/, ({ step }) => step('', () => 1)],
+      [/name must have 1 to 255/, ({ step }) => step('x'.repeat(256), () => 1)],
+      [/name must have 1 to 255/, (m) => m.waitForSignal('a\0')],
       [/run must be a function/, ({ step }) => step('a', 1 as never)],
       [/retries is not an option of a step/, ({ step }) => step('a', () => 1, { retries: 1 } as never)],
       [/transaction must be/, ({ step }) => step('a', () => 1, { transaction: undefined as never })],
       [/until must be a .*number, not NaN/, (m) => m.sleep('a', NaN)],
       [/until must be a valid Date/, (m) => m.sleep('a', '1h')],
       [/timeout is not an option/, (m) => m.waitForSignal('a', { timeout: 1 } as never)],
-      [/step "a": result holds a Map/, ({ step }) => step('a', () => new Map())],
+      [/the result of step "a" cannot be stored: result holds a Map/, ({ step }) => step('a', () => new Map())],
       [/MiB|too large|1048576/, ({ step }) => step('a', () => 'x'.repeat(1 << 20))],
-      [/cannot acknowledge itself/, (m) => regent.commit(new Transaction().ack({ ...m }))],
-      [/cannot acknowledge itself/, (m) => m.step('a', (tx) => regent.within(tx).ack(m), { transaction: pool })],
+      [/cannot acknowledge its own job/, (m) => regent.commit(new Transaction().ack({ ...m }))],
+      [/cannot acknowledge its own job/, (m) => m.step('a', (tx) => regent.within(tx).ack(m), { transaction: pool })],
     ];
     const task = regent.task(randomUUID(), STEPS, async (i: number, message) => {
       await misuses[i][1](message).catch(() => {});
@@ -379,7 +383,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
         assert.equal((await job.status()).attempts, 1);
         assert.deepEqual((await job.journal()).length, i < 2 ? 1 : 0, String(misuses[i][0]));
       }
-      assert.equal(await deadLetter(await plain.enqueue()), 'step "a" needs a task with the option steps: true');
+      assert.equal(await deadLetter(await plain.enqueue()), 'steps, sleeps, signals and child jobs need a task with steps: true');
     });
     assert.throws(() => regent.task('t', { steps: 'yes' as never }, () => {}), /steps must be a boolean/);
   });

@@ -9,8 +9,9 @@ const ENTRY_NAME = /^[^\p{Cc}\p{Surrogate}]{1,255}$/u;
 
 /** Returns the name of a step, wait, signal or spawn if the server would accept it. */
 export function entryName(name: string): string {
-  if (typeof name === 'string' && ENTRY_NAME.test(name)) return name;
-  throw new TypeError(`name must be a string of 1 to 255 characters without a control character, not ${inspect(name, { maxStringLength: 60 })}`);
+  if (typeof name !== 'string') throw new TypeError(`name must be a string, not ${inspect(name)}`);
+  if (ENTRY_NAME.test(name)) return name;
+  throw new TypeError(`name must have 1 to 255 characters and no control character, unlike ${inspect(name, { maxStringLength: 60 })}`);
 }
 
 /** Returns the entries of all pages. */

@@ -92,7 +92,7 @@ export class StepRun {
   /** Calls the job's function, and waits for the calls that it has left running. It throws Postpone if the job has to wait. */
   async execute<R>(message: Delivered<unknown>, handle: () => R | Promise<R>): Promise<R> {
     this.signal = message.signal;
-    const allowAck = forbidOwnAck(message, () => this.misuse('a job with steps cannot acknowledge itself; use a step with the option transaction'));
+    const allowAck = forbidOwnAck(message, () => this.misuse('a task with steps cannot acknowledge its own job; use a step with the option transaction'));
     let result: R | undefined;
     try {
       result = await handle();
@@ -203,17 +203,17 @@ export class StepRun {
 
   /** Checks that a call is allowed, and returns the number of earlier ones with its kind and name. */
   private enter(kind: string, name: string): number {
-    const call = `${kind.endsWith('_wait') ? 'wait' : kind} ${JSON.stringify(this.checked(kind, () => entryName(name)))}`;
-    if (!this.job) this.misuse(`${call} needs a task with the option steps: true`);
+    if (!this.job) this.misuse('steps, sleeps, signals and child jobs need a task with steps: true');
+    const quoted = JSON.stringify(this.checked(kind, () => entryName(name)));
     const outer = currentStep.getStore();
-    if (outer?.run === this && !outer.hasEnded) this.misuse(`${call} cannot be called inside step ${JSON.stringify(outer.name)}`);
+    if (outer?.run === this && !outer.hasEnded) this.misuse(`step ${JSON.stringify(outer.name)} cannot contain another step, a wait or a spawn`);
     if (this.phase === 'ended' && !this.stopped) {
-      warnOnce(`${call} was called after the function of its job had returned, and has no effect; await it`);
+      warnOnce(`${kind} ${quoted} was called after the function of its job had returned, and has no effect; await it`);
       this.stop({ source: 'function', error: new Error('the function of the job has returned') });
     }
     this.throwIfStopped();
     const number = this.uses.get(keyOf(kind, name)) ?? 0;
-    if (number > 0 && !kind.endsWith('_wait')) this.misuse(`${call} is used twice in one job; give each call its own name`);
+    if (number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
     this.uses.set(keyOf(kind, name), number + 1);
     this.failedWait = undefined;
     return number;
@@ -279,7 +279,7 @@ export class StepRun {
     try {
       const value = await currentStep.run(scope, async () => await step.call(stepKey(this.journalId, step.name), transaction));
       if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded
-      return this.checked(`step ${JSON.stringify(step.name)}`, () => encodeEntryValue(value, 'result'));
+      return this.checked(`the result of step ${JSON.stringify(step.name)} cannot be stored`, () => encodeEntryValue(value, 'result'));
     } finally {
       scope.hasEnded = true;
     }

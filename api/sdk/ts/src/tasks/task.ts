@@ -56,12 +56,11 @@ export interface TaskQueries<T, R, Input = T> {
 /** A task whose jobs have the output that R becomes as JSON. A direct call still returns R. */
 export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) => Promise<R>) & Task<T, Json<R>, Input>;
 
-/** The options of a task whose handler receives a StepMessage. */
-export interface StepTaskOptions<T, Input = T> extends Omit<TaskOptions<T, Input>, 'steps' | 'onFailure'> {
+/** The options of a task whose handler receives a StepMessage. With steps, onFailure also receives that of its own job, which has its own journal. */
+export type StepTaskOptions<T, Input = T> = Omit<TaskOptions<T, Input>, 'steps' | 'onFailure'> & {
   steps: boolean;
-  /** Is TaskOptions.onFailure. With steps, it also receives the message of its own job, which has its own journal. */
   onFailure?: (failure: Failure<T>, message: StepMessage) => unknown;
-}
+};
 
 /** Any task, whatever its types. */
 export type AnyTask = Pick<Task<never, unknown>, 'name' | 'enqueue' | 'job'>;
