@@ -64,7 +64,7 @@ func childResult(child wire.Child) ui.Node {
 
 func childrenPage(r *request) (ui.Heading, []panel) {
 	all, onlyFailed := r.scope("reference", "name"), r.query.Get("failed") == "true"
-	heading := ui.Heading{Title: "Children of spawn " + ui.DisplayName(r.query.Get("name")),
+	heading := ui.Heading{Title: "Children of spawn “" + r.query.Get("name") + "”",
 		Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}, {Label: "Parent job", URL: withQuery("job", r.scope("reference"))}}}
 	return heading, []panel{{id: "children", load: listChildren, live: true, controls: ui.Switcher("State", []ui.NavLink{
 		{Label: "All", URL: withQuery("children", all), Current: !onlyFailed},

@@ -98,7 +98,7 @@ func awaited(j wire.Job) ui.Node {
 		name = ui.Link(childrenURL(j, wait.Name), name)
 	}
 	kinds := map[string]string{"sleep": "The end of sleep", "signal_wait": "Signal", "child_wait": "The children of spawn"}
-	return ui.Join(ui.Text(cmp.Or(kinds[wait.Kind], wait.Kind)+" "), name)
+	return ui.Join(ui.Text(cmp.Or(kinds[wait.Kind], wait.Kind)+" “"), name, ui.Text("”"))
 }
 
 // isSuspended reports whether only a wait of its function keeps a job from running.

@@ -95,7 +95,7 @@ func TestJobPageShowsItsJournal(t *testing.T) {
 	require.Regexp(t, `Step reserve .*marquee id=x.* Step render .*xxx\.\.\. Step charge Failed .* card declined Wait for signal coupon Timed out .*`+
 		`Spawn pack 6 jobs of pack .* 2 completed 1 failed 3 unfinished Child \d Dead letter out of boxes .*`+
 		`Wait for children pack Waiting until 2100-01-02 03:04:05 UTC`, page.text())
-	require.Regexp(t, `Wait times out in .* 2100-01-02 03:04:05 UTC .*Waits for The children of spawn pack`, page.text())
+	require.Regexp(t, `Wait times out in .* 2100-01-02 03:04:05 UTC .*Waits for The children of spawn “ pack ”`, page.text())
 	require.NotContains(t, page.Body.String(), "<marquee")
 	require.Less(t, page.Body.Len(), 50_000)
 	require.NotRegexp(t, "Send signal|Retry now", page.text(), "neither ends this wait")
@@ -136,7 +136,7 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 	r, address := s.start("orders")
 	r.suspend(object{"kind": "signal_wait", "name": "approved"})
 	page := s.get(address)
-	require.Regexp(t, "Waits for Signal approved .*Wait for signal approved Waiting without a timeout", page.text())
+	require.Regexp(t, "Waits for Signal “ approved ” .*Wait for signal approved Waiting without a timeout", page.text())
 	require.NotRegexp(t, "Due in|times out", page.text())
 
 	dialog := s.follow(page, "Send signal")
@@ -148,7 +148,7 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 
 	const value = `{"by":"<ada>","limit":9007199254740993}`
 	s.ok(s.submit(dialog, "value", value))
-	require.Contains(t, s.log.String(), "Sent signal approved")
+	require.Contains(t, s.log.String(), "Sent signal “approved”")
 	require.Contains(t, s.submit(dialog, "value", "2").text(), "already has a signal with this name")
 	require.Regexp(t, `Signal approved .*`+regexp.QuoteMeta(value), s.text(address+"&panel=journal"))
 	s.sql(`SELECT queen.log_check_jobs_step_v1()`)

@@ -18,7 +18,7 @@ func signalButton(r *request, j wire.Job) ui.Node {
 
 func signalJobDialog(r *request) (ui.Dialog, error) {
 	name := r.query.Get("name")
-	return ui.Dialog{Title: "Send signal " + ui.DisplayName(name), Submit: "Send",
+	return ui.Dialog{Title: "Send signal “" + name + "”", Submit: "Send",
 		Command: command("job signal", []string{r.query.Get("reference"), name, "VALUE"}),
 		Body: ui.Join(ui.Paragraph("The job continues with this value. It keeps the first signal of each name, so the value cannot be changed afterward."),
 			ui.Field{Name: "value", Label: "Value", Hint: "Any JSON value; a string needs double quotes. An empty field sends null.", Multiline: true})}, nil
@@ -37,5 +37,5 @@ func signalJob(r *request) (outcome, error) {
 	if result.Duplicate {
 		err = wire.NewError(http.StatusConflict, "", "Nothing was changed, because the job already has a signal with this name.")
 	}
-	return outcome{summary: "Sent signal " + ui.DisplayName(name) + "."}, err
+	return outcome{summary: "Sent signal “" + name + "”."}, err
 }

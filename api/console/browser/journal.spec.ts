@@ -34,7 +34,7 @@ test('follow a job to its failed child, and send the signal that it waits for', 
     await screenshot(page, 'journal-2-signal');
     await dialog.getByLabel('Value').fill('{"by": "ada"}');
     await button(dialog, 'Send').click();
-    await expect(page.getByRole('status')).toHaveText('Sent signal approved.');
+    await expect(page.getByRole('status')).toHaveText('Sent signal “approved”.');
     await expect(journal.locator('.journal > li').last()).toHaveText(/Signal\s+approved.*"ada"/);
     await expect.poll(() => server.pop('fulfill', workers)).toHaveLength(1);
   });
