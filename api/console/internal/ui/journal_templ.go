@@ -172,7 +172,7 @@ type Share struct {
 // placeShares returns the position and width of each share in a bar that is 100 wide. One that is not empty gets a
 // minimum width, so that a single failure among thousands is visible.
 func placeShares(shares []Share) []templ.Attributes {
-	const minWidth = 1.0
+	const minWidth = 2.0
 	var total, left float64
 	free := 100.0
 	for _, share := range shares {
