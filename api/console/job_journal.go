@@ -85,7 +85,9 @@ func valueExcerpt(value json.RawMessage, encrypted bool) ui.Node {
 	return ui.Unless(len(value) == 0 || string(value) == "null", payloadExcerpt(value, encrypted, ""))
 }
 
-func failureExcerpt(text string) ui.Node { return ui.Colored(ui.Danger, wire.Clip(text, 2*excerptBytes)) }
+func failureExcerpt(text string) ui.Node {
+	return ui.Colored(ui.Danger, wire.Clip(text, 2*excerptBytes))
+}
 
 // awaited names what a job waits for, or returns nil.
 func awaited(j wire.Job) ui.Node {
