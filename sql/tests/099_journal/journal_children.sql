@@ -5,6 +5,9 @@ BEGIN;
 \ir ../lib/refusal.sql
 \ir ../lib/enqueue.sql
 \ir ../lib/journal.sql
+CREATE FUNCTION pg_temp.delete_letter(p_reference text) RETURNS bigint LANGUAGE sql AS $$
+    SELECT count(*) FROM queen.get_job_v2(p_reference) j, queen.delete_dead_letter_v1(j.dead_letter_id)
+$$;
 DO $$
 DECLARE
     v_ref text := pg_temp.start('parent');
@@ -45,6 +48,8 @@ BEGIN
         ('has an id', '{"transactionId": "i"}', 'SELECT pg_temp.run_all($1)', 'completed=null'),
         ('has a key', '{"partition": "k"}', 'SELECT pg_temp.run_all($1), pg_temp.retain($1)', 'completed=null'),
         ('fails', '{}', 'SELECT pg_temp.take($1), pg_temp.end_job($1, 7, ''dlq'')', 'dead_letter'),
+        ('fails, and its dead letter is deleted', '{}', 'SELECT pg_temp.take($1), pg_temp.end_job($1, 7, ''dlq''), pg_temp.delete_letter($2)', 'dead_letter'),
+        ('is skipped by a seek', '{}', 'SELECT queen.seek_consumer_group_v1($1, ''__QUEUE_MODE__'', p_to_end => true)', 'canceled'),
         ('is canceled', '{}', 'SELECT pg_temp.cancel_job($2)', 'canceled'),
         ('is canceled as a timer', '{"delayMs": 9000000}', 'SELECT pg_temp.cancel_job($2)', 'canceled'),
         ('is canceled in bulk', '{}', 'SELECT queen.cancel_jobs_step_v1(jsonb_build_object(''task'', $1))', 'canceled'),
@@ -64,6 +69,19 @@ BEGIN
         PERFORM pg_temp.end_job(r.way, 0), pg_temp.run_checks(), pg_temp.retain(r.way), pg_temp.run_checks();
         PERFORM pg_temp.is(pg_temp.journal_rows(), 0::bigint, r.way || ' rows');
     END LOOP;
+END $$;
+
+-- One failure does not end the wait for the others, and a spawn without items needs no wait.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('patient');
+BEGIN
+    PERFORM pg_temp.spawn('patient', 'sibling', '{}', p_name => 'none');
+    PERFORM pg_temp.is(pg_temp.await('patient', 'child_wait', 'none'), 'completed {"completed" : 0, "failed" : 0}', 'no children');
+    PERFORM pg_temp.spawn('patient', 'sibling', '{1,2}'), pg_temp.await('patient', 'child_wait', 'parts'), pg_temp.take('sibling');
+    PERFORM pg_temp.end_job('sibling', 1, 'dlq'), pg_temp.run_checks(), pg_temp.is(pg_temp.take('patient'), '', 'one is running');
+    PERFORM pg_temp.end_job('sibling', 2), pg_temp.run_checks(), pg_temp.is(pg_temp.take('patient'), '0', 'both have ended');
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'dead_letter completed=null', 'siblings');
 END $$;
 
 -- A redriven child is unfinished at once, and a redriven parent's cancellation reaches it.
