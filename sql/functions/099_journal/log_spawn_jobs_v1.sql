@@ -30,15 +30,19 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    v_jobs queen._new_job[] := queen._parse_jobs(p_payloads, queen._child_options(j, p_queue, p_options), NULL, 1000);
+    j queen._held_job;
+    v_jobs queen._new_job[];
     s queen.job_spawns;
     v_keys uuid[];
     v_stored queen.enqueued_job_v2[];
 BEGIN
-    IF NOT queen._is_list(p_items) OR (cardinality(array_remove(p_items, NULL)) = cardinality(v_jobs)) IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1, and items one element for each job', 'items');
+    IF NOT (queen._is_list(p_payloads) AND queen._is_list(p_items)) THEN
+        PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_items');
+    ELSIF (cardinality(array_remove(p_items, NULL)) = cardinality(p_payloads)) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'items must have one element for each job', 'items');
     END IF;
+    j := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
+    v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, p_queue, p_options), NULL, 1000);
     s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE);
     IF s.name IS NULL OR p_position < s.items THEN
         v_jobs := NULL; -- the request has been repeated

@@ -3,11 +3,14 @@
 -- Runs the checks that are due within a minute.
 CREATE FUNCTION pg_temp.run_checks() RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-    FOR i IN 1..4 LOOP
+    FOR i IN 1..5 LOOP
         SET CONSTRAINTS ALL IMMEDIATE; -- cancellations take effect at their commit
         SET CONSTRAINTS ALL DEFERRED;
         UPDATE queen.job_checks SET due_at = now() WHERE due_at BETWEEN now() AND clock_timestamp() + interval '50 seconds';
-        PERFORM queen.log_check_jobs_step_v1(2000);
+        -- A step has a time limit, so a slow machine needs several.
+        WHILE EXISTS (SELECT FROM queen.job_checks WHERE due_at <= now()) LOOP
+            PERFORM queen.log_check_jobs_step_v1(2000);
+        END LOOP;
     END LOOP;
     -- Pops take the time of the statement, which in a test is the whole block.
     UPDATE queen.log_open_messages SET due_at = now() WHERE lease_id IS NULL AND due_at <= clock_timestamp();
