@@ -2,6 +2,7 @@
 
 import contextlib
 from typing import Any
+from unittest import mock
 
 from django.db import connection, transaction
 from django.test import TestCase, TransactionTestCase
@@ -80,6 +81,13 @@ class InMemory(InDatabase):
 
     def run_jobs(self, scheduled: bool = False) -> int:
         return self.jobs.run(scheduled=scheduled)
+
+    def test_a_version_without_steps_refuses_the_job(self) -> None:
+        job = job_of(tasks.summarize.enqueue("a"))
+        self.run_jobs()
+        job.send_signal("number", 2)
+        with mock.patch.object(job._task._settings, "steps", False):
+            self.assertRaisesRegex(DeadLetter, "has recorded steps, but this version", self.run_jobs)
 
 
 class Commits(TransactionTestCase):
