@@ -7,7 +7,8 @@ from typing import Any, Generic, Literal, TypeVar
 from .._core._decoders import MISMATCH, Decoder
 from .._core._journal_errors import ChildFailed, ChildTimeout
 from .._core._steps import Request, members, segment, single
-from ._journal_run import Key, Run, Work
+from ._journal_run import Key, Work
+from ._journal_run import Run as _Run  # so that the reference leaves out the constructor
 from ._journal_wait import Timeout, failure, wait_with_timeout
 
 R = TypeVar("R", covariant=True)
@@ -31,7 +32,7 @@ class ChildOutcome(Generic[R]):
 
 
 class _Spawned(Generic[R]):
-    def __init__(self, run: Run, name: str, decode: Decoder):
+    def __init__(self, run: _Run, name: str, decode: Decoder):
         self._run, self._name, self._decode = run, name, decode
 
     def __repr__(self) -> str:
