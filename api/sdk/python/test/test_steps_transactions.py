@@ -21,6 +21,7 @@ from sqlalchemy.ext import asyncio as aio
 from test_steps import StepsCase
 
 from regent import Regent, astep, current_job, step, wait_for_signal
+from regent.testing import Server
 
 Way = tuple[Any, Callable[..., Any]]
 """The argument transaction, and a function that takes SQL and what the step's function receives."""
@@ -218,8 +219,9 @@ class Transactions(StepsCase):
         self.assertEqual((self.effects(), job.journal()), ([], []))
 
     def test_an_encrypted_task(self) -> None:
+        dsn = self.enterContext(Server()).dsn  # encrypted jobs would make other tests' queries of all tasks fail
         self.enterContext(mock.patch.dict(os.environ, QUEEN_ENCRYPTION_KEY="ab" * 32))
-        self.regent, connect = self.enterContext(Regent.start(DSN)), functools.partial(psycopg.connect, DSN)
+        self.regent, connect = self.enterContext(Regent.start(dsn)), functools.partial(psycopg.connect, dsn)
 
         def body(result: str | None) -> object:
             step("in SQL", lambda _: result, transaction=connect)
@@ -228,7 +230,6 @@ class Transactions(StepsCase):
         child, task = self.task(lambda text: text, "child"), self.task(body)
         for each in child, task:
             each.enqueue(None).cancel()
-            self.addCleanup(self.regent.queue(each.name).configure, encryption_enabled=False)
             self.regent.queue(each.name).configure(encryption_enabled=True)
         job, with_value = task.enqueue_many([None, "secret"])
         with self.assertLogs("regent", "ERROR"), self.working():
