@@ -41,6 +41,7 @@ func TestDjango6OneOfEachKind(t *testing.T) {
 	runDjango6(t,
 		"test_app.AppTest.test_the_test_runner", // transactions, results, options and the console
 		"test_app.AppTest.test_gunicorn_and_a_worker",
+		"test_steps",
 		"test_production.ProductionTest.test_behind_pgbouncer",
 		"test_released.ReleasedTest.test_the_first_migrate_and_then_tests_beside_the_jobs_of_development",
 	)

@@ -7,6 +7,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any
+from unittest import mock
 
 from regent import (
     AsyncRegent,
@@ -40,6 +41,7 @@ class OutsideAJob(unittest.TestCase):
         self.assertEqual(asyncio.run(astep("a", lambda: {"by": "ada"}, result_type=Approval)), Approval("ada"))
         self.assertEqual(uuid.UUID(step("a", step_key)).version, 4)
         self.assertRaisesRegex(TypeError, "cannot be encoded", step, "a", object)
+        self.assertRaisesRegex(TypeError, "type MagicMock cannot be encoded", step, "a", mock.MagicMock())
 
     def test_other_calls_point_to_capture(self) -> None:
         task = Regent(URL).task("child")(lambda number: number)

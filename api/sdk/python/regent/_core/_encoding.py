@@ -20,7 +20,9 @@ def _plain(value: Any) -> object:
     if isinstance(value, datetime.date | datetime.time):
         return value.isoformat()
     if hasattr(value, "model_dump"):  # pydantic
-        return value.model_dump(mode="json", by_alias=True)
+        data = value.model_dump(mode="json", by_alias=True)
+        if hasattr(type(data), "model_dump") or not hasattr(data, "model_dump"):  # a mock returns mocks without end
+            return data
     if hasattr(type(value), "__struct_fields__"):
         return sys.modules["msgspec"].to_builtins(value)
     if dataclasses.is_dataclass(value) and not isinstance(value, type):
