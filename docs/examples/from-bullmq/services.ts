@@ -34,3 +34,8 @@ export function mail(customer: number, file: string): Promise<void> {
 export function alertStaff(invoice: Invoice | undefined, error: string): void {
   console.log(`no invoice for ${invoice?.customer}: ${error}`);
 }
+
+export function closeMonth(): Promise<void> {
+  sent.push('the report');
+  return Promise.resolve();
+}

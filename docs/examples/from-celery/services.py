@@ -19,3 +19,7 @@ def mail(customer: int, pages: list[str]) -> None:
 
 def alert(customer: int, error: str) -> None:
     print("no statement for", customer, "because of", error)
+
+
+def report(pages: int) -> None:
+    print("mailed", pages, "pages")

@@ -51,10 +51,10 @@ func runReadmeWorker(t *testing.T, venv string) {
 	require.NoError(t, err)
 	require.NoError(t, worker.Start())
 	var printed []string
-	for lines := bufio.NewScanner(stdout); len(printed) < 2 && lines.Scan(); {
+	for lines := bufio.NewScanner(stdout); len(printed) < 3 && lines.Scan(); {
 		printed = append(printed, lines.Text())
 	}
 	stop()
 	require.Error(t, worker.Wait(), "the worker runs until it is stopped")
-	require.Equal(t, []string{"attempt 1 for user@example.com", "attempt 2 for user@example.com"}, printed)
+	require.Equal(t, []string{"one coupon for user@example.com", "attempt 1 for user@example.com", "attempt 2 for user@example.com"}, printed)
 }

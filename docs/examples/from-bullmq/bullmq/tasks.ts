@@ -1,12 +1,9 @@
-import { Queue, UnrecoverableError, type Job } from 'bullmq';
+import { FlowProducer, UnrecoverableError, type Job } from 'bullmq';
 import * as app from '../services.js';
 
 export const connection = { url: process.env.REDIS_URL };
 
-export const invoices = new Queue<app.Invoice>('send-invoice', {
-  connection,
-  defaultJobOptions: { attempts: 6, backoff: { type: 'exponential', delay: 1000 } },
-});
+export const flows = new FlowProducer({ connection });
 
 export async function sendInvoice(job: Pick<Job<app.Invoice>, 'data' | 'updateProgress'>) {
   try {
@@ -19,11 +16,11 @@ export async function sendInvoice(job: Pick<Job<app.Invoice>, 'data' | 'updatePr
 }
 
 export async function bill() {
-  await invoices.addBulk(
-    (await app.dueInvoices()).map((data) => ({
-      name: 'invoice',
-      data,
-      opts: { deduplication: { id: `${data.customer}/${data.month}` } },
-    })),
-  );
+  const children = (await app.dueInvoices()).map((data) => ({
+    name: 'invoice',
+    queueName: 'send-invoice',
+    data,
+    opts: { jobId: `${data.customer}/${data.month}`, attempts: 6, backoff: { type: 'exponential', delay: 1000 } },
+  }));
+  await flows.add({ name: 'close', queueName: 'close', children });
 }

@@ -6,7 +6,7 @@ import { bill, regent } from './tasks.js';
 
 await test('each customer gets one invoice', async () => {
   using jobs = capture(regent);
-  await bill();
+  await bill.enqueue();
   await jobs.run();
-  assert.deepEqual(sent, ['2027-01.de.pdf to 7', '2027-01.de.pdf to 8']);
+  assert.deepEqual(sent, ['2027-01.de.pdf to 7', '2027-01.de.pdf to 8', 'the report']);
 });

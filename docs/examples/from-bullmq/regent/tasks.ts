@@ -19,6 +19,12 @@ export const sendInvoice = regent.task(
   },
 );
 
-export const bill = regent.task('bill', { cron: '0 6 1 * *', timezone: 'Europe/Berlin' }, async () => {
-  await sendInvoice.enqueueMany(await app.dueInvoices());
-});
+export const bill = regent.task(
+  'bill',
+  { cron: '0 6 1 * *', timezone: 'Europe/Berlin', steps: true },
+  async (_: void, message) => {
+    const children = await sendInvoice.spawnMany(message, 'invoices', await app.dueInvoices());
+    await children.wait();
+    await message.step('close', app.closeMonth);
+  },
+);

@@ -2,7 +2,7 @@ import os
 from typing import Any
 
 import services
-from celery import Celery, group
+from celery import Celery, chord
 from celery.schedules import crontab
 from celery_singleton import Singleton
 
@@ -23,14 +23,20 @@ class Statement(Singleton):
 
 
 @app.task(name="statement", base=Statement, bind=True, autoretry_for=(ConnectionError,), max_retries=5, retry_backoff=5)
-def send_statement(self: Statement, customer: int, language: str) -> None:
+def send_statement(self: Statement, customer: int, language: str) -> int:
     orders, pages = services.orders(customer), []
     for order in orders:
         pages.append(services.render(order, language))
         self.update_state(state="PROGRESS", meta={"done": len(pages), "total": len(orders)})
     services.mail(customer, pages)
+    return len(pages)
+
+
+@app.task(name="report")
+def report(pages: list[int]) -> None:
+    services.report(sum(pages))
 
 
 @app.task(name="statements")
 def send_all() -> None:
-    group(send_statement.s(*customer) for customer in services.customers()).delay()
+    chord(send_statement.s(*customer) for customer in services.customers())(report.s())

@@ -21,6 +21,7 @@ class Order(Base):
     cents: Mapped[int]
     status: Mapped[Literal["placed", "paid", "canceled"]]
     paid_at: Mapped[datetime | None] = mapped_column(DateTime(timezone=True))
+    job: Mapped[str] = mapped_column(default="")  # the reference of the job that fulfills it
 
 
 class Account(Base):

@@ -7,7 +7,6 @@ from regent import DatabaseTransaction, Item
 from .database import Order
 
 ORDERS = "orders"  # an OrderChanged for each change of an order
-DEADLINES = "payment-deadlines"  # the id of an order whose time to pay is over
 REPORTS = "sales-reports"  # a message each morning
 
 

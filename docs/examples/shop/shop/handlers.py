@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from regent import Message, Regent
 
 from .database import Account, Order
-from .events import OrderChanged, publish
+from .events import OrderChanged
 
 
 @dataclass
@@ -38,14 +38,6 @@ class Handlers:
                 .on_conflict_do_update(index_elements=[Account.customer], set_={"points": Account.points + points})
             )
             self.regent.within(session).ack(message)
-
-    def cancel_unpaid(self, message: Message[int]) -> None:
-        """The status decides, because the customer can pay after the timer has fired and before this runs."""
-        with Session(self.engine) as session, session.begin():
-            order = session.get_one(Order, message.value, with_for_update=True)
-            if order.status == "placed":
-                order.status = "canceled"
-                publish(self.regent.within(session), order)
 
     def report_sales(self, message: Message[None]) -> None:
         """The period ends at the time of the message, so a retry reports the same figures."""

@@ -8,15 +8,17 @@ from sqlalchemy import Engine, func
 from sqlalchemy.orm import Session, sessionmaker
 from werkzeug.exceptions import HTTPException
 
-from regent import Regent
+from regent import Regent, Task
 
 from .database import Account, Order, connect
-from .events import DEADLINES, publish
+from .events import publish
+from .fulfillment import PAID, define_fulfill
+from .mail import log_mail
 
 PRICES = {"kettle": 4900, "teapot": 2500}  # in cents
 
 
-def create_app(regent: Regent, engine: Engine, seconds_to_pay: float = 1800) -> Flask:
+def create_app(regent: Regent, engine: Engine, fulfill: Task[int, None]) -> Flask:
     app, sessions = Flask(__name__), sessionmaker(engine)
 
     @app.post("/orders")
@@ -30,9 +32,8 @@ def create_app(regent: Regent, engine: Engine, seconds_to_pay: float = 1800) -> 
             order = Order(customer=customer, product=product, cents=PRICES[product], status="placed")
             session.add(order)
             session.flush()  # assigns the id
-            tx = regent.within(session)
-            tx.schedule(DEADLINES, f"order-{order.id}", order.id, delay=seconds_to_pay, partition=customer)
-            publish(tx, order)
+            order.job = fulfill.using(within=session).enqueue(order.id).reference
+            publish(regent.within(session), order)
             return _show(order), 201
 
     @app.post("/orders/<int(max=2147483647):id>/payment")
@@ -42,9 +43,8 @@ def create_app(regent: Regent, engine: Engine, seconds_to_pay: float = 1800) -> 
             if order.status != "placed":
                 abort(409, f"the order is already {order.status}")
             order.status, order.paid_at = "paid", func.now()
-            tx = regent.within(session)
-            tx.cancel(DEADLINES, f"order-{order.id}")
-            publish(tx, order)
+            fulfill.job(order.job).send_signal(PAID, within=session)
+            publish(regent.within(session), order)
             return _show(order)
 
     @app.get("/orders/<int(max=2147483647):id>")
@@ -66,7 +66,8 @@ def create_app(regent: Regent, engine: Engine, seconds_to_pay: float = 1800) -> 
 
 
 def from_environment() -> Flask:
-    return create_app(Regent(os.environ["REGENT_URL"]), connect(os.environ["DATABASE_URL"]))
+    regent, engine = Regent(os.environ["REGENT_URL"]), connect(os.environ["DATABASE_URL"])
+    return create_app(regent, engine, define_fulfill(regent, engine, log_mail))
 
 
 def _find(session: Session, id: int, lock: bool = False) -> Order:

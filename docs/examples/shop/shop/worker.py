@@ -6,24 +6,23 @@ import os
 from regent import Regent
 
 from .database import connect
-from .events import DEADLINES, ORDERS, REPORTS
+from .events import ORDERS, REPORTS
+from .fulfillment import define_fulfill
 from .handlers import Handlers
-
-
-def log_mail(recipient: str, text: str) -> None:
-    logging.getLogger("shop").info("mail to %s: %s", recipient, text)
+from .mail import log_mail
 
 
 def main() -> None:
     logging.basicConfig(format="%(message)s")
     logging.getLogger("shop").setLevel(logging.INFO)
     with Regent(os.environ["REGENT_URL"]) as regent:
-        handlers = Handlers(regent, connect(os.environ["DATABASE_URL"]), log_mail)
+        engine = connect(os.environ["DATABASE_URL"])
+        handlers = Handlers(regent, engine, log_mail)
         worker = regent.worker()
+        worker.add(define_fulfill(regent, engine, log_mail))
         # Each group receives every message of its queue.
         worker.handle(ORDERS, handlers.notify_customer, group="mail", concurrency=4)
         worker.handle(ORDERS, handlers.award_points, group="points", concurrency=4)
-        worker.handle(DEADLINES, handlers.cancel_unpaid, group="cancel")
         worker.handle(REPORTS, handlers.report_sales, group="report")
         worker.schedule(REPORTS, "daily", "0 6 * * *", None, timezone="America/New_York")
         worker.run()  # until SIGINT or SIGTERM

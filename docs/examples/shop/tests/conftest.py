@@ -6,11 +6,12 @@ import pytest
 from flask.testing import FlaskClient
 from shop import events
 from shop.database import Base, connect
+from shop.fulfillment import define_fulfill
 from shop.handlers import Handlers
 from shop.web import create_app
 from sqlalchemy import Engine
 
-from regent import Regent, check
+from regent import Regent, Task, check
 from regent.rest.api.queues import delete_queue
 from regent.testing import Server
 
@@ -22,13 +23,11 @@ def server() -> Iterator[Server]:
 
 
 @pytest.fixture
-def regent(server: Server) -> Regent:
-    regent = server.client
-    for timer in regent.timers(events.DEADLINES).list():
-        regent.timers(events.DEADLINES).cancel(timer.timer_key)
-    for queue in (events.ORDERS, events.DEADLINES, events.REPORTS):
-        check(delete_queue.sync_detailed(queue, client=regent.rest))
-    return regent
+def regent(server: Server) -> Iterator[Regent]:
+    with Regent(server.url) as regent:
+        for queue in (events.ORDERS, events.REPORTS, "fulfillment"):
+            check(delete_queue.sync_detailed(queue, client=regent.rest))
+        yield regent
 
 
 @pytest.fixture
@@ -41,8 +40,13 @@ def engine(server: Server) -> Iterator[Engine]:
 
 
 @pytest.fixture
-def web(regent: Regent, engine: Engine) -> FlaskClient:
-    return create_app(regent, engine).test_client()
+def fulfill(regent: Regent, engine: Engine, handlers: Handlers) -> Task[int, None]:
+    return define_fulfill(regent, engine, handlers.send_mail, seconds_to_pay=0)
+
+
+@pytest.fixture
+def web(regent: Regent, engine: Engine, fulfill: Task[int, None]) -> FlaskClient:
+    return create_app(regent, engine, fulfill).test_client()
 
 
 @pytest.fixture

@@ -1,31 +1,22 @@
-import time
-
 import pytest
 from flask.testing import FlaskClient
-from shop.events import DEADLINES, ORDERS, REPORTS, OrderChanged
+from shop.events import ORDERS, REPORTS, OrderChanged
 from shop.handlers import Handlers
-from shop.web import create_app
 from sqlalchemy import Engine, event
 from sqlalchemy.exc import DBAPIError
 
-from regent import Item, Message, Regent
-from regent.testing import assert_not_pushed, assert_pushed, drain, message, pushed
+from regent import Item, Message, Regent, Task
+from regent.testing import assert_not_pushed, assert_pushed, drain, pushed
 
+Fulfill = Task[int, None]
 Mails = list[tuple[str, str]]
 KETTLE = {"customer": "customer-4", "product": "kettle"}
 
 
-def wait_for_timers(regent: Regent, queue: str) -> None:
-    deadline = time.monotonic() + 30
-    while regent.timers(queue).list():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
-
-
-def test_an_order_is_published_with_a_deadline(web: FlaskClient, regent: Regent) -> None:
+def test_an_order_is_published_and_gets_a_job(web: FlaskClient, regent: Regent, fulfill: Fulfill) -> None:
     assert web.post("/orders", data=KETTLE).status_code == 201
     assert_pushed(regent, ORDERS, OrderChanged(1, "customer-4", 4900, "placed"), partition="customer-4")
-    assert regent.timers(DEADLINES).get("order-1")
+    assert [job.payload for job in fulfill.jobs()] == [1]
 
 
 def test_an_order_that_does_not_commit_leaves_nothing(web: FlaskClient, regent: Regent, engine: Engine) -> None:
@@ -37,14 +28,15 @@ def test_an_order_that_does_not_commit_leaves_nothing(web: FlaskClient, regent: 
     event.remove(engine, "commit", fail)
     assert web.get("/orders/1").status_code == 404
     assert_not_pushed(regent, ORDERS)
-    assert regent.timers(DEADLINES).list() == []
+    assert_not_pushed(regent, "fulfillment")
 
 
-def test_paying_cancels_the_deadline(web: FlaskClient, regent: Regent) -> None:
+def test_a_paid_order_is_shipped(web: FlaskClient, regent: Regent, fulfill: Fulfill, mails: Mails) -> None:
     web.post("/orders", data=KETTLE)
     assert [web.post("/orders/1/payment").status_code for _ in range(2)] == [200, 409]
     assert [m.value["status"] for m in pushed(regent, ORDERS)] == ["placed", "paid"]
-    assert regent.timers(DEADLINES).list() == []
+    assert drain(regent, fulfill) == 1
+    assert mails == [("warehouse", "Ship order 1.")]
 
 
 def test_mails_stay_in_order_after_a_failure(web: FlaskClient, regent: Regent, engine: Engine, mails: Mails) -> None:
@@ -74,19 +66,22 @@ def test_points_are_awarded_once(web: FlaskClient, regent: Regent, handlers: Han
     assert web.get("/customers/customer-4").json == {"points": 98}
 
 
-def test_an_unpaid_order_is_canceled(regent: Regent, engine: Engine, handlers: Handlers) -> None:
-    web = create_app(regent, engine, seconds_to_pay=0).test_client()
+def test_an_unpaid_order_is_canceled(web: FlaskClient, regent: Regent, fulfill: Fulfill, mails: Mails) -> None:
     web.post("/orders", data=KETTLE)
-    wait_for_timers(regent, DEADLINES)
-    assert drain(regent, DEADLINES, handlers.cancel_unpaid) == 1
+    assert drain(regent, fulfill) == 1
+    assert mails == []
     assert_pushed(regent, ORDERS, OrderChanged(1, "customer-4", 4900, "canceled"))
     assert web.post("/orders/1/payment").status_code == 409
 
 
-def test_a_deadline_does_not_cancel_a_paid_order(web: FlaskClient, handlers: Handlers) -> None:
+def test_a_timeout_does_not_cancel_a_paid_order(
+    web: FlaskClient, regent: Regent, fulfill: Fulfill, mails: Mails
+) -> None:
     web.post("/orders", data=KETTLE)
+    fulfill.enqueue(1)  # a second job gets no signal, as if the payment came just after its timeout
     web.post("/orders/1/payment")
-    handlers.cancel_unpaid(message(1))
+    assert drain(regent, fulfill) == 2
+    assert mails == [("warehouse", "Ship order 1.")] * 2
     assert web.get("/orders/1").json == {"id": 1, "product": "kettle", "status": "paid"}
 
 

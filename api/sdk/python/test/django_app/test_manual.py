@@ -27,6 +27,15 @@ result.refresh()
 print(result.return_value, job_of(result).status().progress)
 """
 
+ONBOARD = """
+from regent.django import job_of
+from shop.tasks import onboard
+result = onboard.enqueue(["Ada", "Ben"])
+job_of(result).wait()
+result.refresh()
+print(*result.return_value, sep="; ")
+"""
+
 
 class ManualTest(ProjectTest):
     def append(self, name: str, *parts: str) -> None:
@@ -36,7 +45,7 @@ class ManualTest(ProjectTest):
             )
 
     def test_from_a_new_project_to_the_first_result(self) -> None:
-        setup, task, with_options, options, typed, tests = re.findall("```python\n(.*?)```", MANUAL, re.DOTALL)
+        setup, task, with_options, options, steps, typed, tests = re.findall("```python\n(.*?)```", MANUAL, re.DOTALL)
         migrate, work = (line.split()[1:] for line in re.findall("(?m)^python manage.py .*", MANUAL))
         self.directory = self.temporary
         self.python("-m", "django", "startproject", "site_", ".")
@@ -44,7 +53,7 @@ class ManualTest(ProjectTest):
         self.append("site_/settings.py", f"DATABASES = {self.settings['DATABASES']}\nINSTALLED_APPS += ['shop']\n")
         self.append("site_/settings.py", setup, options)
         self.append("site_/urls.py", VIEWS)
-        self.append("shop/tasks.py", task, with_options, typed)
+        self.append("shop/tasks.py", task, with_options, steps, typed)
         self.append("shop/tests.py", tests)
         if django.VERSION >= (6,):
             self.assertIn("Ran 1 test", self.manage("test", "--parallel"))
@@ -56,6 +65,7 @@ class ManualTest(ProjectTest):
         self.start(*work)
         self.wait_for(lambda: web.get(f"/{id}/").text == "Hello, Ada")
         [queues] = re.findall(r"Working on (.*)\.", self.log())
-        own = [f"shop.tasks.{name}" for name in ("clean_up", "export", "welcome")]
+        own = [f"shop.tasks.{name}" for name in ("clean_up", "export", "onboard", "welcome")]
         self.assertEqual(sorted(queues.split(", ")), ["default", "invoices", "mail", *own])
         self.assertEqual(self.manage("shell", "-v0", "-c", EXPORT).strip(), "7-de.zip 50")
+        self.assertEqual(self.manage("shell", "-v0", "-c", ONBOARD).strip(), "Hello, Ada; Hello, Ben")
