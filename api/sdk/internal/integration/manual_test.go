@@ -51,10 +51,11 @@ func TestManual(t *testing.T) {
 	}
 }
 
-// skipTime makes timers, schedules and back-offs due, so that examples can have real delays. Each schedule fires once.
+// skipTime makes timers, schedules, sleeps and back-offs due, so that examples can have real delays. Each schedule fires once.
 const skipTime = `
 	UPDATE queen.log_timers SET fire_at = now(), deliver_at = now() WHERE fire_at > now();
 	UPDATE queen.schedules SET next_at = now(), fire_at = now() WHERE fire_at > now() AND last_fired_at IS NULL;
+	UPDATE queen.job_journal SET until = now() WHERE kind = 'sleep' AND until > now();
 	SELECT queen._end_backoff(partition_id, consumer_group, "offset", due_at) FROM queen.log_open_messages
 		WHERE lease_id IS NULL AND due_at > now() AND due_at < 'infinity';
 	SELECT queen._end_backoff(partition_id, consumer_group, committed + 1, retry_at) FROM queen.log_consumers WHERE retry_at > now()`
@@ -125,6 +126,7 @@ func (f *fixture) runExample(e *example, command []string) {
 			f.update(skipTime)
 		}
 		must(db.New(f.db.Pool).FireTimersStep(f.Context(), db.FireTimersStepParams{MaxRows: 1000, MaxAttempts: 5, BackoffMinMs: 1, BackoffMaxMs: 1}))
+		must(db.New(f.db.Pool).CheckJobsStep(f.Context(), 1000))
 	}
 }
 
