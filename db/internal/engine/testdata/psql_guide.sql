@@ -18,12 +18,13 @@ SELECT queen.push_v2('orders', json_build_object('order', i)) FROM generate_seri
 SELECT queen.pop_v2('orders', 3, 'billing', p_auto_ack => true, p_subscription_mode => 'all');
 SELECT queen.pop_v2('orders', 1, 'analytics', p_auto_ack => true, p_subscription_mode => 'all');
 SELECT queen.push_v2('rates', r::json, p_key => 'EUR') FROM unnest('{1.08,1.09}'::text[]) r;
-CALL queen.run_maintenance_v1();
 
--- A job with steps that waits for a signal. Its queues are created after the counts, so the guide's first query does not show them.
+-- A job with steps that waits for a signal.
 SELECT queen.define_job_queue_v1('claims', '{"jobs": {}}'), queen.define_job_queue_v1('receipts', '{"jobs": {}}');
 SELECT queen.enqueue_v2('claims', '5', '{"transactionId": "claim-5"}');
 SELECT * FROM queen.pop_v2('claims') \gset
 SELECT queen.record_result_v1(:'partition_id', :offset, :'lease_id', 'ask', 'null');
 SELECT queen.log_spawn_jobs_v1(:'partition_id', :offset, :'lease_id', 'receipts', 0, true, 'receipts', '{1,2}', '[{}, {}]', '{1,2}');
 SELECT queen.log_await_entry_v1(:'partition_id', :offset, :'lease_id', 'signal_wait', 'approved');
+SELECT queen.ack_v1(:'partition_id', '{claim-5}', :'lease_id', NULL, 'retry', p_retry_after_ms => 3600000);
+CALL queen.run_maintenance_v1();
