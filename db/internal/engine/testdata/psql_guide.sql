@@ -26,5 +26,5 @@ SELECT * FROM queen.pop_v2('claims') \gset
 SELECT queen.record_result_v1(:'partition_id', :offset, :'lease_id', 'ask', 'null');
 SELECT queen.log_spawn_jobs_v1(:'partition_id', :offset, :'lease_id', 'receipts', 0, true, 'receipts', '{1,2}', '[{}, {}]', '{1,2}');
 SELECT queen.log_await_entry_v1(:'partition_id', :offset, :'lease_id', 'signal_wait', 'approved');
-SELECT queen.ack_v1(:'partition_id', '{claim-5}', :'lease_id', NULL, 'retry', p_retry_after_ms => 3600000);
+SELECT queen.log_ack_v2(ARRAY[:'partition_id'::uuid], '{__QUEUE_MODE__}', ARRAY[:'lease_id'], '{1}', '{claim-5}', '{unstarted}', p_retry_after_ms => '{3600000}');
 CALL queen.run_maintenance_v1();
