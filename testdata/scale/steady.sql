@@ -160,9 +160,11 @@ BEGIN
             queen.log_spawn_jobs_v1(r.partition_id, r."offset", r.lease_id, 'parts', 0, true, 'task', '{1,2,3}', '[{}, {}, {"delayMs": 1}]', '{1,2,3}'),
             queen.log_await_entry_v1(r.partition_id, r."offset", r.lease_id, 'child_wait', 'parts');
         PERFORM queen.cancel_job_v1(queen.reference_v1('parent', 'kept', r.transaction_id, r."offset")) WHERE r.i % 4 = 0;
-        PERFORM queen.nack_v1(r.partition_id, ARRAY[r.transaction_id], r.lease_id, NULL, 'retry');
+        PERFORM queen.log_ack_v2(ARRAY[r.partition_id], '{__QUEUE_MODE__}', ARRAY[r.lease_id], '{1}', ARRAY[r.transaction_id], '{unstarted}',
+            p_retry_after_ms => '{60000}');
         COMMIT;
     END LOOP;
+    CALL pg_temp.pass('2 minutes');
     CALL queen.run_maintenance_v1();
     PERFORM queen.nack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v2('task', 1) p;
     COMMIT;
