@@ -29,13 +29,18 @@ func newJournalRace(t *testing.T, definition string) enginetest.Race {
 	return r
 }
 
-// requireWoken runs the checks until none is due soon, and fails if the job is still postponed.
-func requireWoken(t *testing.T, r enginetest.Race, moves string) {
-	t.Helper()
+// runChecks runs the checks that are due soon, and those that they request.
+func runChecks(r enginetest.Race) {
 	for range 3 {
 		r.Exec(`UPDATE queen.job_checks SET due_at = now() WHERE due_at < now() + '10 minutes'`)
 		r.Exec(checkJobs)
 	}
+}
+
+// requireWoken runs the checks, and fails if the job is still postponed.
+func requireWoken(t *testing.T, r enginetest.Race, moves string) {
+	t.Helper()
+	runChecks(r)
 	require.False(t, enginetest.Scalar[bool](t, r.DB, `SELECT j.run_at IS NOT NULL FROM held h, queen.get_job_v2(h.reference) j`), moves)
 }
 
@@ -147,4 +152,58 @@ func TestSignalFollowsItsTimer(t *testing.T) {
 	r.A.Exec(t, enginetest.Commit)
 	r.Done(r.B)
 	r.Wants(r.B, journal, "go")
+}
+
+// The postponement commits while a check reads the job's status, in which the job is still running.
+func TestPostponementDuringCheck(t *testing.T) {
+	r := newJournalRace(t, `{}`)
+	r.Exec(`SELECT queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Wants(r.B, fmt.Sprintf(awaitJob, "signal_wait", "go"), "waiting")
+	r.Wants(r.B, signalJob, "false")
+	r.B.Exec(t, enginetest.Begin)
+	r.Wants(r.B, postponeJob, "true")
+	r.B.Exec(t, `LOCK TABLE queen.kv`) // the status ends with the job's output
+	// The step itself would give up after 50 ms.
+	r.Blocked(r.A, `SELECT queen._run_checks(1, false)`)
+	r.B.Exec(t, enginetest.Commit)
+	r.Done(r.A)
+	requireWoken(t, r, "")
+}
+
+// The snapshot of a step's transaction still has the lease, although another run has recorded the step and completed the
+// job, which retention has deleted with its journal.
+func TestStepCommitsOnceAfterRetention(t *testing.T) {
+	const record = `SELECT queen.record_result_v1(h.id, h.at, h.lease, 'pay', '1')::text FROM held h`
+	r := newJournalRace(t, `{"retryBackoffMs": 0}`)
+	r.Exec(`SELECT queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Exec(`SELECT queen.log_open_journal_v1(h.id, h.at, h.lease) FROM held h`)
+	r.A.Exec(t, "BEGIN ISOLATION LEVEL REPEATABLE READ")
+	r.Wants(r.A, `SELECT queen.record_result_v1(h.id, h.at, h.lease, 'reserve', '1')::text FROM held h`, "false")
+	r.Exec(`SELECT queen.ack_v1(h.id, ARRAY[h.txn], h.lease, NULL, 'failed') FROM held h`)
+	r.Exec(leaseJob)
+	r.Wants(r.B, record, "false")
+	r.Exec(`SELECT queen.ack_lease_v1(h.lease) FROM held h`)
+	r.Exec(`SELECT queen.log_retention_step_v1(h.id, NULL, now() + i * interval '1 day') FROM held h, generate_series(1, 3) i`)
+	r.Wants(r.B, `SELECT name FROM queen.job_journal`)
+	r.A.Go(record)
+	r.Fails(r.A, "40001")
+}
+
+// A redriven parent is canceled while its first check, which has found it pending, has not committed.
+func TestCancellationOfRedrivenParent(t *testing.T) {
+	r := newJournalRace(t, `{}`)
+	r.Exec(`SELECT queen.ensure_job_queue_v1('child'), queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Exec(`SELECT queen.log_spawn_jobs_v1(h.id, h.at, h.lease, 'parts', 0, true, 'child', '{1}', '[{}]', '{1}') FROM held h`)
+	r.Exec(`SELECT queen.ack_v1(h.id, ARRAY[h.txn], h.lease, NULL, 'dlq') FROM held h`)
+	r.Exec(checkJobs)
+	r.Exec(`SELECT queen.replay_dead_letter_v1(d.id) FROM queen.log_dlq d`)
+	r.A.Exec(t, enginetest.Begin)
+	r.A.Exec(t, checkJobs)
+	r.Exec(`SELECT queen.cancel_job_v1(h.reference) FROM held h`)
+	r.A.Exec(t, enginetest.Commit)
+	runChecks(r)
+	r.Wants(r.B, `SELECT queen.list_children_v1(h.reference, 'parts') #>> '{children,0,state}' FROM held h`, "canceled")
 }

@@ -68,7 +68,7 @@ BEGIN
         SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
             SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p WHERE d.has_one_run) AS partition_id
         FROM (
-            SELECT t.ctid AS id, t.queue, t.partition, t.timer_key, t.updated_at, queen._unique_key(t.headers) AS unique_key,
+            SELECT t.ctid AS id, t.queue, t.partition, t.transaction_id, t.timer_key, t.updated_at, queen._unique_key(t.headers) AS unique_key,
                 queen._is_debounced(t.timer_key) AND (t.expires_at <= p_now) IS NOT TRUE AND NOT queen._is_default_or_spread(t.partition)
                     AND queen._has_one_run_per(p_tenant_id, t.queue) AS has_one_run,
                 max(t.updated_at) OVER (PARTITION BY t.queue, t.partition ORDER BY t.message_id) AS latest_before
@@ -95,6 +95,7 @@ BEGIN
                 r.partition_id, v_offset
             FROM replaced x
             ON CONFLICT DO NOTHING;
+            PERFORM queen._follow_fired(ARRAY[queen._job_hash(p_tenant_id, r.queue, r.partition, r.transaction_id)], ARRAY[r.partition_id], ARRAY[v_offset]);
         ELSE
             CONTINUE;
         END IF;

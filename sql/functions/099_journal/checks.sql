@@ -1,54 +1,92 @@
 -- Each of these functions handles the merged requests for one job or child, whose due_at is the time of a repetition. It returns
 -- the next request, or NULL fields if none is needed.
 
+-- Returns the places of the messages that share a journal: the first, and then its redrives. Any of them may have been deleted.
+CREATE OR REPLACE FUNCTION queen._journal_messages(p_partition_id uuid, p_offset bigint) RETURNS TABLE (partition_id uuid, at bigint)
+LANGUAGE sql STABLE AS $$
+    WITH RECURSIVE messages (partition_id, at) AS (
+        SELECT p_partition_id, p_offset
+        UNION
+        SELECT x.partition_id, x."offset" FROM messages m CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_redrives y WHERE y.origin_partition_id = m.partition_id AND y.origin_offset = m.at AND m.at >= 0 OFFSET 0) x
+    )
+    SELECT * FROM messages
+$$;
+
 /*
  * Wakes a job whose wait is over, or cancels or forgets some of the children of one that has ended.
  *
- * Locks:     the cursor, SKIP LOCKED, then as _end_backoff; or else as _release_children.
+ * Locks:     as _wake_job, or else as _release_children.
+ * Isolation: READ COMMITTED. One statement reads the status and the lease, or a postponement between them would be missed.
+ * Bounds:    the redrives of the job.
  */
 CREATE OR REPLACE FUNCTION queen._check_job(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    j queen.job_row_v2;
-    c queen.log_consumers;
+    r record;
+    v_repeats boolean := false;
 BEGIN
-    SELECT m.* INTO j FROM queen._owner(k.partition_id) o,
-        queen._message_jobs(k.partition_id, k."offset", NULL, queen._task_group(o.queue_id), clock_timestamp()) m;
-    k.watched_id := j.partition_id;
-    k.watched_offset := j."offset";
-    IF (j.state IN ('pending', 'running', 'retrying', 'canceling')) IS NOT TRUE THEN
-        k.cancels := k.cancels OR (j.state = 'canceled') IS TRUE;
+    k.watched_id := NULL;
+    k.watched_offset := NULL;
+    -- A loop, because after a seek, several messages of a redriven job can be unfinished.
+    FOR r IN
+        SELECT j AS job, j.state, queen._job_delivery(j.partition_id, j.consumer_group, j."offset") AS delivery
+        FROM queen._journal_messages(k.partition_id, k."offset") m
+        CROSS JOIN LATERAL (
+            SELECT g.name FROM queen._owner(m.partition_id) o, queen._task_group(o.queue_id) g (name)
+            -- _message_jobs would follow all later redrives from each of these.
+            WHERE g.name IS NULL OR (SELECT s.state FROM queen._states(m.partition_id, g.name, m.at, m.at, now()) s) NOT IN ('redriven', 'unknown')
+            OFFSET 0) g
+        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, g.name, clock_timestamp()) j
+    LOOP
+        k.cancels := k.cancels OR r.state = 'canceled';
+        CONTINUE WHEN r.state NOT IN ('pending', 'running', 'retrying', 'canceling');
+        k.watched_id := (r.job).partition_id;
+        k.watched_offset := (r.job)."offset";
+        v_repeats := NOT queen._wake_job(k, r.job, r.delivery) OR v_repeats;
+    END LOOP;
+    IF k.watched_id IS NULL THEN
         RETURN queen._release_children(k);
     END IF;
     k.cancels := false; -- a seek has made the job run again
-    c := queen._job_delivery(j.partition_id, j.consumer_group, j."offset");
+    IF NOT v_repeats THEN
+        k.due_at := (SELECT now() + interval '1 hour' FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" LIMIT 1);
+    END IF;
+    RETURN k;
+END $$;
+
+/*
+ * Ends the postponement of a job if its wait is over. c is its _job_delivery. Returns false if the check must be repeated.
+ *
+ * Locks:     the cursor, SKIP LOCKED, then as _end_backoff.
+ */
+CREATE OR REPLACE FUNCTION queen._wake_job(k queen.job_checks, j queen.job_row_v2, c queen.log_consumers) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
     IF j."offset" <= c.batch_end THEN
-        RETURN k; -- the status of a leased job can be pending, inside an ordered batch
+        RETURN false; -- the status of a leased job can be pending, inside an ordered batch
     ELSIF queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, clock_timestamp()) AND EXISTS (
         SELECT FROM queen.job_journal w
         WHERE w.partition_id = k.partition_id AND w."offset" = k."offset" AND w.state = 'waiting' AND w.kind <> 'sleep'
           AND (queen._current_wait(w)).state = 'completed') THEN
         PERFORM FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = j.consumer_group FOR UPDATE SKIP LOCKED;
         IF NOT FOUND THEN
-            RETURN k;
+            RETURN false;
         END IF;
         PERFORM queen._end_backoff(j.partition_id, j.consumer_group, j."offset", j.run_at), queen._record_task_event(o.queue_id, 'changed')
         FROM queen._owner(j.partition_id) o;
     END IF;
-    k.due_at := (SELECT now() + interval '1 hour' FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" LIMIT 1);
-    RETURN k;
+    RETURN true;
 END $$;
 
 /*
  * Requests the cancellation of some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
  *
  * Locks:     those rows, and as _forget_references_to.
- * Bounds:    1,000 children.
+ * Bounds:    200 cancellations, or as _forget_children.
  */
 CREATE OR REPLACE FUNCTION queen._release_children(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_deleted integer;
 BEGIN
     k.due_at := clock_timestamp();
     WITH reached AS (
@@ -70,9 +108,23 @@ BEGIN
         k.due_at := k.due_at + interval '1 second'; -- those requests need the children's references
         RETURN k;
     END IF;
+    RETURN CASE WHEN NOT queen._forget_children(k.partition_id, k."offset") THEN k END;
+END $$;
+
+/*
+ * Deletes rows of the spawns of a deleted job, and reports whether none is left.
+ *
+ * Locks:     those rows; their checks SKIP LOCKED.
+ * Bounds:    1,000 children.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_children(p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_deleted integer;
+BEGIN
     WITH children AS (
         DELETE FROM queen.job_children c WHERE c.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.job_children x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" LIMIT 1000))
+            SELECT x.ctid FROM queen.job_children x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset LIMIT 1000))
         RETURNING c.name, c.item, c.key, c.state
     ), keys AS (
         DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c))
@@ -80,17 +132,17 @@ BEGIN
         DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
             SELECT w.ctid FROM children c CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_checks x
-                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = c.name AND x.item = c.item
+                WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.name = c.name AND x.item = c.item
                 FOR UPDATE SKIP LOCKED) w
             WHERE c.state <> 'completed'))
     )
     SELECT count(*) INTO v_deleted FROM children;
     IF v_deleted = 1000 THEN
-        RETURN k;
+        RETURN false;
     END IF;
-    DELETE FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset";
-    DELETE FROM queen.job_child_counts c WHERE c.partition_id = k.partition_id AND c."offset" = k."offset";
-    RETURN NULL;
+    DELETE FROM queen.job_spawns s WHERE s.partition_id = p_partition_id AND s."offset" = p_offset;
+    DELETE FROM queen.job_child_counts c WHERE c.partition_id = p_partition_id AND c."offset" = p_offset;
+    RETURN true;
 END $$;
 
 /*
@@ -106,8 +158,9 @@ DECLARE
     j queen.job_row_v2;
     r record;
 BEGIN
-    SELECT x AS child, (SELECT q.tenant_id FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = k.partition_id))
-        AS tenant_id
+    SELECT x AS child, (
+        SELECT t.id FROM queen._journal_messages(k.partition_id, k."offset") m, queen._partition_tenant(m.partition_id) t (id)
+        WHERE t.id IS NOT NULL LIMIT 1) AS tenant_id
     INTO r FROM queen.job_children x
     WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
       AND (x.state IN ('unfinished', 'dead_letter')) IS TRUE;

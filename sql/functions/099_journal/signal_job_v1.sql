@@ -13,9 +13,11 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
-    r queen.job_journal := queen._value_entry('signal', p_name, p_value, EXISTS (
-        SELECT FROM queen._named_queue(v_tenant, (queen._parse_reference(p_reference)).queue) q WHERE q.encryption_enabled));
     j queen.job_row_v2 := queen._hold_for_signal(v_tenant, p_reference);
+    -- A redrive may have moved the job to another queue.
+    r queen.job_journal := queen._value_entry('signal', p_name, p_value, EXISTS (
+        SELECT FROM unnest(ARRAY[j.queue, (queen._parse_reference(p_reference)).queue]) n (name), queen._named_queue(v_tenant, n.name) q
+        WHERE q.encryption_enabled));
     r_place queen.job_journal := queen._signal_place(v_tenant, j);
     v_is_new boolean := false;
 BEGIN

@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._alert_watchers(p_partition_id uuid, p_first bi
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
-    SELECT w.partition_id, w."offset", w.name, w.item, w.watched_id, w.watched_offset FROM queen._watchers(p_partition_id, p_first, p_last) w;
+    SELECT DISTINCT w.partition_id, w."offset", w.name, w.item, w.watched_id, w.watched_offset FROM queen._watchers(p_partition_id, p_first, p_last) w;
 END $$;
 
 /*
@@ -65,18 +65,18 @@ END $$;
 
 /*
  * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
- * so that its cancellation reaches its children.
+ * so that its cancellation reaches its children. Another queue begins to look for journals.
  *
- * Locks:     the caller holds the dead letters.
+ * Locks:     the caller holds the dead letters. That queue, SKIP LOCKED, because it precedes them in the lock order.
  */
 CREATE OR REPLACE FUNCTION queen._follow_redrives(p_ids uuid[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven)
-    SELECT k.* FROM unnest(p_ids) u (id)
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, watched_id, watched_offset)
+    SELECT k.*, u.partition_id, u.at FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
     CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
     CROSS JOIN LATERAL (
-        SELECT x.partition_id, x."offset", x.name, x.item, true FROM queen.job_checks x
+        SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, true FROM queen.job_checks x
         WHERE x.watched_id = d.partition_id AND x.watched_offset = d."offset" AND (x.item > 0) IS TRUE
         UNION ALL
         SELECT j.partition_id, j."offset", '', 0, false FROM queen._journal_of(d.partition_id, d."offset") j
@@ -84,18 +84,27 @@ BEGIN
     PERFORM queen._move_signals(ROW(d.partition_id, -1), hashtext(u.id::text COLLATE "C"), ROW(u.partition_id, u.at), 0)
     FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
     CROSS JOIN LATERAL (SELECT x.partition_id FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" < 0) IS TRUE OFFSET 0) d;
+    UPDATE queen.queues q SET has_journals = true
+    WHERE q.id = (
+        SELECT x.id FROM queen.queues x
+        WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_ids[1]) o) AND NOT x.has_journals AND EXISTS (
+            SELECT FROM unnest(p_ids) u (id)
+            CROSS JOIN LATERAL (SELECT y.queue_id FROM queen.log_dlq y WHERE y.id = u.id OFFSET 0) d
+            WHERE (SELECT y.has_journals FROM queen.queues y WHERE y.id = d.queue_id))
+        FOR NO KEY UPDATE SKIP LOCKED);
 END $$;
 
 /*
  * The part of _forget_references for journals. Checks then delete the rows of their children, and notice deleted children.
  * Returns the number of rows.
  *
- * Locks:     the entries and the checks, SKIP LOCKED.
+ * Locks:     the entries and the checks, SKIP LOCKED; on a full disk, as _forget_children.
  */
 CREATE OR REPLACE FUNCTION queen._forget_journals(p_ids uuid[], p_from bigint[], p_below bigint[], p_max integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_rows integer;
+    r record;
+    r_parent queen._journal_key;
 BEGIN
     WITH span AS MATERIALIZED (
         SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below FROM unnest(p_ids, p_from, p_below) u (id, first, below)
@@ -107,18 +116,29 @@ BEGIN
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
         RETURNING d.partition_id, d."offset", d.kind
-    ), parents AS (
-        INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT e.partition_id, e."offset" FROM entries e WHERE e.kind = 'spawn'
-    ), watchers AS (
-        UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL
-        WHERE k.ctid = ANY (ARRAY(
+    )
+    SELECT count(*) AS entries, array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
+        ARRAY(
             SELECT l.ctid FROM span u CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_checks x
                 WHERE x.watched_id = u.id AND x.watched_offset >= u.first AND x.watched_offset < u.below AND isfinite(x.due_at)
                 FOR UPDATE SKIP LOCKED) l
-            LIMIT p_max))
-        RETURNING 1
-    )
-    SELECT (SELECT count(*) FROM entries) + (SELECT count(*) FROM watchers) INTO v_rows;
-    RETURN v_rows;
+            LIMIT p_max) AS watchers
+    INTO r FROM entries e;
+    IF r.parents IS NULL AND r.watchers = '{}' THEN
+        RETURN r.entries;
+    END IF;
+    BEGIN
+        INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r.parents) p;
+        UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL WHERE k.ctid = ANY (r.watchers);
+        RETURN r.entries + cardinality(r.watchers);
+    EXCEPTION WHEN disk_full THEN
+        -- Deleting must not need a new page; see full_disk.sql. The watchers are due within an hour anyway.
+        FOREACH r_parent IN ARRAY coalesce(r.parents, '{}') LOOP
+            LOOP
+                EXIT WHEN queen._forget_children(r_parent.partition_id, r_parent."offset");
+            END LOOP;
+        END LOOP;
+        RETURN r.entries;
+    END;
 END $$;

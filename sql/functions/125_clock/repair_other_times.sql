@@ -85,7 +85,7 @@ BEGIN
     DELETE FROM queen.workers w WHERE w.reported_at > p_now; -- those that are running report again
 END $$;
 
--- Repairs queues, ids, dead letters, keys and the positions of maintenance. Timers stay, because their time may have been
+-- Repairs queues, ids, dead letters, checks, keys and the positions of maintenance. Timers and waits stay, because their time may have been
 -- given as an absolute one. So do counters that existed before, because an increment does not renew their expiry.
 CREATE OR REPLACE FUNCTION queen._repair_other_times(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -98,6 +98,9 @@ BEGIN
     UPDATE queen.job_ids k SET stored_at = CASE WHEN k.stored_at > p_now THEN p_now ELSE k.stored_at END, checked_at = p_now
     WHERE k.checked_at > p_now; -- which is never before stored_at
     UPDATE queen.log_dlq d SET failed_at = p_now WHERE d.failed_at > p_now;
+    -- The row does not show whether its time is that of a repetition, and an early check does no harm.
+    UPDATE queen.job_checks k SET due_at = p_now, since = least(k.since, p_now)
+    WHERE k.ctid = ANY (ARRAY(SELECT x.ctid FROM queen.job_checks x WHERE x.due_at > p_now AND isfinite(x.due_at) FOR UPDATE SKIP LOCKED));
     UPDATE queen.kv k
     SET expires_at = k.expires_at - (k.updated_at - p_now), updated_at = p_now, created_at = least(k.created_at, p_now)
     WHERE k.ctid = ANY (ARRAY(
