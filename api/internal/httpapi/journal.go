@@ -95,7 +95,7 @@ func checkReference(reference string, texts ...named) (queue string, err error) 
 
 // storeValue checks the value of a step or signal, and calls store with it, or with its envelope if the queue is encrypted.
 func (h *journalHandler) storeValue(ctx context.Context, kind, name string, value json.RawMessage, encrypted bool,
-	store func(context.Context, db.Querier, []byte) error) error {
+	store func(context.Context, db.Querier, []byte) (existed bool, err error)) error {
 	stored := "null"
 	switch {
 	case len(value) == 0 || string(value) == stored:
@@ -110,7 +110,14 @@ func (h *journalHandler) storeValue(ctx context.Context, kind, name string, valu
 	default:
 		stored = h.keyring.For(auth.Tenant(ctx)).Prepare(string(value), encrypted)
 	}
-	err := h.pool.Write(ctx, func(ctx context.Context, q db.Querier) error { return store(ctx, q, []byte(stored)) })
+	var existed bool
+	err := h.pool.WriteLocally(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		existed, err = store(ctx, q, []byte(stored))
+		return err
+	})
+	if err == nil && existed { // the commit of a new entry has already waited for the standby
+		return h.pool.CallConn(ctx, h.pool.AwaitReplication)
+	}
 	if err != nil && !encrypted && dberr.From(err).Code == "QN409" && dberr.From(err).Detail == "value" {
 		return h.storeValue(ctx, kind, name, value, true, store) // the queue has just become encrypted
 	}
@@ -134,10 +141,10 @@ func (h *journalHandler) signal(ctx context.Context, in *signalInput) (*typedRep
 	var response wire.SignalResponse
 	encrypted, err := h.keyring.EncryptedQueues(ctx, tenant, []string{queue})
 	if err == nil {
-		err = h.storeValue(ctx, "signal", args.Name, in.Body.Value, encrypted[queue], func(ctx context.Context, q db.Querier, value []byte) (err error) {
+		err = h.storeValue(ctx, "signal", args.Name, in.Body.Value, encrypted[queue], func(ctx context.Context, q db.Querier, value []byte) (_ bool, err error) {
 			args.Value = value
 			response.Duplicate, err = q.SignalJob(ctx, args)
-			return err
+			return response.Duplicate, err
 		})
 	}
 	if err != nil {

@@ -121,13 +121,13 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	var response wire.RecordResultResponse
 	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
 	if err == nil {
-		err = h.storeValue(ctx, "step", args.Name, body.Value, encrypted[partition], func(ctx context.Context, q db.Querier, value []byte) error {
+		err = h.storeValue(ctx, "step", args.Name, body.Value, encrypted[partition], func(ctx context.Context, q db.Querier, value []byte) (bool, error) {
 			args.Value = value
 			document, err := q.StoreResult(ctx, args)
-			if err != nil {
-				return err
+			if err == nil {
+				err = json.Unmarshal(document, &response)
 			}
-			return json.Unmarshal(document, &response)
+			return response.Earlier != nil, err
 		})
 	}
 	if err != nil {

@@ -6,7 +6,7 @@ CREATE OR REPLACE FUNCTION queen._record_outcomes(p_outcomes queen._job_outcome[
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
-    v_is_watched boolean;
+    r queen._job_outcome;
 BEGIN
     INSERT INTO queen.log_outcomes (partition_id, consumer_group, "offset", first_offset, state, replaced_by, attempts,
         last_error, worker_name, started_at, finished_at)
@@ -17,12 +17,17 @@ BEGIN
     SET first_offset = excluded.first_offset, state = excluded.state, replaced_by = excluded.replaced_by,
         attempts = excluded.attempts, last_error = excluded.last_error, worker_name = excluded.worker_name,
         started_at = excluded.started_at, finished_at = excluded.finished_at;
-    INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes) VALUES (v_now, queen._draw_nonce(), p_outcomes)
-    -- This saves a statement for the jobs that are neither a child nor a parent.
-    RETURNING EXISTS (SELECT FROM unnest(p_outcomes) o, queen._watchers(o.partition_id, o.first_offset, o.last_offset)) INTO v_is_watched;
-    IF v_is_watched THEN
-        PERFORM queen._alert_watchers(o.partition_id, o.first_offset, o.last_offset) FROM unnest(p_outcomes) o;
+    INSERT INTO queen.ended_attempts (ended_at, nonce, outcomes) VALUES (v_now, queen._draw_nonce(), p_outcomes);
+    -- Most jobs are neither a child nor a parent. For a single one, this lookup costs less than the statement below.
+    IF cardinality(p_outcomes) = 1 THEN
+        r := p_outcomes[1];
+        PERFORM FROM queen.job_checks k WHERE k.watched_id = r.partition_id AND k.watched_offset >= r.first_offset AND k.watched_offset <= r.last_offset;
+        IF NOT FOUND THEN
+            RETURN;
+        END IF;
     END IF;
+    PERFORM queen._alert_watchers(o.partition_id, o.first_offset, o.last_offset) FROM unnest(p_outcomes) o
+    WHERE EXISTS (SELECT FROM queen._watchers(o.partition_id, o.first_offset, o.last_offset));
 END $$;
 
 -- Leaves attempts of a task that will be repeated for _fold_attempts. All have the state retrying, or all are a _postponement.
