@@ -2,6 +2,7 @@ package integration
 
 import (
 	"context"
+	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"io"
@@ -43,6 +44,11 @@ type errorRow struct {
 	cliText   string // the CLI's message, if it differs from text
 }
 
+const unknownPartition = "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"
+
+// unknownJob is the reference of a message that the queue "plain" does not have.
+var unknownJob = base64.RawURLEncoding.EncodeToString([]byte("plain\x1fDefault\x1fnothing\x1f0"))
+
 var errorRows = []errorRow{
 	{name: "an option out of range", sql: `SELECT queen.configure_queue_v1('q', '{"retentionBytes":-1}')`,
 		server: "open", method: "POST", path: "/api/v1/configure", body: `{"queue":"q","options":{"retentionBytes":-1}}`,
@@ -65,6 +71,17 @@ var errorRows = []errorRow{
 		server: "open", method: "POST", path: "/api/v1/consumer-groups/g/queues/nope/seek", body: `{"toEnd":true}`,
 		cli:    []string{"group", "seek", "g", "nope", "--to", "end", "--yes"},
 		status: 404, code: "QN404", text: "Queue not found or has no partitions", exit: 1},
+	{name: "a signal for an unknown job", sql: `SELECT queen.signal_job_v1('` + unknownJob + `', 'approved')`,
+		server: "open", method: "POST", path: "/api/v1/jobs/" + unknownJob + "/signals", body: `{"name":"approved"}`,
+		status: 404, code: "QN404", text: "the job was not found; it may have been deleted", exit: 1},
+	{name: "a signal with a control character", sql: `SELECT queen.signal_job_v1('` + unknownJob + `', E'a\x01b')`,
+		server: "open", method: "POST", path: "/api/v1/jobs/" + unknownJob + "/signals", body: `{"name":"a\u0001b"}`,
+		cli:    []string{"job", "signal", unknownJob, "a\x01b"},
+		status: 400, code: "QN400", text: "control character", exit: 1},
+	{name: "a step without the lease", sql: `SELECT queen.record_result_v1('` + unknownPartition + `', 0, 'lost', 'charge', '1')`,
+		server: "open", method: "POST", path: "/api/v1/journal/record",
+		body:   `{"partitionId":"` + unknownPartition + `","offset":0,"leaseId":"lost","name":"charge"}`,
+		status: 409, code: "QN409", text: "invalid or expired lease", exit: 1},
 	{name: "no such route", server: "open", method: "GET", path: "/api/v1/nothing", status: 404, code: "no_such_route", text: "Not Found"},
 	{name: "no such method", server: "open", method: "GET", path: "/api/v1/push", status: 405, code: "method_not_allowed", text: "Method Not Allowed"},
 	{name: "a queue of another kind", sql: `SELECT queen.get_latest_v1('plain', 'k')`,

@@ -61,6 +61,9 @@ type workerConfig struct {
 	// Tasks and MaxRunning are those of the application in remote_tasks_test.go.
 	Tasks      []remoteTask `json:"tasks,omitempty"`
 	MaxRunning int          `json:"maxRunning,omitempty"`
+	// ScriptTasks are those of the application in steps_program_test.go, which gets its scripts from the URL Scripts.
+	ScriptTasks []scriptTask `json:"scriptTasks,omitempty"`
+	Scripts     string       `json:"scripts,omitempty"`
 	// Middleware gives the client that of middlewareOptions.
 	Middleware bool `json:"middleware,omitempty"`
 }

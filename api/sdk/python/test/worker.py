@@ -241,6 +241,10 @@ def show(results: list[regent.Pushed]) -> None:
 
 
 async def run_program(client: Regent | AsyncRegent) -> None:
+    if CONFIG["program"] == "scripts":
+        from script_program import scripts  # only this program needs psycopg, which is slow to import
+
+        return await scripts(client, CONFIG)
     programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | {"registrations": registrations}
     await programs[CONFIG["program"]](client, CONFIG)
 

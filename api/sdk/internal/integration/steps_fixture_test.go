@@ -1,0 +1,355 @@
+package integration
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
+)
+
+// A stepScenario is something that every client must do for a task with steps. All of one language share a server and a
+// worker, and run at the same time.
+type stepScenario struct {
+	name string
+	run  func(*stepCase)
+}
+
+// sharedTasks are those of the shared worker. A job of each gets two retries.
+var sharedTasks = []scriptTask{
+	{Name: "flow", Steps: true},
+	{Name: "plain"},
+	{Name: "ordered", Steps: true, Key: "orderBy"},
+	{Name: "unique", Steps: true, Key: "unique"},
+	{Name: "latest", Steps: true, Key: "oneRunPer"},
+	{Name: "limited", Steps: true, Key: "partitionBy", MaxConcurrency: 1},
+	{Name: "hooked", Steps: true, Hook: true},
+	{Name: "observed", Steps: true},
+	{Name: "secret", Steps: true},
+}
+
+//test:slow
+func TestStepScenarios(t *testing.T) {
+	prepareLanguages()
+	t.Parallel()
+	for _, l := range languages {
+		t.Run(l.name, func(t *testing.T) {
+			t.Parallel()
+			requireTools(t, l.tools)
+			env := newStepEnvironment(t, l)
+			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
+			cases.SetLimit(12)
+			for _, scenario := range slices.Concat(childScenarios, stepScenarios, signalScenarios, stepFeatureScenarios, misuseScenarios()) {
+				cases.Go(func() error {
+					t.Run(scenario.name, func(t *testing.T) { scenario.run(env.newCase(t)) })
+					return nil
+				})
+			}
+			_ = cases.Wait()
+		})
+	}
+}
+
+// stepEnvironment is what the scenarios of one language share.
+type stepEnvironment struct {
+	scriptServer
+	shared     *fixture
+	scriptsURL string
+	jobs       atomic.Int32
+	// interceptors has the function of scriptedJob.intercept for the place of each job that has one.
+	interceptors sync.Map
+}
+
+type jobPlace struct {
+	PartitionID string
+	Offset      int64
+}
+
+// An interceptor sees a job's requests to the journal. server is the real one.
+type interceptor func(server http.Handler, w http.ResponseWriter, r *http.Request)
+
+func newStepEnvironment(t *testing.T, l language) *stepEnvironment {
+	f := &fixture{T: t, language: l, db: dbtest.New(t)}
+	env := &stepEnvironment{shared: f}
+	server, err := regentserver.Start(t.Context(), regentserver.Options{DSN: f.db.DSN, Logger: slog.New(slog.NewTextHandler(&f.output, nil)),
+		Configure: func(cfg *api.Config) {
+			cfg.PoolSize, cfg.TimerEvery, cfg.EncryptionKey = 6, 100*time.Millisecond, strings.Repeat("5a", 32)
+		}})
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, server.Close()) })
+	f.url, env.scriptsURL = serveHandler(t, env.proxy(server.Handler(""))), serveHandler(t, env)
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(f.output.String())
+		}
+	})
+	f.exec(createEffects)
+	env.startWorker(f, sharedTasks...)
+	return env
+}
+
+// createEffects creates the table of the call "write". It has no key, so that it shows a repeated transaction.
+const createEffects = `CREATE TABLE effects (job text, effect text)`
+
+func serveHandler(t *testing.T, handler http.Handler) (url string) {
+	web := httptest.NewServer(handler)
+	t.Cleanup(func() {
+		web.CloseClientConnections()
+		web.Close()
+	})
+	return web.URL
+}
+
+func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/api/v1/journal/") {
+			body, _ := io.ReadAll(r.Body)
+			r.Body = io.NopCloser(bytes.NewReader(body))
+			var place jobPlace
+			_ = json.Unmarshal(body, &place) // the server reports a bad body
+			if intercept, ok := env.interceptors.Load(place); ok {
+				intercept.(interceptor)(server, w, r)
+				return
+			}
+		}
+		server.ServeHTTP(w, r)
+	})
+}
+
+// startWorker starts a worker whose leases outlast the test, and waits until it has defined its tasks.
+func (env *stepEnvironment) startWorker(f *fixture, tasks ...scriptTask) *exec.Cmd {
+	tasks = slices.Clone(tasks)
+	for i := range tasks {
+		tasks[i].RetryLimit, tasks[i].Concurrency = 2, 30
+	}
+	f.start(workerConfig{Program: "scripts", ScriptTasks: tasks, Scripts: env.scriptsURL, Database: f.databaseURL(), LeaseMs: hourMs})
+	for _, task := range tasks {
+		f.awaitQuery(fmt.Sprintf(`SELECT '' FROM queen.task_definitions WHERE queue = '%s'`, task.Name))
+	}
+	return f.worker
+}
+
+// stepCase is one scenario in one language. Its fixture starts further workers.
+type stepCase struct {
+	*fixture
+	env *stepEnvironment
+}
+
+func (env *stepEnvironment) newCase(t *testing.T) *stepCase {
+	c := &stepCase{&fixture{T: t, language: env.shared.language, db: env.shared.db, url: env.shared.url}, env}
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(c.output.String())
+		}
+	})
+	return c
+}
+
+// scriptedJob is a job and its script.
+type scriptedJob struct {
+	*script
+	c          *stepCase
+	name, task string
+}
+
+// newJob returns a job that has not been enqueued or spawned. Without calls, it returns its name.
+func (c *stepCase) newJob(task string, calls ...op) *scriptedJob {
+	return c.namedJob(task, fmt.Sprint("job-", c.env.jobs.Add(1)), calls...)
+}
+
+func (c *stepCase) namedJob(task, name string, calls ...op) *scriptedJob {
+	j := &scriptedJob{c.env.scriptOf(name), c, name, task}
+	if calls != nil {
+		j.replace(calls...)
+	}
+	c.Cleanup(func() {
+		if c.Failed() {
+			c.Logf("%s: %s", j.name, j.trace())
+		}
+	})
+	return j
+}
+
+// withSameKey returns another job of the task, with the same key.
+func (j *scriptedJob) withSameKey(calls ...op) *scriptedJob {
+	return j.c.namedJob(j.task, fmt.Sprint(j.name, "#", j.c.env.jobs.Add(1)), calls...)
+}
+
+// run enqueues a job of the task "flow".
+func (c *stepCase) run(calls ...op) *scriptedJob { return c.newJob("flow", calls...).enqueue() }
+
+// request calls a route under /api/v1, and returns the status. It reports errors without ending the test, so that a
+// script can use it.
+func (c *stepCase) request(method, path string, body, response any) int {
+	r := must(http.NewRequest(method, c.url+"/api/v1"+path, bytes.NewReader(must(json.Marshal(body)))))
+	r.Header.Set("Content-Type", "application/json")
+	answer, err := http.DefaultClient.Do(r)
+	if !assert.NoError(c, err) {
+		return 0
+	}
+	defer answer.Body.Close()
+	if text, _ := io.ReadAll(answer.Body); response != nil && assert.Less(c, answer.StatusCode, 300, "%s: %s", path, text) {
+		assert.NoError(c, json.Unmarshal(text, response))
+	}
+	return answer.StatusCode
+}
+
+func (j *scriptedJob) enqueue() *scriptedJob {
+	j.enqueueWith(wire.NewJob{})
+	return j
+}
+
+func (j *scriptedJob) enqueueWith(options wire.NewJob) (isDuplicate bool) {
+	options.Payload = must(json.Marshal(j.name))
+	key, _, _ := strings.Cut(j.name, "#")
+	switch j.task {
+	case "ordered", "latest", "limited":
+		options.Partition = &key
+	case "unique":
+		options.UniqueKey = &key
+	}
+	var response struct{ Jobs []wire.EnqueuedJob }
+	j.mu.Lock() // the job must not start before it has its reference
+	defer j.mu.Unlock()
+	j.c.request("POST", "/jobs", map[string]any{"queue": j.task, "jobs": []wire.NewJob{options}}, &response)
+	require.Len(j.c, response.Jobs, 1)
+	j.storedAs = response.Jobs[0].Reference
+	return response.Jobs[0].Duplicate
+}
+
+func (j *scriptedJob) reference() string {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	return j.storedAs
+}
+
+// children waits until a spawn has stored as many children as are given, and gives these their references.
+func (j *scriptedJob) children(name string, children ...*scriptedJob) {
+	j.c.Helper()
+	var page wire.ChildPage
+	j.c.eventually("the children of "+name, func() bool {
+		path := "/jobs/" + j.reference() + "/children?name=" + name
+		return j.c.request("GET", path, nil, nil) == http.StatusOK && j.c.request("GET", path, nil, &page) > 0 && len(page.Children) >= len(children)
+	})
+	for i, child := range children {
+		child.mu.Lock()
+		child.storedAs = page.Children[i].Reference
+		child.mu.Unlock()
+	}
+}
+
+func (c *stepCase) eventually(what string, isTrue func() bool) {
+	c.Helper()
+	for start := time.Now(); !isTrue(); time.Sleep(50*time.Millisecond + time.Since(start)/4) { // polling must not slow down a busy machine
+		require.Less(c, time.Since(start), waitLimit, "waiting for %s", what)
+	}
+}
+
+func (j *scriptedJob) status() (job wire.Job) {
+	j.c.request("GET", "/jobs/"+j.reference(), nil, &job)
+	return job
+}
+
+func (j *scriptedJob) explained() (job wire.Job) {
+	j.c.request("GET", "/jobs/"+j.reference()+"?explain=true", nil, &job)
+	return job
+}
+
+// ends waits until the job has ended, which must be in the given state.
+func (j *scriptedJob) ends(state string) (job wire.Job) {
+	j.c.Helper()
+	j.c.eventually("the end of "+j.name, func() bool {
+		job = j.status()
+		return slices.Contains([]string{"completed", "dead_letter", "canceled"}, job.State)
+	})
+	require.Equal(j.c, state, job.State, "%s, whose last error is %s", j.name, must(json.Marshal(job.LastError)))
+	return job
+}
+
+// completes also checks the whole trace.
+func (j *scriptedJob) completes(trace string) {
+	j.c.Helper()
+	j.ends("completed")
+	require.Equal(j.c, trace, j.trace())
+}
+
+// fails waits for a dead letter whose error matches a pattern.
+func (j *scriptedJob) fails(pattern string) {
+	j.c.Helper()
+	require.Regexp(j.c, pattern, *j.ends("dead_letter").LastError)
+}
+
+// waitsFor waits until the job is postponed at the wait with this name.
+func (j *scriptedJob) waitsFor(name string) (job wire.Job) {
+	j.c.Helper()
+	j.c.eventually(j.name+" to wait for "+name, func() bool {
+		if job = j.status(); job.State == "retrying" {
+			job = j.explained()
+		}
+		require.NotContains(j.c, []string{"completed", "dead_letter", "canceled"}, job.State, "%s", must(json.Marshal(job.LastError)))
+		return job.State == "retrying" && job.Details != nil && job.Details.Postponed && job.Details.Awaiting != nil && job.Details.Awaiting.Name == name
+	})
+	return job
+}
+
+func (j *scriptedJob) reaches(entry string) {
+	j.c.Helper()
+	j.c.eventually(j.name+" to reach "+entry, func() bool { return j.count(entry) > 0 })
+}
+
+func (j *scriptedJob) signal(name string, value any) (isDuplicate bool) {
+	var response wire.SignalResponse
+	j.c.request("POST", "/jobs/"+j.reference()+"/signals", map[string]any{"name": name, "value": value}, &response)
+	return response.Duplicate
+}
+
+// send returns the call with which another job's client sends this one a signal.
+func (j *scriptedJob) send(name string, value any) op {
+	return op{Do: "send", Task: j.task, Reference: j.reference(), Name: name, Value: value}
+}
+
+func (j *scriptedJob) cancel() {
+	j.c.request("POST", "/jobs/"+j.reference()+"/cancel", struct{}{}, new(any))
+}
+
+func (j *scriptedJob) redrive() {
+	require.Equal(j.c, []string{"moved"}, j.c.query(`SELECT result FROM queen.replay_dead_letter_v1($1)`, j.status().DeadLetterID))
+}
+
+func (j *scriptedJob) effects() string {
+	return strings.Join(j.c.query(`SELECT effect FROM effects WHERE job = $1 ORDER BY 1`, j.name), " ")
+}
+
+// intercept returns a call after which the job's requests to the journal go to a function.
+func (j *scriptedJob) intercept(with interceptor) op {
+	return do("start", func() {
+		job := j.status()
+		j.c.env.interceptors.Store(jobPlace{*job.PartitionID, *job.Offset}, with)
+	})
+}
+
+// gate returns a call that blocks its job until open is called, or the scenario ends.
+func (c *stepCase) gate(name string) (gate op, open func()) {
+	opened := make(chan struct{})
+	open = sync.OnceFunc(func() { close(opened) })
+	c.Cleanup(open)
+	return do(name, func() { <-opened }), open
+}
