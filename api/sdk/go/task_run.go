@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -58,12 +59,13 @@ type jobRun struct {
 	ended   bool               // the handler has returned
 	uses    map[entryKey]int32 // the number of calls with each kind and name
 	waiting *entryKey          // the wait that is in progress
-	steps   []string           // the names of the steps that are in progress
+	// steps has those in progress by name, each with a channel that its end closes.
+	steps map[string]chan struct{}
 	// failedWait is the wait that has returned waitError, unless another call has begun since.
 	failedWait entryKey
 	waitError  error
-	// failures has the errors of the steps that the next wait makes final.
-	failures                       map[string]string
+	// failures has the failed steps that the next wait makes final, in order.
+	failures                       []stepFailure
 	hasRecordedStep, hasFailedStep bool
 	unfinishedSpawns               int
 }
@@ -81,7 +83,7 @@ func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P])
 				if err := final.Load(); err != nil {
 					return *err
 				}
-				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}, failures: map[string]string{}}
+				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}, steps: map[string]chan struct{}{}}
 				err := r.run(ctx, func(ctx context.Context) error { return handle(ctx, m) })
 				if r.isFinal(err) {
 					final.Store(&err)
@@ -126,13 +128,17 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 		defer r.end() // also after runtime.Goexit
 		return callHandler(func() error { return handle(r.ctx) })
 	}()
-	if stopped := r.stopReason(); stopped != nil {
+	// No call can change the fields of r any more.
+	if stopped := r.stopReason(); IsPostponed(stopped) && len(r.failures) > 0 {
+		// This step has failed beside the wait, which may never end unless a retry repeats the step.
+		return r.failures[0].err
+	} else if stopped != nil {
 		return stopped
 	}
 	if !isReplayedFailure(err) {
 		return err
 	}
-	if r.waitError != nil && errors.Is(err, r.waitError) { // no call can change these fields any more
+	if r.waitError != nil && errors.Is(err, r.waitError) {
 		if _, err := r.send(r.ctx, r.worker.client.ReopenEntryWithBody, r.failedWait.members()); err != nil {
 			return err
 		}
@@ -235,7 +241,7 @@ func (r *jobRun) admit(kind, name string) (entryKey, error) {
 	case key.isWait():
 		r.waiting = &key
 	case kind == kindStep:
-		r.steps = append(r.steps, name)
+		r.steps[name] = make(chan struct{})
 	}
 	r.uses[first]++
 	r.waitError = nil
@@ -249,9 +255,27 @@ func (r *jobRun) leave(key entryKey) {
 	if key.isWait() {
 		r.waiting = nil
 	} else if key.kind == kindStep {
-		r.steps = without(r.steps, key.name)
+		close(r.steps[key.name])
+		delete(r.steps, key.name)
 	}
 	r.calls.Done()
+}
+
+// holdSuspension delays a call that is about to return ErrSuspended until the running steps have ended. An errgroup would
+// cancel them, although the job may be waiting for their effects.
+func (r *jobRun) holdSuspension(ctx context.Context, err error) {
+	if !errors.Is(err, ErrSuspended) {
+		return
+	}
+	r.mu.Lock()
+	running := maps.Clone(r.steps)
+	r.mu.Unlock()
+	for _, ended := range running {
+		select {
+		case <-ended:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // noteCanceled does at once what the worker would do when it next asks for cancellations.

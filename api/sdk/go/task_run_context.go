@@ -36,7 +36,9 @@ func (r *jobRun) refuseNestedCall(outer *runningStep) error {
 	if outer != nil {
 		subject = fmt.Sprintf("step %q", outer.name)
 	} else if len(r.steps) == 1 {
-		subject = fmt.Sprintf("step %q", r.steps[0])
+		for name := range r.steps {
+			subject = fmt.Sprintf("step %q", name)
+		}
 	}
 	return r.stopLocked(misuse("%s %w", subject, errInsideStep))
 }

@@ -53,11 +53,12 @@ func (t *Task[P, R]) SpawnFrom(ctx context.Context, name string, produce func(ad
 	return t.spawn(ctx, name, true, produce)
 }
 
-func (t *Task[P, R]) spawn(ctx context.Context, name string, isStream bool, produce func(add func(P, EnqueueOptions) error) error) (*Children[R], error) {
+func (t *Task[P, R]) spawn(ctx context.Context, name string, isStream bool, produce func(add func(P, EnqueueOptions) error) error) (_ *Children[R], err error) {
 	r, err := requireRun(ctx)
 	if err != nil {
 		return nil, err
 	}
+	defer func() { r.holdSuspension(ctx, err) }()
 	key, err := r.enter(kindSpawn, name)
 	if err != nil {
 		return nil, err

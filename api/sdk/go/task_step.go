@@ -110,6 +110,7 @@ func (s *runningStep) entry(ctx context.Context, begin beginFunction, f stepFunc
 		entry.Value, err = s.execute(ctx, begin, f)
 		return entry, err
 	}
+	defer func() { r.holdSuspension(ctx, err) }()
 	key, err := r.enter(kindStep, s.name)
 	if err != nil {
 		return entry, err
@@ -166,27 +167,37 @@ func (r *jobRun) mustHandOver() bool {
 	return r.hasRecordedStep && !r.hasFailedStep && r.worker.stopping.Err() != nil
 }
 
-func (r *jobRun) noteStep(name string, err error) {
-	if err == nil {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.hasRecordedStep = true
-		return
-	}
-	text := strings.ToValidUTF8(errorText(err), "\uFFFD")
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.hasFailedStep, r.failures[name] = true, text
+type stepFailure struct {
+	name string
+	err  error
 }
 
-// recordFailures makes the failures of steps final, so that a replay takes the same path to a wait.
-func (r *jobRun) recordFailures(ctx context.Context) error {
+func (r *jobRun) noteStep(name string, err error) {
 	r.mu.Lock()
-	failures := r.failures
-	r.failures = map[string]string{}
+	defer r.mu.Unlock()
+	if err == nil {
+		r.hasRecordedStep = true
+	} else if !errors.Is(err, ErrSuspended) {
+		r.hasFailedStep, r.failures = true, append(r.failures, stepFailure{name, err})
+	}
+}
+
+func (r *jobRun) countFailures() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.failures)
+}
+
+// recordFailures makes the first count failures of steps final, so that a replay takes the same path to a wait.
+func (r *jobRun) recordFailures(ctx context.Context, count int) error {
+	r.mu.Lock()
+	count = min(count, len(r.failures))
+	failures := r.failures[:count]
+	r.failures = r.failures[count:]
 	r.mu.Unlock()
-	for name, text := range failures {
-		if _, err := r.send(ctx, r.worker.client.RecordResultWithBody, map[string]any{"name": name, "error": text}); err != nil {
+	for _, f := range failures {
+		text := strings.ToValidUTF8(errorText(f.err), "\uFFFD")
+		if _, err := r.send(ctx, r.worker.client.RecordResultWithBody, map[string]any{"name": f.name, "error": text}); err != nil {
 			return err
 		}
 	}

@@ -71,6 +71,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"interrupted spawn": f.interruptedSpawn, "crawl": f.crawl, "chunks": f.spawnChunks, "ignored add error": f.ignoredAddError,
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
+			"mistyped signal": f.mistypedSignal,
 		}
 	})
 }
@@ -425,33 +426,54 @@ func (f stepFixture) errgroup(t *testing.T) {
 }
 
 // The suspension cancels the group's context, and with it a step. That failure must not become final.
+// The step sends the signal, so the job would wait forever if the errgroup canceled the step, or if its failure were ignored.
 func (f stepFixture) waitInErrgroup(t *testing.T) {
 	var calls atomic.Int32
-	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (value int32, _ error) {
+	answered := make(chan struct{}, 10)
+	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		next.ServeHTTP(w, r)
+		if strings.HasSuffix(r.URL.Path, "/journal/await") {
+			answered <- struct{}{}
+		}
+	})
+	var task *regent.Task[int, int32]
+	task = stepTask(t, intOptions{RetryLimit: new(1)}, func(ctx context.Context, m regent.Message[int]) (value int32, _ error) {
 		g, ctx := errgroup.WithContext(ctx)
 		started := make(chan struct{})
-		g.Go(func() (err error) {
-			value, err = regent.Step(ctx, "slow", func(ctx context.Context) (int32, error) {
-				close(started)
-				if calls.Add(1) == 1 {
-					<-ctx.Done()
-				}
-				return calls.Load(), ctx.Err()
-			})
-			return err
-		})
+		start := sync.OnceFunc(func() { close(started) })
 		g.Go(func() error {
+			defer start()
+			return errorOf(regent.Step(ctx, "ask", func(ctx context.Context) (bool, error) {
+				start()
+				<-answered
+				time.Sleep(200 * time.Millisecond) // lets the wait return, if it does so too early
+				if calls.Add(1) == 1 {
+					return false, errDeclined
+				}
+				return must(task.Job(f.c, m.Reference())).SendSignal(ctx, "answer", calls.Load())
+			}))
+		})
+		g.Go(func() (err error) {
 			<-started
-			return errorOf(regent.WaitForSignal[any](ctx, "go", 0))
+			value, err = regent.WaitForSignal[int32](ctx, "answer", 0)
+			return err
 		})
 		err := g.Wait()
 		return value, err
 	})
-	job := start(t, f.c, task)
-	awaitEntry(t, job, "go")
-	require.Equal(t, []string{"signal_wait go waiting"}, course(t, job))
-	must(job.SendSignal(t.Context(), "go", nil))
-	require.EqualValues(t, 2, must(wait(t, job)))
+	require.EqualValues(t, 2, must(wait(t, start(t, c, task))))
+}
+
+func (f stepFixture) mistypedSignal(t *testing.T) {
+	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		value, err := regent.WaitForSignal[int](ctx, "go", 0)
+		if errors.Is(err, regent.ErrDead) {
+			return -1, nil
+		}
+		return value, err
+	}))
+	must(job.SendSignal(t.Context(), "go", "seven"))
+	require.Equal(t, -1, must(wait(t, job)))
 }
 
 func (f stepFixture) longJournal(t *testing.T) {
@@ -483,7 +505,7 @@ func (f stepFixture) lateGoroutines(t *testing.T) {
 				return nil, ctx.Err()
 			})
 			<-started
-			return regent.WaitForSignal[any](ctx, "go", 0)
+			return nil, regent.Postpone(0)
 		}
 		go func() {
 			<-ctx.Done()
@@ -495,8 +517,6 @@ func (f stepFixture) lateGoroutines(t *testing.T) {
 	<-returned
 	require.Never(t, func() bool { return must(job.Status(t.Context())).State != rest.JobRunning }, dbtest.Scaled(300*time.Millisecond), 50*time.Millisecond)
 	close(release)
-	awaitEntry(t, job, "go")
-	must(job.SendSignal(t.Context(), "go", nil))
 	must(wait(t, job))
 	require.ErrorContains(t, <-late, "the handler of the job has returned")
 	require.Equal(t, []string{"slow"}, ran.all())

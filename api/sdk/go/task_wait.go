@@ -21,8 +21,8 @@ var (
 // postponed without holding a slot. It needs a task with Steps, and a name that no other sleep of the job has. To sleep until
 // a time, pass time.Until(t).
 //
-// A job can wait for only one thing at a time. Steps in other goroutines end before it is postponed, but they run again if
-// they fail, for example because an errgroup cancels their context.
+// A job can wait for only one thing at a time. ErrSuspended is returned only when the steps in other goroutines have ended,
+// so they must not wait for this call. If one of them fails, so does the attempt.
 func Sleep(ctx context.Context, name string, d time.Duration) error {
 	r, err := requireRun(ctx)
 	if err != nil {
@@ -32,7 +32,7 @@ func Sleep(ctx context.Context, name string, d time.Duration) error {
 }
 
 // WaitForSignal returns the value of the job's signal with this name; see [Job.SendSignal]. Until there is one it returns
-// [ErrSuspended], as [Sleep] does. A value that is not a T makes a dead letter.
+// [ErrSuspended], as [Sleep] does. The error for a value that is not a T wraps [ErrDead].
 //
 // After timeout it returns [ErrSignalTimeout], and can be called again. A timeout of 0 means none, and a negative one has
 // already passed. The deadline of ctx does not limit the wait.
@@ -46,7 +46,7 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 			return fmt.Errorf("%w: %q", ErrSignalTimeout, name)
 		}
 		if value, err = decodeRecorded[T](entry.Value); err != nil {
-			return r.stop(misuse("the value of signal %q %w", name, err))
+			return misuse("the value of signal %q %w", name, err) // the sender is responsible, so the handler may go on
 		}
 		return nil
 	})
@@ -54,18 +54,20 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 }
 
 // wait suspends the run, or passes the entry of a wait that has ended to conclude, whose error it returns.
-func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Duration, conclude func(rest.JournalEntry) error) error {
+func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Duration, conclude func(rest.JournalEntry) error) (err error) {
 	// An errgroup cancels its context because a step has failed. The handler is about to return that error, so this wait
 	// must not make it final.
 	if ctx.Err() != nil {
 		return cmp.Or(r.check(), fmt.Errorf("%v has not begun: %w", entryKey{kind: kind, name: name}, ctx.Err()))
 	}
+	defer func() { r.holdSuspension(ctx, err) }()
+	failures := r.countFailures() // the handler cannot have seen later ones
 	key, err := r.enter(kind, name)
 	if err != nil {
 		return err
 	}
 	defer r.leave(key)
-	if err := r.recordFailures(ctx); err != nil {
+	if err := r.recordFailures(ctx, failures); err != nil {
 		return err
 	}
 	entry, recorded := r.entries[key]
