@@ -192,10 +192,13 @@ class Steps(StepsCase):
 
     def test_a_thread_without_the_context_of_the_job_is_reported(self) -> None:
         pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
-        job = self.task(lambda _: pool.submit(lambda: step("lonely", lambda: 7)).result()).enqueue(1)
-        with self.assertLogs("regent", "WARNING") as logs, self.working():
-            self.assertEqual(job.wait(PATIENCE), 7)
-        self.assertRegex(logs.output[0], "'lonely' is not recorded.*copy_context")
+        calls = [lambda: step("lonely", lambda: 7), lambda: step("lonely", step_key), step_key]
+        job = self.task(lambda _: [pool.submit(call).result() for call in calls]).enqueue(1)
+        with self.assertLogs("regent", "ERROR") as logs, self.working():
+            self.assertEqual(job.wait(PATIENCE)[0], 7)
+        texts = ["'lonely' is not recorded", "'lonely' is not recorded", "step_key is random"]
+        for line, text in zip(logs.output, texts, strict=True):
+            self.assertRegex(line, text + ".*copy_context")
 
     def test_a_stopping_worker_gives_the_job_back_between_steps(self) -> None:
         def stop() -> None:
@@ -276,6 +279,18 @@ class Waits(StepsCase):
             self.assertEqual(self.ran, [])
             job.send_signal("go")
             self.assertEqual((job.wait(PATIENCE), self.ran), ("right", ["clean"]))
+
+    def test_middleware_cannot_complete_a_job_that_waits(self) -> None:
+        async def later(_: int) -> object:
+            return await await_for_signal("go")
+
+        self.regent = self.enterContext(Regent(URL, handler_middleware=[lambda _: contextlib.suppress(BaseException)]))
+        jobs = [self.task(lambda _: wait_for_signal("go")).enqueue(1), self.task(later, "async").enqueue(1)]
+        with self.working():
+            for job in jobs:
+                self.await_postponement(job)
+                job.send_signal("go", 7)
+                self.assertEqual(job.wait(PATIENCE), 7)
 
     def test_an_ordered_job_keeps_its_key_while_it_waits(self) -> None:
         def body(text: str) -> None:
@@ -581,6 +596,20 @@ class Async(StepsCase):
         job = self.task(body).enqueue(1)
         with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual(job.wait(PATIENCE), [None, 1])
+
+    def test_a_wait_does_not_make_final_a_step_that_fails_at_once_beside_it(self) -> None:
+        def ask() -> float:
+            self.ran.append("asked")
+            return 1 / (len(self.ran) - 1)
+
+        async def body(_: int) -> object:
+            await astep("open", int)
+            return await asyncio.gather(astep("ask", ask), await_for_signal("answer"))
+
+        job = self.task(body).enqueue(1)
+        job.send_signal("answer", 7)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            self.assertEqual(job.wait(PATIENCE), [1, 7])
 
     def test_a_step_that_the_function_gives_up_has_failed(self) -> None:
         async def body(_: int) -> str:

@@ -207,6 +207,19 @@ class Transactions(StepsCase):
                     self.dead_letter(job, cases[i][0])
         self.assertEqual((self.ran, self.effects()), ([], []))
 
+    def test_a_function_that_commits_by_itself_is_not_repeated(self) -> None:
+        def write(way: str, session: orm.Session) -> None:
+            in_sqlalchemy(self.insert(way), session)
+            session.commit()
+            if way == "continues":
+                in_sqlalchemy("SELECT 1", session)
+
+        task = self.task(lambda way: step("a", functools.partial(write, way), transaction=self.sessions.begin))
+        with self.assertLogs("regent", "ERROR"), self.working():
+            for job in task.enqueue_many(["returns", "continues"]):
+                self.dead_letter(job, "must not commit or roll back")
+        self.assertCountEqual(self.effects(), ["returns", "continues"])
+
     def test_a_suppressed_error_does_not_complete_the_step(self) -> None:
         def write(tx: Any) -> None:
             tx.connection.execute(self.insert("a"))

@@ -1,7 +1,8 @@
 """Finds the connection of a step's transaction, and refuses one that would not commit the step by itself."""
 
+import contextlib
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 from ._drivers import _IDLE, _is
@@ -70,6 +71,20 @@ def handle_of(manager: object, entered: object) -> Any:
     if commits_each and not _in_transaction(handle) and not _is(handle, "psycopg2.extensions.connection"):
         raise ValueError("transaction has not begun a transaction: use that of the connection, connection.transaction")
     return handle
+
+
+@contextlib.contextmanager
+def kept_open(handle: object, refuse: Callable[[], None]) -> Iterator[None]:
+    """Call refuse if the block ends the handle's transaction. It may roll back before it raises an error of its own."""
+    was_open = _in_transaction(handle)
+    try:
+        yield
+    except Exception as error:
+        if was_open and _is(error, "sqlalchemy.exc.InvalidRequestError") and "closed transaction" in str(error):
+            refuse()
+        raise
+    if was_open and not _in_transaction(handle):
+        refuse()
 
 
 def _django_connection(manager: Any) -> Any:

@@ -63,6 +63,7 @@ class Run:
         self.failures: dict[str, BaseException] = {}  # the errors of the failed steps, until a wait records them
         self.failed_wait: tuple[BaseException, Key] | None = None  # until the next call
         self.is_canceled = False
+        self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
         self._entries: dict[Key, Entry] | None = None
         self._opening: Future[None] | None = None
@@ -212,11 +213,14 @@ class Run:
             if isinstance(self._reason, Suspended):
                 self._reason.__traceback__ = None  # in a cycle, it would keep the function's variables
                 # This step has failed beside the wait, which may never end unless a retry repeats the step.
-                if failure := next((each for each in self.failures.values() if isinstance(each, Exception)), None):
-                    raise failure
-                raise Postpone(self._delay, str(self._reason)) from None
+                self.verdict = next((each for each in self.failures.values() if isinstance(each, Exception)), None)
+                if self.verdict:
+                    raise self.verdict
+                self.verdict = Postpone(self._delay, str(self._reason))
+                raise self.verdict from None
             if self._reason:
-                raise self._reason
+                self.verdict = self._reason
+                raise self.verdict
             failures = [each for each in _leaves(error) if isinstance(each, RecordedFailure)]
             if self.failed_wait and self.failed_wait[0] in failures:
                 yield from self.post("reopen", **self.failed_wait[1]._asdict())

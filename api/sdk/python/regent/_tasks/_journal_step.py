@@ -1,5 +1,6 @@
 """Steps: functions whose results are recorded in the journal of a job."""
 
+import asyncio
 import contextlib
 import functools
 import inspect
@@ -26,8 +27,8 @@ C = TypeVar("C")
 T = TypeVar("T")
 
 _OUTSIDE = (
-    "regent: step %r is not recorded, because it runs outside a job; if a job has started this thread, give the thread "
-    "a copy of the job's context with contextvars.copy_context().run"
+    "regent: %s, because it runs outside a job; if a job has started this thread, give the thread a copy of the job's "
+    "context with contextvars.copy_context().run"
 )
 
 _log = logging.getLogger("regent")
@@ -112,6 +113,8 @@ async def astep(name: str, function: Callable[..., Any], *, transaction: Any = N
     run = find_run()
     async with run.call_async("step", name) if run else _outside_job(name) as key:
         call = _Step(run, key, function, transaction, result_type)
+        if run:  # a wait of the same gather must begin first, or it would make an immediate failure final
+            await asyncio.sleep(0)
         if not run or await run.drive_async(call.must_execute(run)):
             try:
                 await call.execute_async()
@@ -130,6 +133,8 @@ def step_key() -> str:
     """
     run, step = find_run(), current_step.get(None)
     if run is None:
+        if not step:
+            _report_lost_context("the result of step_key is random")
         return str(uuid.uuid4())
     if not step or step[0] is not run:
         run.refuse("step_key works only inside the function of a step")
@@ -138,14 +143,14 @@ def step_key() -> str:
 
 def _outside_job(name: str) -> contextlib.nullcontext[Key]:
     check_name(name)
-    if ack_refusals:  # this process is running a job with steps
-        _warn_once(name)
+    _report_lost_context(f"step {name!r} is not recorded")
     return contextlib.nullcontext(Key("step", name))
 
 
-@functools.lru_cache(maxsize=1000)
-def _warn_once(name: str) -> None:
-    _log.warning(_OUTSIDE, name, stack_info=True)
+def _report_lost_context(effect: str) -> None:
+    """The call cannot be refused, because the thread may be that of a web request, which belongs to no job."""
+    if ack_refusals:  # this process is running a job with steps
+        _log.error(_OUTSIDE, effect, stack_info=True)
 
 
 class _Step:
@@ -181,8 +186,9 @@ class _Step:
                 return self._keep(self._function())
             with (manager := self._begin(is_async=False)) as entered:
                 with self._checking():
-                    execute = _drivers.synchronous(_step_transaction.handle_of(manager, entered))
-                self._keep(self._function() if entered is None else self._function(entered))
+                    execute = _drivers.synchronous(handle := _step_transaction.handle_of(manager, entered))
+                with _step_transaction.kept_open(handle, self._refuse_own_commit):
+                    self._keep(self._function() if entered is None else self._function(entered))
                 drive(self._record_in_transaction(), execute)
 
     async def execute_async(self) -> None:
@@ -191,8 +197,9 @@ class _Step:
                 return self._keep(await _awaited(self._function()))
             async with (manager := self._begin(is_async=True)) as entered:
                 with self._checking():
-                    execute = _drivers.asynchronous(_step_transaction.handle_of(manager, entered))
-                self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
+                    execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
+                with _step_transaction.kept_open(handle, self._refuse_own_commit):
+                    self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
                 await drive_async(self._record_in_transaction(), execute)
 
     @contextlib.contextmanager
@@ -212,6 +219,10 @@ class _Step:
         with self._checking():
             _step_transaction.check_manager(manager, is_async)
         return manager
+
+    def _refuse_own_commit(self) -> None:
+        with self._checking():  # a retry would repeat the writes that have been committed
+            raise ValueError("its function must not commit or roll back the transaction")
 
     def _keep(self, value: object) -> None:
         if self._run:

@@ -93,6 +93,10 @@ class Call(RunningCall):
                 await self._progress.finish()
             if self._job._misuse and isinstance(self._result, Exception | None):  # the handler may have caught it
                 return self._job._misuse
+            if run := self._job._run:
+                verdict, run.verdict = run.verdict, None  # its traceback refers to the run
+                if verdict and self._result is None:  # middleware has suppressed it
+                    self._result = verdict
             return Outcome.REFUSED if self._unstarted else self._result
         finally:
             self._result = None  # an error's traceback refers to this call, and the cycle would keep the handler's data
