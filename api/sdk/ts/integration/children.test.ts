@@ -96,6 +96,27 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual((await toArray(child.jobs())).map(({ payload }) => payload!).sort((a, b) => a - b), [-1, -1, -1, ...range(1200)]);
   });
 
+  void test('middleware that repeats the function after an interrupted spawn loses no child', async () => {
+    const regent = client({ handlerMiddleware: [(_, next) => next().catch(() => next())] });
+    const child = client().task(randomUUID(), {}, (payload: number) => void payload);
+    let reads = 0;
+    function* items() {
+      if (reads++ > 0) return yield* range(1200).reverse();
+      yield* range(1100);
+      throw new Error('interrupted');
+    }
+    const task = regent.task(randomUUID(), STEPS, async (_: void, message) => void (await child.spawnMany(message, 'parts', items())));
+    await working(regent, async () => (await task.enqueue()).wait());
+    assert.deepEqual((await toArray(child.jobs())).map(({ payload }) => payload!).sort((a, b) => a - b), range(1200));
+  });
+
+  void test('an item that cannot be enqueued makes a dead letter, even if the function catches the error', async () => {
+    const regent = client();
+    const child = client().task(randomUUID(), {}, (payload: number) => void payload);
+    const task = regent.task(randomUUID(), STEPS, (_: void, message) => child.spawnMany(message, 'parts', [1, child.prepare(2, { delayMs: NaN })]).then(() => {}, () => {}));
+    await working(regent, async () => assert.match(await deadLetter(await task.enqueue()), /spawn "parts": items\[1\]: delayMs/));
+  });
+
   void test('children start during a crawl with steps and waits, even if it catches the suspension', async () => {
     const regent = client();
     const [[first, noteFirst], [second, noteSecond]] = [gate(), gate()];

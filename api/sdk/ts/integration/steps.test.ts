@@ -279,6 +279,17 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     }
   });
 
+  void test('allSettled cannot hide a step that fails beside a wait', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, (_: void, { step, waitForSignal }) =>
+      Promise.allSettled([step('ask', () => fail('unreachable')), waitForSignal('answer', { timeoutMs: 5000 })]));
+    await working(regent, async () => {
+      const job = await task.enqueue();
+      assert.match(await deadLetter(job), /unreachable/);
+      assert.deepEqual(await summary(job), ['signal_wait answer waiting']);
+    });
+  });
+
   void test('a step may await a wait that has begun outside it', async () => {
     const regent = client();
     const task = regent.task(randomUUID(), STEPS, (_: void, { step, waitForSignal }) => {

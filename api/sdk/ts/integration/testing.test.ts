@@ -97,6 +97,9 @@ await test('drain gives up and says what is left', async () => {
   const options = { logger, giveUpAfterMs: 300 };
   const left = /was not drained after 300 ms, with 0 messages handled:\n {2}partition "Default" has 2 pending/;
   await assert.rejects(drain(regent, await queueOf(1, 2), () => Promise.reject(new Postpone(3_600_000)), options), left);
+  const sleeper = regent.task(randomUUID(), { steps: true }, (_: void, message) => message.sleep('nap', 3_600_000));
+  await sleeper.enqueue();
+  await assert.rejects(drain(regent, sleeper, options), /has 1 pending.*\n.*a job that sleeps or waits is pending/);
 
   let release!: () => void;
   const released = new Promise<void>((resolve) => (release = resolve));

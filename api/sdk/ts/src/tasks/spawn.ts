@@ -55,7 +55,7 @@ type Counts = { completed: number; failed: number };
 /** Returns the methods with which jobs spawn children of a task. */
 export function spawner<T, R, Input>(enqueuer: Enqueuer<T, R>): TaskSpawner<R, Input> {
   async function spawn(run: StepRun, name: string, items: Items, options: PrepareOptions): Promise<Children<R>> {
-    if (!(await run.beginSpawn(name))) await sendItems(run, enqueuer, name, items, options);
+    await run.spawn(name, () => sendItems(run, enqueuer, name, items, options));
     return new Children(run, name);
   }
   return {
@@ -95,9 +95,8 @@ async function sendItems<T, R>(run: StepRun, enqueuer: Enqueuer<T, R>, name: str
   try {
     for await (const item of items) {
       run.throwIfStopped();
-      const job = await encodeItem(enqueuer, item, options).catch((cause: unknown) => {
-        throw new TypeError(`spawn ${JSON.stringify(name)}: items[${position + chunk.length}]: ${messageOf(cause)}`, { cause });
-      });
+      const job = await encodeItem(enqueuer, item, options).catch((cause: unknown) =>
+        run.misuse(`spawn ${JSON.stringify(name)}: items[${position + chunk.length}]: ${messageOf(cause)}`));
       const size = sizeOf(job);
       if (chunk.length > 0 && bytes + size > CHUNK.bytes) await send(false);
       bytes += size;

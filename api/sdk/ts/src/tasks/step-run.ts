@@ -72,6 +72,7 @@ export class StepRun {
   /** The errors of the steps that have failed in this run, by name, until a wait makes them final. */
   private readonly failures = new Map<string, unknown>();
   private isWaiting = false;
+  private unfinishedSpawns = 0;
   /** The latest call if it is a wait that has failed. A redrive repeats it, unless the function has handled the error. */
   private failedWait?: { key: WaitKey; error: Error };
 
@@ -108,6 +109,11 @@ export class StepRun {
     allowAck();
     for (const { unhandled } of this.calls) if (unhandled) this.fail(unhandled.error);
     if (!this.stopped) return result as R;
+    // This step has failed beside the wait, which may never end unless a retry repeats the step.
+    const failures = [...this.failures.values()].filter((error) => !(error instanceof Suspended));
+    if (this.isSuspended && failures.length > 0) this.stopped = { source: 'run', error: failures[0] };
+    // The server counts the items of a spawn for each lease, so middleware must not call the function again.
+    if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped.source = 'run';
     const { error } = this.verdict ?? this.stopped;
     if (!isRecorded(error)) throw error;
     const { failedWait } = this;
@@ -165,7 +171,7 @@ export class StepRun {
         result = step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(name, await this.callStep(step));
       } catch (error) {
         this.failures.set(name, error);
-        if (this.phase === 'settling' && this.isSuspended) this.fail(error); // Promise.all has already reported the suspension
+        if (this.isSuspended) expectRejections(error); // the function may have been left
         throw error;
       }
     }
@@ -196,9 +202,12 @@ export class StepRun {
     }
   }
 
-  /** Reports whether an earlier run has sent all items of a spawn. */
-  async beginSpawn(name: string): Promise<boolean> {
-    return (await this.recorded('spawn', name, this.enter('spawn', name)))?.state === 'completed';
+  /** Calls send unless an earlier run has sent all items of the spawn. */
+  async spawn(name: string, send: () => Promise<void>): Promise<void> {
+    if ((await this.recorded('spawn', name, this.enter('spawn', name)))?.state === 'completed') return;
+    this.unfinishedSpawns++;
+    await send();
+    this.unfinishedSpawns--;
   }
 
   /** Checks that a call is allowed, and returns the number of earlier ones with its kind and name. */
@@ -289,7 +298,8 @@ export class StepRun {
     return this.stop({ source: 'wait', error: new Suspended(reason), resumeAt: performance.now() + delayMs });
   }
 
-  private misuse(text: string): never {
+  /** Stops the run, and makes its job a dead letter. */
+  misuse(text: string): never {
     const error = new DeadLetter(text);
     const scope = currentStep.getStore();
     if (scope?.run === this) scope.misuse = error;
@@ -303,13 +313,9 @@ export class StepRun {
     throw stop.error;
   }
 
-  /**
-   * Stops the run with an error of the function. That ends a suspension only if a step has failed meanwhile. The job would
-   * otherwise wait without a retry of that step, perhaps for a signal that only the step can cause.
-   */
+  /** Stops the run with an error of the function, unless it has already stopped. */
   private fail(error: unknown): void {
-    if (this.stopped && (this.stopped.source !== 'wait' || error instanceof Suspended || this.failures.size === 0)) return;
-    this.stopped = { source: 'function', error };
+    this.stopped ??= { source: 'function', error };
     if (this.calls.length > 0) expectRejections(error);
   }
 }

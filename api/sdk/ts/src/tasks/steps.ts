@@ -58,7 +58,7 @@ const DELIVERY = Symbol.for('regent-client.steps');
 
 type Holder = { [DELIVERY]?: StepDelivery };
 
-/** Calls the handler for one delivery of a job. Middleware can call it more than once. */
+/** Calls the handler for one delivery of a job. Middleware can call it again, unless its run has a verdict. */
 export class StepDelivery {
   private latest?: StepRun;
 
@@ -70,6 +70,7 @@ export class StepDelivery {
   }
 
   call<T, R>(handler: StepHandler<T, R>, given: TaskMessage<T>): R | Promise<R> {
+    this.throwIfStopped();
     const message = withSteps(given, this);
     if (this.job) return (this.latest = new StepRun(this.job)).execute(message, () => handler(message.value, message));
     if (message.hasJournal) throw refusal('the job has recorded steps, but this version of the task has none');

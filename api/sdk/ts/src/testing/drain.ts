@@ -40,7 +40,7 @@ export async function drain<T>(
 ): Promise<number> {
   if (typeof source !== 'function') return new Drain(regent, source as string, singleCalls(handle as ConsumeHandler<T>, options), options).run();
   const task = registrationOf(source);
-  return new Drain(regent, task.queue, { ...task.calls, failures: undefined }, { ...task.options, ...handle }).run();
+  return new Drain(regent, task.queue, { ...task.calls, failures: undefined }, { ...task.options, ...handle }, task.steps).run();
 }
 
 /** Is drain for a handler of consumeBatch. */
@@ -58,6 +58,7 @@ class Drain {
     private readonly queue: string,
     private readonly calls: Calls,
     private readonly options: DrainOptions,
+    private readonly hasSteps = false,
   ) {
     this.giveUpAfterMs = toNumber('giveUpAfterMs', options.giveUpAfterMs ?? 30_000);
     if (!(this.giveUpAfterMs > 0)) throw new RangeError('giveUpAfterMs must be positive');
@@ -121,6 +122,7 @@ class Drain {
     const lines = left.slice(0, MAX_LISTED).map((p) => `partition ${JSON.stringify(p.partition)} has ${p.pending} pending, ${p.processing} of them leased`);
     if (left.length > MAX_LISTED) lines.push(`and ${left.length - MAX_LISTED} more partitions`);
     if (left.length === 0) lines.push('nothing is pending, but the worker has not stopped');
+    else if (this.hasSteps) lines.push('a job that sleeps or waits is pending until its wait ends; capture can skip sleeps and timeouts');
     const summary = `queue ${JSON.stringify(this.queue)} was not drained after ${this.giveUpAfterMs} ms, with ${this.handled} messages handled:`;
     return new Error([summary, ...lines].join('\n  '));
   }
