@@ -51,10 +51,10 @@ func (r run) ack(request object) {
 	r.call("ack", request)
 }
 
-// suspend begins a wait, and postpones the job.
+// suspend begins a wait, and postpones the job as for one without a timeout.
 func (r run) suspend(wait object) {
 	r.journal("await", wait)
-	r.ack(object{"status": "unstarted", "retryAfterMs": 3_600_000})
+	r.ack(object{"status": "unstarted", "retryAfterSeconds": 365 * 24 * 3600})
 }
 
 // spawn enqueues children in a queue with the spawn's name, and ends the first ones with the given statuses.
@@ -138,6 +138,7 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 	page := s.get(address)
 	require.Regexp(t, "Waits for Signal “ approved ” .*Wait for signal approved Waiting without a timeout", page.text())
 	require.NotRegexp(t, "Due in|times out", page.text())
+	require.Contains(t, s.text("jobs?queue=orders&panel=list"), "Waiting indefinitely")
 
 	dialog := s.follow(page, "Send signal")
 	invalid := s.submit(dialog, "value", "yes")
