@@ -18,6 +18,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -106,6 +107,9 @@ func (p page) text(text string) {
 	markdown.DocLinkURL = func(l *comment.DocLink) string {
 		if l.ImportPath != "" {
 			return l.DefaultURL("https://pkg.go.dev")
+		}
+		if slices.ContainsFunc(slices.Concat(p.Consts, p.Vars), func(v *doc.Value) bool { return l.Recv == "" && slices.Contains(v.Names, l.Name) }) {
+			return anchor("Constants and variables of " + p.Name) // they have no headings of their own
 		}
 		return anchor(cmp.Or(l.Recv, p.Name) + l.Name)
 	}
