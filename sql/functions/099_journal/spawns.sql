@@ -140,6 +140,6 @@ BEGIN
             to_json(s.name)), 'jobs');
     END IF;
     INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset, due_at) -- for the parent's cancellation
-    SELECT s.partition_id, s."offset", j.partition_id, j."offset", now() + interval '1 hour'
+    SELECT s.partition_id, s."offset", j.partition_id, j."offset", CASE WHEN j.canceled THEN now() ELSE now() + interval '1 hour' END
     WHERE NOT EXISTS (SELECT FROM queen._watchers(j.partition_id, j."offset", j."offset") w WHERE w.item = 0);
 END $$;

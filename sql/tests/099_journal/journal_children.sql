@@ -155,4 +155,14 @@ BEGIN
     ALTER TABLE queen.job_child_counts DROP CONSTRAINT refuses;
     PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.take('broken'), '0', 'afterward');
 END $$;
+
+-- Nothing watches a job before its first spawn, so that must notice an earlier cancellation.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('late parent');
+BEGIN
+    PERFORM pg_temp.cancel_job(v_ref), pg_temp.run_checks(), pg_temp.spawn('late parent', 'late child', '{1}');
+    PERFORM pg_temp.await('late parent', 'child_wait', 'parts'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'canceled', 'a child of a job that was already canceled');
+END $$;
 ROLLBACK;
