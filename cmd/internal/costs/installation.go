@@ -71,6 +71,7 @@ func build(ctx context.Context, dsn string, s size, log *slog.Logger) (err error
 		{"state", b.storeState},
 		{"jobs that ran", b.runJobs},
 		{"jobs that wait", b.enqueueWaiting},
+		{"a job with children", b.startParent},
 		{"schedules", b.setSchedules},
 		{"documents", b.storeDocuments},
 	} {

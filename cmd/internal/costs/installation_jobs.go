@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -220,6 +221,27 @@ func (b *builder) enqueueWaiting(ctx context.Context) error {
 		}
 	}
 	return b.exec(ctx, []any{shelfLife.Seconds()}, `SELECT FROM queen.pop_v1('export_report', 20, p_lease_seconds => $1::integer)`)
+}
+
+// startParent leaves a job of poll_status that has recorded some steps, and waits for a further 2% of jobs of export_report.
+func (b *builder) startParent(ctx context.Context) error {
+	task := regent.NewTask("poll_status", regent.TaskOptions[job]{Steps: true, Concurrency: 100}, func(ctx context.Context, _ regent.Message[job]) error {
+		defer b.tasks.attempts.Add(1)
+		for n := range 20 {
+			if _, err := regent.Step(ctx, fmt.Sprint("page-", n), func(context.Context) (int, error) { return n, nil }); err != nil {
+				return err
+			}
+		}
+		reports, err := b.tasks.exportReport.SpawnMany(ctx, "reports", slices.Collect(b.jobs(b.percent(2), "")))
+		if err != nil {
+			return err
+		}
+		return reports.Wait(ctx, 0)
+	})
+	return b.tasks.work(ctx, b.client, []regent.AnyTask{task}, 1, func(ctx context.Context) error {
+		_, err := task.EnqueueWith(ctx, b.client, b.job(0, ""), regent.EnqueueOptions{ID: "parent"})
+		return err
+	})
 }
 
 func (b *builder) setSchedules(ctx context.Context) error {

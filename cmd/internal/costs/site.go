@@ -73,6 +73,7 @@ func (s *site) findSubjects(ctx context.Context) (*strings.Replacer, error) {
 		"{jobId}":         newest(`{"task": "send_email"}`, "transactionId"),
 		"{document}":      newest(`{"task": "render_document", "state": "completed"}`, "reference"),
 		"{scheduledJob}":  newest(`{"task": "send_reminder"}`, "reference"),
+		"{parent}":        `SELECT j.reference FROM queen.get_job_v2(queen.reference_v1('poll_status', 'Default', 'parent')) j`,
 		"{deadLetter}":    newest(`{"task": "import_row"}`, "deadLetterId"),
 		"{partitionId}":   newest(order, "partitionId"),
 		"{transactionId}": newest(order, "transactionId"),
