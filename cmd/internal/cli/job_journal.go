@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,29 +34,41 @@ With --dsn, values stay encrypted, because only a server has the key.`,
 	paging.add(cmd, "entries")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		var all wire.JournalPage
+		var job wire.Job
 		err := selector.call(cmd.Context(), c, cmp.Or(args...), func(reference string) (err error) {
 			all.Entries, all.Next, err = readPages(paging, func(limit int32, after string) ([]wire.JournalEntry, string, error) {
 				page, err := c.Journal(cmd.Context(), reference, limit, after)
 				return page.Entries, page.Next, err
 			})
+			if err == nil && slices.ContainsFunc(all.Entries, isOpen) {
+				job, err = c.Job(cmd.Context(), client.JobStatus, reference, "")
+			}
 			return err
 		})
 		if err != nil {
 			return fmt.Errorf("read the journal: %w", err)
 		}
-		return printPage(cmd, format, all, all.Entries, all.Next, journalTable)
+		return printPage(cmd, format, all, all.Entries, all.Next, func(entries []wire.JournalEntry) term.Table {
+			return journalTable(entries, job.State == "completed" || job.State == "canceled" || job.State == "dead_letter")
+		})
 	})
 }
 
-func journalTable(entries []wire.JournalEntry) term.Table {
+func isOpen(e wire.JournalEntry) bool { return e.State == "waiting" || e.State == "started" }
+
+func journalTable(entries []wire.JournalEntry, jobHasEnded bool) term.Table {
 	table := term.Table{Header: []string{"TIME", "KIND", "NAME", "STATE", "DETAILS"}}
 	for _, e := range entries {
+		if jobHasEnded && isOpen(e) {
+			e.State = "interrupted"
+		}
 		table.Rows = append(table.Rows, []string{e.CreatedAt.UTC().Format(time.RFC3339), e.Kind, term.OneLine(e.Name, wholeLine), e.State, entryDetails(e)})
 	}
 	return table
 }
 
 func entryDetails(e wire.JournalEntry) string {
+	var ended wire.ChildCounts
 	switch c := e.Children; {
 	case c != nil:
 		return fmt.Sprintf("%s of %s: %d completed, %d failed, %d unfinished", term.Count(c.Total, "job"), term.OneLine(c.Task, wholeLine), c.Completed, c.Failed, c.Unfinished)
@@ -62,6 +76,8 @@ func entryDetails(e wire.JournalEntry) string {
 		return textCell(*e.Error, valueWidth)
 	case e.State == "waiting" && e.Until != nil:
 		return "until " + e.Until.UTC().Format(time.RFC3339)
+	case e.Kind == "child_wait" && e.State == "completed" && json.Unmarshal(e.Value, &ended) == nil:
+		return fmt.Sprintf("%d completed, %d failed", ended.Completed, ended.Failed)
 	case e.EndedAt != nil && (e.Kind == "sleep" || e.Kind == "signal_wait" || e.State == "timed_out"):
 		return "waited " + e.EndedAt.Sub(e.CreatedAt).Round(time.Second).String()
 	case e.Encrypted:

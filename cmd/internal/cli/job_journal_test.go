@@ -87,6 +87,19 @@ func TestJobJournalAndChildren(t *testing.T) {
 	})
 }
 
+func TestJobJournalShowsHowWaitsHaveEnded(t *testing.T) {
+	eachBackend(t, func(s session) {
+		_, message, lease := s.startWithSteps()
+		s.post("journal/spawn", lease, object{"name": "none", "queue": s.name, "position": 0, "last": true, "jobs": []object{}})
+		s.post("journal/await", lease, object{"kind": "child_wait", "name": "none"})
+		s.post("journal/await", lease, object{"kind": "signal_wait", "name": "approved"})
+		s.pipe(0, message, "ack - --status retry --retry-after 1h")
+		require.Regexp(s.t, `child_wait +none +completed +0 completed, 0 failed\n.* approved +waiting`, s.run(0, "job journal Q -o table"))
+		s.run(0, "job cancel Q")
+		require.Regexp(s.t, `approved +interrupted`, s.run(0, "job journal Q -o table"))
+	})
+}
+
 func TestJobSignal(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t
