@@ -194,6 +194,11 @@ class Transactions(StepsCase):
             ("has not been committed", using(self.engine.connect)),
             ("has not begun a transaction", using(lambda: psycopg.connect(DSN, autocommit=True))),
             ("transaction must be a function", using(session)),
+            ("not the result of calling one", using(atomic())),
+            (
+                "must not commit or roll back",
+                lambda: step("a", lambda c: c.commit(), transaction=lambda: psycopg.connect(DSN)),
+            ),
             ("must return a context manager", using(int)),
             ("must yield its session or connection", using(contextlib.nullcontext)),
             ("use await astep", using(aio.async_sessionmaker(engine("psycopg", True)).begin)),
@@ -219,6 +224,16 @@ class Transactions(StepsCase):
             for job in task.enqueue_many(["returns", "continues"]):
                 self.dead_letter(job, "must not commit or roll back")
         self.assertCountEqual(self.effects(), ["returns", "continues"])
+
+    def test_a_transaction_block_of_psycopg_does_not_commit_the_step_early(self) -> None:
+        def write(connection: psycopg.Connection) -> float:
+            with connection.transaction():
+                connection.execute(self.insert("a"))
+            return 1 / (current_job().attempt - 1)
+
+        job = self.task(lambda _: step("a", write, transaction=lambda: psycopg.connect(DSN))).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            self.assertEqual((job.wait(PATIENCE), self.effects()), (1, ["a"]))
 
     def test_a_suppressed_error_does_not_complete_the_step(self) -> None:
         def write(tx: Any) -> None:

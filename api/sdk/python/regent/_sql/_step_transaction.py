@@ -5,6 +5,7 @@ import sys
 from collections.abc import Callable, Iterator
 from typing import Any
 
+from .._core._statement import Operation, Statement
 from ._drivers import _IDLE, _is
 
 # The libraries' own functions whose context managers are known to commit, by package and name.
@@ -40,6 +41,8 @@ def require_outermost(transaction: object) -> None:
     """Check the function that begins a transaction, before it is called."""
     if not callable(transaction):
         raise TypeError(f"transaction must be a function, such as Session.begin, not {type(transaction).__name__}")
+    if isinstance(transaction, contextlib.ContextDecorator | contextlib.AsyncContextDecorator):
+        raise TypeError("transaction must be a function, such as pool.connection, not the result of calling one")
     if _in_transaction(getattr(transaction, "__self__", None)):
         raise ValueError(_NESTED)
 
@@ -71,6 +74,16 @@ def handle_of(manager: object, entered: object) -> Any:
     if commits_each and not _in_transaction(handle) and not _is(handle, "psycopg2.extensions.connection"):
         raise ValueError("transaction has not begun a transaction: use that of the connection, connection.transaction")
     return handle
+
+
+def begin(handle: object) -> Operation[None]:
+    """Begin the transaction of a psycopg connection, which would otherwise wait for its first statement.
+
+    A block of connection.transaction() in the step's function then makes a savepoint, instead of committing by itself.
+    """
+    is_psycopg = _is(handle, "psycopg.BaseConnection") or _is(handle, "psycopg2.extensions.connection")
+    if is_psycopg and not _in_transaction(handle):
+        yield Statement("SHOW transaction_isolation", ())  # unlike a query, it still allows SET TRANSACTION
 
 
 @contextlib.contextmanager

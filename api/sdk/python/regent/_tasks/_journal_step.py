@@ -187,6 +187,7 @@ class _Step:
             with (manager := self._begin(is_async=False)) as entered:
                 with self._checking():
                     execute = _drivers.synchronous(handle := _step_transaction.handle_of(manager, entered))
+                drive(_step_transaction.begin(handle), execute)
                 with _step_transaction.kept_open(handle, self._refuse_own_commit):
                     self._keep(self._function() if entered is None else self._function(entered))
                 drive(self._record_in_transaction(), execute)
@@ -198,6 +199,7 @@ class _Step:
             async with (manager := self._begin(is_async=True)) as entered:
                 with self._checking():
                     execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
+                await drive_async(_step_transaction.begin(handle), execute)
                 with _step_transaction.kept_open(handle, self._refuse_own_commit):
                     self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
                 await drive_async(self._record_in_transaction(), execute)

@@ -129,7 +129,8 @@ class BaseTask(Generic[V, R]):
         """Return the job for an item of enqueue_many."""
         if not isinstance(item, PreparedJob):
             if not isinstance(self._function, PayloadFunction):
-                raise TypeError(f"task {self.name!r} has arguments, so each job must come from its prepare")
+                remedy = "each job must come from its prepare, as in task.prepare(a, b)"
+                raise TypeError(f"task {self.name!r} has arguments, so {remedy}")
             return self._new_job(self._prepare_call((item,), {}))
         if item._task._plain is not self._plain:
             raise ValueError(f"the job was prepared by task {item._task.name!r}, not by {self.name!r}")
