@@ -97,7 +97,11 @@ await test('wait runs a tree of children with retries, takes a concurrent signal
   const [answered, ignored, endless] = await ask.enqueueMany([HOUR_MS, HOUR_MS, null]);
   assert.equal((await Promise.all([answered.wait(), answered.sendSignal('go', 1)]))[0], 1);
   await assert.rejects(ignored.wait(), /dead letter: SignalTimeout/);
+  await jobs.run();
+  const warnings: string[] = [];
+  process.on('warning', ({ message }) => warnings.push(message));
   await assert.rejects(endless.wait({ timeoutMs: 50 }), { name: 'WaitTimeout' });
+  assert.match(warnings.join(), /task "ask" cannot finish until the test sends the signal "go"/);
 });
 
 await test('failures reach the parent and its hook, and a redrive repeats only the failed wait', async () => {

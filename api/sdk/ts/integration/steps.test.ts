@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import {
-  JobCanceled, Postpone, Regent, SignalTimeout, StepFailed, Suspended, Transaction,
+  api, JobCanceled, Postpone, Regent, SignalTimeout, StepFailed, Suspended, Transaction,
   type Failure, type RegentOptions, type StepMessage, type TaskJob, type TaskMessage, type TaskOptions,
 } from 'regent-client';
 import { z } from 'zod';
@@ -288,6 +288,15 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       assert.match(await deadLetter(job), /unreachable/);
       assert.deepEqual(await summary(job), ['signal_wait answer waiting']);
     });
+  });
+
+  void test('the first record of a step counts', async () => {
+    const regent = client();
+    const task = regent.task(randomUUID(), STEPS, (_: void, { step, partitionId, offset = 0, leaseId }) => step('a', async () => {
+      await api.recordResult({ client: regent.client, body: { partitionId, offset, leaseId, name: 'a', value: 'first' }, throwOnError: true });
+      return 'second';
+    }));
+    await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 'first'));
   });
 
   void test('a step may await a wait that has begun outside it', async () => {

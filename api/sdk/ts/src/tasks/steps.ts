@@ -93,7 +93,7 @@ export class StepDelivery {
 export function inRun<R>(message: object, what: string, call: (run: StepRun) => Promise<R>): Promise<R> {
   const run = (message as Holder | undefined)?.[DELIVERY]?.run;
   if (run) return run.track(call(run));
-  return Promise.reject(new Error(`${what} needs the message of a running job; in a unit test, use capture from regent-client/testing`));
+  return Promise.reject(new Error(`${what} needs the message of a running job${what.startsWith('spawn') ? ' as its first argument' : ''}; in a unit test, use capture from regent-client/testing`));
 }
 
 /** Checks the options of a wait. */

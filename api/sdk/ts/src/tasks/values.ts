@@ -67,7 +67,13 @@ export function encodeHandlerValue(value: unknown, field: 'output' | 'progress' 
 
 /** Returns the JSON of a step's result or a signal's value, in which undefined is null. */
 export function encodeEntryValue(value: unknown, field: 'result' | 'value'): string {
-  return value === undefined ? 'null' : encodeHandlerValue(value, field);
+  try {
+    return value === undefined ? 'null' : encodeHandlerValue(value, field);
+  } catch (error) {
+    // A function that only returns a query's result has this error.
+    if (field === 'result' && error instanceof TypeError) error.message += '; return only the values that the job needs, or nothing';
+    throw error;
+  }
 }
 
 function place(field: string, key: string): string {

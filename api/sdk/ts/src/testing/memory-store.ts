@@ -4,6 +4,7 @@ import { chainHandler } from '../core/chain.js';
 import { DeadLetter, errorText } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
+import { warnOnce } from '../core/warnings.js';
 import type { Job, JournalEntry } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
 import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
@@ -332,6 +333,10 @@ export class MemoryStore implements JobStore {
       const children = job.journal.awaitedChildren.filter((child) => child.isWaiting && child.canSkipAhead);
       for (const child of children) await child.store.finish(child, waiting);
       if (job.isBlocked && (resumptions > 0 || children.some((child) => child.isWaiting && child.canSkipAhead))) return;
+      const { awaiting } = job.journal;
+      if (!job.canSkipAhead && awaiting?.kind === 'signal_wait') {
+        warnOnce(`a captured job of task ${JSON.stringify(this.task.name)} cannot finish until the test sends the signal ${JSON.stringify(awaiting.name)}`);
+      }
       await this.attempt(job, waiting);
       if (!job.journal.awaiting) return;
     }
