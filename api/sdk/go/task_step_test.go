@@ -71,7 +71,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"interrupted spawn": f.interruptedSpawn, "crawl": f.crawl, "chunks": f.spawnChunks, "ignored add error": f.ignoredAddError,
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
-			"mistyped signal": f.mistypedSignal,
+			"mistyped signal": f.mistypedSignal, "step after a timeout": f.stepAfterTimeout,
 		}
 	})
 }
@@ -462,6 +462,22 @@ func (f stepFixture) waitInErrgroup(t *testing.T) {
 		return value, err
 	})
 	require.EqualValues(t, 2, must(wait(t, start(t, c, task))))
+}
+
+// The step may have undone something, so a redrive must not take the path of a late signal.
+func (f stepFixture) stepAfterTimeout(t *testing.T) {
+	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		value, err := regent.WaitForSignal[any](ctx, "go", -1)
+		if errors.Is(err, regent.ErrSignalTimeout) {
+			must(regent.Step(ctx, "refund", nothing))
+		}
+		return value, err
+	})
+	job := start(t, f.c, task)
+	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
+	must(job.SendSignal(t.Context(), "go", nil))
+	redrive(t, f.c, task)
+	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
 }
 
 func (f stepFixture) mistypedSignal(t *testing.T) {
