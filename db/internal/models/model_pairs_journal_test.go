@@ -326,7 +326,11 @@ func (r *pairsRun) runChecks() {
 	if len(r.journals)+len(r.signals) == 0 {
 		return
 	}
+	if r.hasDelayedChecks { // their delay depends on how long the case has taken
+		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item = 0 AND timer_reference IS NULL`)
+	}
 	r.runDueChecks()
+	r.hasDelayedChecks = slices.ContainsFunc(r.messages(), func(m *storedMessage) bool { return r.journals[m.job] != nil && r.isLeased(m.in(r.main)) })
 	for _, j := range r.jobs { // a parent precedes its children
 		for _, s := range r.journalOf(j).spawns {
 			for i, child := range s.children {

@@ -101,6 +101,7 @@ type pairsRun struct {
 	hooks                              int // the jobs for on_failure
 	journals                           map[*enqueued]*jobJournal
 	signals                            []sentSignal
+	hasDelayedChecks                   bool // the last checks have found a job with a journal running, and will look again
 }
 
 func (r *pairsRun) run(c pairCase) {
