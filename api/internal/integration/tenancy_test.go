@@ -229,6 +229,12 @@ var routeBodies = map[string]string{
 	"set-progress":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","progress":1}`,
 	"enqueue-task-jobs":   `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"of-task"}]}`,
 	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":3600000},{"payload":2,"transactionId":"later","delayMs":3600000}]}`,
+	"signal-job":          `{"name":"go"}`,
+	"open-journal":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
+	"record-result":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a"}`,
+	"spawn-jobs":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a","queue":"{queue}","position":0,"jobs":[{"payload":1}]}`,
+	"await-entry":         `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
+	"reopen-entry":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","kind":"signal_wait","name":"a"}`,
 	"refuse-job":          `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","error":"why","rolloutSeconds":600}`,
 	"list-cancellations":  `{"consumerGroup":"{group}","ranges":[{"partitionId":"{partitionId}","firstOffset":0,"lastOffset":9}]}`,
 }

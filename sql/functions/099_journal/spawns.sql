@@ -139,7 +139,8 @@ BEGIN
         PERFORM queen._raise('QN400', format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
             to_json(s.name)), 'jobs');
     END IF;
-    INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset, due_at) -- for the parent's cancellation
-    SELECT s.partition_id, s."offset", j.partition_id, j."offset", CASE WHEN j.canceled THEN now() ELSE now() + interval '1 hour' END
+    -- This one is for the parent's cancellation. It is due at once, because one may have committed that could not see it.
+    INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
+    SELECT s.partition_id, s."offset", j.partition_id, j."offset"
     WHERE NOT EXISTS (SELECT FROM queen._watchers(j.partition_id, j."offset", j."offset") w WHERE w.item = 0);
 END $$;
