@@ -51,7 +51,7 @@ func assertSecret(t *testing.T, text, where string) {
 	assert.False(t, strings.Contains(text, plainHash(mark)), "the payload's hash is in %s", where)
 }
 
-// markedRequests has requests for each operation that takes a payload, an output or progress. HELD names a leased job.
+// markedRequests has requests for each operation that takes a payload, an output, progress or a value of a journal. HELD names a leased job.
 var markedRequests = map[string][]string{
 	"POST /api/v1/push": {`{"items":[{"queue":"QUEUE","payload":MARK}]}`},
 	"POST /api/v1/jobs": {`{"queue":"QUEUE","jobs":[{"payload":MARK,"unique":true,"expiresMs":60000,"priority":"high"}]}`,
@@ -60,11 +60,14 @@ var markedRequests = map[string][]string{
 	"POST /api/v1/timers":  {`[{"op":"schedule","queue":"QUEUE","timerKey":"k","delayMs":0,"payload":"BASE64"}]`},
 	"POST /api/v1/transaction": {`{"operations":[{"type":"push","items":[{"queue":"QUEUE","payload":MARK}]}]}`,
 		`{"timers":[{"op":"schedule","queue":"QUEUE","timerKey":"k","delayMs":0,"payload":"BASE64"}]}`},
-	"PUT /api/v1/schedules/{queue}/{name}": {`{"cron":"@daily","payload":MARK,"unique":true}`, `{"cron":"@daily","payload":MARK,"applyDefinition":true}`},
-	"POST /streams/v1/cycle":               {`{"query_id":"QUERY","partition_id":"PARTITION","push_items":[{"queue":"QUEUE","payload":MARK}]}`},
-	"POST /api/v1/outputs":                 {`{HELD,"output":MARK}`},
-	"POST /api/v1/progress":                {`{HELD,"progress":MARK}`},
-	"POST /api/v1/ack/outputs":             {`{"acknowledgments":[{HELD,"output":MARK}]}`},
+	"PUT /api/v1/schedules/{queue}/{name}":  {`{"cron":"@daily","payload":MARK,"unique":true}`, `{"cron":"@daily","payload":MARK,"applyDefinition":true}`},
+	"POST /streams/v1/cycle":                {`{"query_id":"QUERY","partition_id":"PARTITION","push_items":[{"queue":"QUEUE","payload":MARK}]}`},
+	"POST /api/v1/outputs":                  {`{HELD,"output":MARK}`},
+	"POST /api/v1/progress":                 {`{HELD,"progress":MARK}`},
+	"POST /api/v1/ack/outputs":              {`{"acknowledgments":[{HELD,"output":MARK}]}`},
+	"POST /api/v1/journal/record":           {`{HELD,"name":"a","value":MARK}`},
+	"POST /api/v1/journal/spawn":            {`{HELD,"name":"a","queue":"QUEUE","position":0,"jobs":[{"payload":MARK,"unique":true},{"payload":1}],"items":[null,MARK]}`},
+	"POST /api/v1/jobs/{reference}/signals": {`{"name":"go","value":MARK}`},
 }
 
 // takesPayload reports whether a part of the OpenAPI document has such a member outside a definition, which is code.
@@ -101,10 +104,10 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 			queue, from := fmt.Sprint("task", n), len(record.String())
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", `{"retryLimit":0,"jobs":{"unique":true}}`)
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+".on_failure/definition", `{}`)
-			ts.PushOne(queue, "Default", `"visible"`)
+			reference := ts.PushOne(queue, "Default", `"visible"`).Reference
 			held := ts.Take(queue, "").Messages[0]
 			ts.Exec(`SELECT queen.configure_queue_v1($1, '{"encryptionEnabled":true}', 'merge')`, queue)
-			fill := strings.NewReplacer("QUEUE", queue, "{queue}", queue, "{name}", "n", "MARK", mark, "HASH", plainHash(mark),
+			fill := strings.NewReplacer("QUEUE", queue, "{queue}", queue, "{name}", "n", "{reference}", reference, "MARK", mark, "HASH", plainHash(mark),
 				"BASE64", base64.StdEncoding.EncodeToString([]byte(mark)), "QUERY", query.QueryID, "PARTITION", source.PartitionID,
 				"HELD", fmt.Sprintf(`"partitionId":%q,"leaseId":%q,"offset":0`, held.PartitionID, held.LeaseID))
 			method, path, _ := strings.Cut(fill.Replace(route), " ")
@@ -116,7 +119,7 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 			if method == "PUT" {
 				ts.Do("POST", path+"/fire", "")
 			}
-			if !strings.Contains(body, "HELD") {
+			if !strings.Contains(body, "HELD") && !strings.Contains(route, "{reference}") {
 				failAndRedrive(ts, queue)
 			}
 			require.Contains(t, record.String()[from:], "visible", "the traffic is recorded")
