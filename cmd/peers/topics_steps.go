@@ -9,7 +9,7 @@ var stepWorkloads = []workload{
 	childrenWorkload("steps-children", "5,000 children", "5000"),
 	childrenWorkload("steps-children-many", "50,000 children", "50000"),
 	stepsWorkload("steps-sleepers", "100,000 sleeping jobs", "--op sleepers --count 100000").inRounds(1).
-		row(rate.in("jobs/s"), comparison{absolute, 0}).row(counted(sleepingCost), comparison{absolute, 0}),
+		row(rate.in("jobs/s")).row(counted(sleepingCost)),
 }
 
 func stepsWorkload(name, title, flags string) workload {
@@ -18,6 +18,6 @@ func stepsWorkload(name, title, flags string) workload {
 
 func childrenWorkload(name, title, count string) workload {
 	return stepsWorkload(name, title, "--op children --count "+count).inRounds(1).
-		row(rate.in("children/s"), comparison{absolute, 0}).row(counted(childBuffers), comparison{absolute, 0}).
-		row(counted(memoryGrowth), comparison{absolute, 0}).row(counted(signalDelay), comparison{absolute, 1000})
+		row(rate.in("children/s")).row(counted(childBuffers)).
+		row(counted(memoryGrowth)).row(counted(signalDelay), comparison{absolute, 1000})
 }
