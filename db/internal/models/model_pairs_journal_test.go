@@ -329,12 +329,16 @@ func (r *pairsRun) runChecks() {
 	if r.hasDelayedChecks { // their delay depends on how long the case has taken
 		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item = 0 AND timer_reference IS NULL`)
 	}
+	if r.hasSoughtBack { // that can end a child without an outcome, which the next pop or a repeated check finds
+		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item > 0 AND isfinite(due_at)`)
+	}
 	r.runDueChecks()
 	r.hasDelayedChecks = slices.ContainsFunc(r.messages(), func(m *storedMessage) bool { return r.journals[m.job] != nil && r.isLeased(m.in(r.main)) })
 	for _, j := range r.jobs { // a parent precedes its children
 		for _, s := range r.journalOf(j).spawns {
 			for i, child := range s.children {
-				if r.childState(child) == "unfinished" && s.states[i] != "completed" && r.expect(j, r.main).states[0] == "canceled" {
+				// A child that a seek repeats after its end no longer follows its parent.
+				if r.childState(child) == "unfinished" && s.states[i] != "completed" && s.states[i] != "canceled" && r.expect(j, r.main).states[0] == "canceled" {
 					r.note("%s follows its canceled parent %s", child, j)
 					r.cancelJob(child, "")
 				}

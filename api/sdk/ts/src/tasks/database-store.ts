@@ -11,13 +11,13 @@ import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import { QueueCreator } from './definition.js';
 import { groupedId, jobId } from './job-id.js';
-import type { EncodedJob, JobAction, JobStore, StoredJob } from './job-store.js';
+import type { EncodedJob, JobAction, JournalStore, StoredJob } from './job-store.js';
 
 /** How long wait expects the commit of a job's transaction. No other session can tell an open one from a rollback. */
 const COMMIT_MS = 10_000;
 
 /** Stores the jobs of one task through the server or in the application's transaction. */
-export class DatabaseStore implements JobStore {
+export class DatabaseStore implements JournalStore {
   /** The key stands for the server, which a test can replace. */
   private readonly creators = new WeakMap<Caller['checks'], QueueCreator>();
 

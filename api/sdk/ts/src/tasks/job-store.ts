@@ -52,6 +52,10 @@ export interface JobStore {
   needsLargeChunks?(job: EncodedJob): Promise<boolean>;
   /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
+}
+
+/** Every store of this package has these too. They are apart, because JobStore is a released type. */
+export interface JournalStore extends JobStore {
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;

@@ -71,7 +71,7 @@ export interface TaskRegistration extends Registration {
   /** With these, a test runs a job without a worker. decode returns the payload that the handler receives. */
   decode(data: unknown, headers?: MessageHeaders): Promise<unknown>;
   source(this: void): JobSource;
-  handler(this: void, payload: unknown, message: StepMessage): unknown;
+  handler(this: void, payload: unknown, message: TaskMessage<unknown>): unknown;
   steps: boolean;
 }
 
@@ -97,7 +97,7 @@ export function defineTask<T, R, Input>(
   const calls = { ...handle, retryOn, failures: { rolloutMs, hasHook: onFailure !== undefined } };
   // Without steps, the hook gets one argument, because it may be a function such as console.error.
   const report = steps ? onFailure : onFailure && ((failure: Failure<T>) => (onFailure as (failure: Failure<T>) => unknown)(failure));
-  const hook = report && defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError, steps }, hookHandler<T, StepMessage>(report, schema));
+  const hook = report && defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError, steps }, hookHandler<T>((failure, m) => report(failure, m as StepMessage), schema));
   const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));
   const source = (): JobSource => ({ store: enqueuer.store, decode });
   const scope = { caller, queue, source };

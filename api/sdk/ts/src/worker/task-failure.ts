@@ -53,8 +53,8 @@ export async function mayRetry(retryOn: RetryOn | undefined, error: unknown, rep
 }
 
 /** Returns the handler of the task that runs onFailure. */
-export function hookHandler<T, M extends Delivered<unknown>>(onFailure: (failure: Failure<T>, message: M) => unknown, schema?: StandardSchema<T>) {
-  return async (data: unknown, message: M): Promise<void> => {
+export function hookHandler<T>(onFailure: (failure: Failure<T>, message: Delivered<unknown>) => unknown, schema?: StandardSchema<T>) {
+  return async (data: unknown, message: Delivered<unknown>): Promise<void> => {
     const { headers = {} } = message;
     const payload = schema ? await parse(schema, data, (issues) => new DeadLetter(issues)).catch(() => undefined) : (data as T);
     const header = (name: string) => headers[`regent-failure-${name}`] ?? '';
