@@ -109,6 +109,9 @@ func (s *session) applyMigrations(ctx context.Context, log *slog.Logger, src sou
 		if errors.Is(err, goose.ErrNoNextVersion) {
 			return nil
 		} else if err != nil {
+			if ctx.Err() != nil && !errors.Is(err, ctx.Err()) {
+				err = fmt.Errorf("%w: %w", ctx.Err(), err) // database/sql may report only that it has rolled back
+			}
 			return fmt.Errorf("apply migrations: %w", err)
 		}
 		log.Log(ctx, level, "migration applied", "version", r.Source.Version, "duration", r.Duration)
