@@ -22,7 +22,8 @@ type TimerConfig struct {
 const checkBatch = 200
 
 // Timers returns the loop that fires due timers and schedules, and wakes the jobs whose signal has arrived or whose children
-// have ended. Any number of servers may run it. observe, if not nil, receives the results of each step after its commit; a server passes its TimersFired method.
+// have ended. Any number of servers may run it. observe, if not nil, receives the results of each step after its commit;
+// a server passes its TimersFired method.
 func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log *slog.Logger) *Loop {
 	args := db.FireTimersStepParams{
 		MaxRows: int32(cmp.Or(cfg.BatchSize, 1000)), MaxAttempts: int32(cmp.Or(cfg.MaxAttempts, 5)),
