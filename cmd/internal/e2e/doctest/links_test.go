@@ -61,7 +61,7 @@ func (a anchors) check(t *testing.T, from, target, anchor string) {
 func TestLinks(t *testing.T) {
 	others, err := filepath.Glob(root + "*/*/*/README.md")
 	require.NoError(t, err)
-	paths := append(append(pages(t), others...), root+"api/sdk/README.md", root+"sql/README.md", root+"testdata/compat/README.md")
+	paths := append(append(pages(t), others...), root+"api/sdk/README.md", root+"cmd/peers/README.md", root+"sql/README.md", root+"testdata/compat/README.md")
 	if archive := os.Getenv("REGENT_TEST_ARCHIVE"); archive != "" {
 		paths = markdownFiles(t, archive)
 		require.Greater(t, len(paths), len(pages(t)))
