@@ -972,7 +972,7 @@ components:
             - integer
             - "null"
         retryBackoffMs:
-          description: Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+          description: Milliseconds that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. Default 0, no back-off.
           format: int32
           minimum: 0
           type:
@@ -1579,7 +1579,7 @@ components:
             type: string
           type: array
         signature:
-          description: The error with ids, dates and numbers replaced, or <none>.
+          description: The error with ids, dates and numbers other than status codes replaced, or <none>.
           examples:
             - card <n> declined
           type: string
@@ -2058,7 +2058,7 @@ components:
           format: double
           type: number
         text:
-          description: Ids are <id>, dates <date>, numbers <n>.
+          description: Ids are <id>, dates <date>, numbers <n>. Status codes are kept.
           type: string
       required:
         - text
@@ -2495,7 +2495,7 @@ components:
             - billing
           type: string
         maxConcurrency:
-          description: Partitions that may be leased at once; null for no limit.
+          description: Leases that the group may hold at once; null for no limit.
           examples:
             - 4
           format: int32
@@ -2550,7 +2550,7 @@ components:
     GroupControlsRequest:
       properties:
         maxConcurrency:
-          description: Partitions that may be leased at once.
+          description: Leases that the group may hold at once.
           examples:
             - 4
           format: int32
@@ -2718,7 +2718,7 @@ components:
             - string
             - "null"
         leases:
-          description: Partitions under an active lease.
+          description: Active leases. A partition of an unordered queue can have several.
           examples:
             - 1
           format: int64
@@ -4594,7 +4594,7 @@ components:
             - billing
           type: string
         state:
-          description: pending, processing, completed or dead_letter.
+          description: pending, processing, completed, canceled or dead_letter.
           examples:
             - pending
           type: string
@@ -4668,7 +4668,7 @@ components:
           format: int32
           type: integer
         state:
-          description: pending, processing, completed or dead_letter, as the queue's counts define them.
+          description: pending, processing, completed, canceled or dead_letter, as the queue's counts define them.
           examples:
             - pending
           type: string
@@ -5130,7 +5130,7 @@ components:
           description: Makes the job a duplicate while a unique job with an equal payload is unfinished.
           type: boolean
         uniqueKey:
-          description: Like unique, with this key in place of the payload. It has at most 1024 bytes, and is not encrypted.
+          description: Like unique, with this key in place of the payload. It has at most 1024 bytes. An encrypted queue stores a keyed hash of it.
           examples:
             - user-7
           type:
@@ -7079,7 +7079,7 @@ components:
           format: int32
           type: integer
         retentionSinkHold:
-          description: "Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens."
+          description: Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
           examples:
             - ""
           type: string
@@ -7094,7 +7094,7 @@ components:
           format: int32
           type: integer
         retryBackoffMs:
-          description: "Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
+          description: "Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:
@@ -7125,7 +7125,7 @@ components:
           format: int32
           type: integer
         windowBuffer:
-          description: Time for which a partition must be quiet before it is delivered. In seconds.
+          description: Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
           examples:
             - 0
           format: int32
@@ -7370,7 +7370,7 @@ components:
           format: int32
           type: integer
         retentionSinkHold:
-          description: "Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens."
+          description: Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
           examples:
             - ""
           type: string
@@ -7385,7 +7385,7 @@ components:
           format: int32
           type: integer
         retryBackoffMs:
-          description: "Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
+          description: "Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."
           format: int32
           type: integer
         retryDelay:
@@ -7411,7 +7411,7 @@ components:
           format: int32
           type: integer
         windowBuffer:
-          description: Time for which a partition must be quiet before it is delivered. In seconds.
+          description: Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
           examples:
             - 0
           format: int32
@@ -11884,7 +11884,7 @@ components:
           maxLength: 255
           type: string
         status:
-          description: "ack: completed (also success, acked, ok, or none), retry, dlq; anything else is failed."
+          description: "ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed."
           examples:
             - completed
           type:
@@ -12808,7 +12808,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: A job queue and message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once.
+  description: A job queue and message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives. Each group receives every message at least once, and on an ordered queue each partition in order.
   license:
     name: Apache-2.0
   title: Regent
@@ -13188,7 +13188,7 @@ paths:
       x-access-level: read-write
   /api/v1/analytics/dlq-signatures:
     get:
-      description: Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+      description: Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
       operationId: get-dead-letter-signatures
       parameters:
         - description: The queue; required.
@@ -26816,7 +26816,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: List tasks
+      summary: List the task labels of queues
       tags:
         - numbers
       x-access-level: read-only
@@ -30611,7 +30611,7 @@ paths:
       x-access-level: admin
   /api/v1/timers:
     post:
-      description: Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+      description: "Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id."
       operationId: apply-timers
       requestBody:
         content:
@@ -31110,7 +31110,7 @@ paths:
       x-access-level: read-only
   /api/v1/traces:
     post:
-      description: Traces outlive their message, its partition and its queue; nothing purges them.
+      description: Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
       operationId: record-trace
       requestBody:
         content:
@@ -32456,7 +32456,7 @@ paths:
       x-access-level: public
   /metrics/prometheus:
     get:
-      description: queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+      description: queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
       operationId: get-prometheus-metrics
       responses:
         "200":

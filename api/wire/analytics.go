@@ -294,7 +294,7 @@ type GroupCount struct {
 
 // ErrorSignature is an error text with its variable parts replaced.
 type ErrorSignature struct {
-	Text  string  `json:"text" doc:"Ids are <id>, dates <date>, numbers <n>."`
+	Text  string  `json:"text" doc:"Ids are <id>, dates <date>, numbers <n>. Status codes are kept."`
 	N     int64   `json:"n"`
 	Share float64 `json:"share" doc:"Of the sample."`
 }

@@ -20,7 +20,7 @@ type GroupControls struct {
 	Paused         bool       `json:"paused" doc:"Whether the group itself is paused."`
 	QueuePaused    bool       `json:"queuePaused" doc:"Whether the whole queue is paused."`
 	PausedAt       *time.Time `json:"pausedAt" nullable:"true" doc:"When the earlier of the two pauses began."`
-	MaxConcurrency *int32     `json:"maxConcurrency" nullable:"true" doc:"Partitions that may be leased at once; null for no limit." example:"4"`
+	MaxConcurrency *int32     `json:"maxConcurrency" nullable:"true" doc:"Leases that the group may hold at once; null for no limit." example:"4"`
 	RateLimit      *RateLimit `json:"rateLimit" doc:"Null for no limit."`
 
 	PartitionConcurrency *int32     `json:"partitionConcurrency" required:"false" nullable:"true" doc:"Leases that one partition of an unordered queue may have at once; null for no limit." example:"2"`
@@ -30,7 +30,7 @@ type GroupControls struct {
 // GroupControlsRequest changes the controls of a group. An absent member is kept, and null resets it.
 type GroupControlsRequest struct {
 	Paused         *bool      `json:"paused,omitempty" nullable:"true" doc:"Pops find nothing while the group is paused. Pushes and acks continue."`
-	MaxConcurrency *int32     `json:"maxConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000000" doc:"Partitions that may be leased at once." example:"4"`
+	MaxConcurrency *int32     `json:"maxConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000000" doc:"Leases that the group may hold at once." example:"4"`
 	RateLimit      *RateLimit `json:"rateLimit,omitempty" doc:"Limits deliveries, including repeated ones."`
 
 	PartitionConcurrency *int32     `json:"partitionConcurrency,omitempty" nullable:"true" minimum:"1" maximum:"1000" doc:"Leases that one partition of an unordered queue may have at once." example:"2"`

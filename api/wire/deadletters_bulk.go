@@ -30,7 +30,7 @@ type DeadLetterSummary struct {
 
 // DeadLetterCause counts the dead letters whose errors differ only in ids, dates and numbers.
 type DeadLetterCause struct {
-	Signature     string    `json:"signature" doc:"The error with ids, dates and numbers replaced, or <none>." example:"card <n> declined"`
+	Signature     string    `json:"signature" doc:"The error with ids, dates and numbers other than status codes replaced, or <none>." example:"card <n> declined"`
 	Count         int64     `json:"count" example:"3200"`
 	Queues        []string  `json:"queues" doc:"The first five affected queues by name."`
 	FirstFailedAt time.Time `json:"firstFailedAt"`

@@ -29,7 +29,7 @@ type NewJob struct {
 	DelayMs       *int64            `json:"delayMs,omitempty" nullable:"true" doc:"Makes the job a timer that is due after this time."`
 	DeliverAt     *time.Time        `json:"deliverAt,omitempty" nullable:"true" doc:"Instead of delayMs."`
 	Unique        bool              `json:"unique,omitempty" doc:"Makes the job a duplicate while a unique job with an equal payload is unfinished."`
-	UniqueKey     *string           `json:"uniqueKey,omitempty" nullable:"true" doc:"Like unique, with this key in place of the payload. It has at most 1024 bytes, and is not encrypted." example:"user-7"`
+	UniqueKey     *string           `json:"uniqueKey,omitempty" nullable:"true" doc:"Like unique, with this key in place of the payload. It has at most 1024 bytes. An encrypted queue stores a keyed hash of it." example:"user-7"`
 	ExpiresMs     *int64            `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels the job unless it starts within this time after it is due." example:"300000"`
 	ExpiresAt     *time.Time        `json:"expiresAt,omitempty" nullable:"true" doc:"Instead of expiresMs."`
 	DebounceKey   *string           `json:"debounceKey,omitempty" nullable:"true" doc:"Replaces the scheduled job with this key and partition, and is then reported as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request."`

@@ -104,7 +104,7 @@ type MessageDetail struct {
 	ConsumerGroups []MessageConsumer `json:"consumerGroups"`
 	Mode           MessageMode       `json:"mode"`
 	QueueConfig    QueueOptions      `json:"queueConfig"`
-	State          string            `json:"state" required:"false" doc:"pending, processing, completed or dead_letter, as the queue's counts define them." example:"pending"`
+	State          string            `json:"state" required:"false" doc:"pending, processing, completed, canceled or dead_letter, as the queue's counts define them." example:"pending"`
 	Headers        Headers           `json:"headers,omitempty" doc:"Absent if the message has none. Names that start with regent- are added by Regent."`
 }
 
@@ -114,5 +114,5 @@ type MessageConsumer struct {
 	Group          string     `json:"group" doc:"The same as name." example:"billing"`
 	Consumed       bool       `json:"consumed"`
 	LeaseExpiresAt *time.Time `json:"leaseExpiresAt" nullable:"true" doc:"While the group holds it."`
-	State          string     `json:"state" required:"false" doc:"pending, processing, completed or dead_letter." example:"pending"`
+	State          string     `json:"state" required:"false" doc:"pending, processing, completed, canceled or dead_letter." example:"pending"`
 }

@@ -14,7 +14,7 @@ type QueueSettings struct {
 	DeadLetterQueue             bool   `json:"deadLetterQueue" doc:"Keeps the messages that are set aside as dead letters. Off only when dlqAfterMaxRetries is off too." example:"true"`
 	DLQAfterMaxRetries          bool   `json:"dlqAfterMaxRetries" doc:"As deadLetterQueue; either one switches dead letters on." example:"true"`
 	DelayedProcessing           int32  `json:"delayedProcessing" doc:"Age that a message must reach before it is delivered. In seconds." example:"0"`
-	WindowBuffer                int32  `json:"windowBuffer" doc:"Time for which a partition must be quiet before it is delivered. In seconds." example:"0"`
+	WindowBuffer                int32  `json:"windowBuffer" doc:"Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds." example:"0"`
 	RetentionSeconds            int32  `json:"retentionSeconds" doc:"Age at which messages are deleted, consumed or not; 0 means never. Needs retentionEnabled. In seconds." example:"0"`
 	CompletedRetentionSeconds   int32  `json:"completedRetentionSeconds" doc:"Age at which messages that every group has consumed are deleted; 0 means never. Needs retentionEnabled. In seconds." example:"0"`
 	RetentionEnabled            bool   `json:"retentionEnabled" doc:"Enables the age and size limits." example:"false"`
@@ -22,7 +22,7 @@ type QueueSettings struct {
 	MaxWaitTimeSeconds          int32  `json:"maxWaitTimeSeconds" doc:"Age at which messages are deleted, consumed or not, whatever else is set; 0 means never. In seconds." example:"0"`
 	MinPopWaitTime              int32  `json:"minPopWaitTime" doc:"Time that a pop waits for a fuller batch, at most one minute. In milliseconds." example:"0"`
 	DedupWindowSeconds          int32  `json:"dedupWindowSeconds" doc:"Time in which a repeated transactionId is a duplicate; 0 turns the check off. In seconds." example:"3600"`
-	RetentionSinkHold           string `json:"retentionSinkHold" doc:"Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens." example:""`
+	RetentionSinkHold           string `json:"retentionSinkHold" doc:"Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens." example:""`
 	RetentionSinkHoldMaxSeconds int32  `json:"retentionSinkHoldMaxSeconds" doc:"Longest time for which the sink may delay retention, from one minute to 365 days. In seconds." example:"604800"`
 	DeadLetterRetentionSeconds  int32  `json:"deadLetterRetentionSeconds,omitempty" doc:"Age at which a dead letter is deleted; 0 means never. In seconds. Absent: 0." example:"604800"`
 	RetentionBytes              int64  `json:"retentionBytes,omitempty" doc:"Size that a partition may reach before its oldest segments are deleted, consumed or not; the newest segment stays. 0 means no limit. Needs retentionEnabled. In bytes. Absent: 0." example:"1073741824"`
@@ -31,7 +31,7 @@ type QueueSettings struct {
 	DeleteRetentionSeconds      *int32 `json:"deleteRetentionSeconds,omitempty" doc:"Time for which compaction keeps the message that deletes a key. In seconds. Absent: 86400." example:"3600"`
 	MinCompactionLagSeconds     int32  `json:"minCompactionLagSeconds,omitempty" doc:"Age below which compaction leaves a message alone. In seconds. Absent: 0." example:"60"`
 	GroupIdleSeconds            int32  `json:"groupIdleSeconds,omitempty" doc:"Time without a pop, ack, lease extension or seek anywhere on the queue after which a group no longer holds back completedRetentionSeconds; 0 means never. In seconds. Absent: 0." example:"604800"`
-	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."`
+	RetryBackoffMs              int32  `json:"retryBackoffMs,omitempty" doc:"Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off."`
 	RetryBackoffMaxMs           *int32 `json:"retryBackoffMaxMs,omitempty" doc:"Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000."`
 	MaxDeliveries               int32  `json:"maxDeliveries,omitempty" doc:"Deliveries ending in an expired lease after which a message is dead-lettered; 0 means no limit. Absent: 0."`
 	SpreadPartitions            int32  `json:"spreadPartitions,omitempty" doc:"Number of partitions over which messages for the default partition are spread; 0 turns that off, or means four in an unordered queue. Absent: 0."`
@@ -78,7 +78,7 @@ type ConfigureOptions struct {
 	DeleteRetentionSeconds      *int32  `json:"deleteRetentionSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 86400; 0: no grace."`
 	MinCompactionLagSeconds     *int32  `json:"minCompactionLagSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0."`
 	GroupIdleSeconds            *int32  `json:"groupIdleSeconds,omitempty" nullable:"true" minimum:"0" doc:"Seconds; default 0: a group never counts as idle. 1 to 299 are rejected."`
-	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off."`
+	RetryBackoffMs              *int32  `json:"retryBackoffMs,omitempty" nullable:"true" minimum:"0" doc:"Milliseconds that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. Default 0, no back-off."`
 	RetryBackoffMaxMs           *int32  `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000."`
 	MaxDeliveries               *int32  `json:"maxDeliveries,omitempty" nullable:"true" minimum:"0" doc:"Deliveries ending in an expired lease after which a message is dead-lettered. Default 0, no limit."`
 	SpreadPartitions            *int32  `json:"spreadPartitions,omitempty" nullable:"true" minimum:"0" maximum:"1024" doc:"Number of partitions over which messages for the default partition are spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an unordered queue."`

@@ -52,7 +52,7 @@ type GroupStats struct {
 	Partitions        int64          `json:"partitions" doc:"Partitions in which the group has a cursor." example:"8"`
 	LaggingPartitions int64          `json:"laggingPartitions" example:"2"`
 	StuckPartitions   int64          `json:"stuckPartitions" doc:"Partitions that have a stuckReason." example:"0"`
-	Leases            int64          `json:"leases" doc:"Partitions under an active lease." example:"1"`
+	Leases            int64          `json:"leases" doc:"Active leases. A partition of an unordered queue can have several." example:"1"`
 	ConsumedPerSecond float64        `json:"consumedPerSecond" doc:"Between the last two refreshes, over HTTP and SQL." example:"40"`
 	LastActiveAt      *time.Time     `json:"lastActiveAt" nullable:"true"`
 	SubscriptionMode  *string        `json:"subscriptionMode" nullable:"true" doc:"all, new or timestamp; null for a group that never popped from the whole queue." example:"all"`

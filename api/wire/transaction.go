@@ -16,7 +16,7 @@ type TransactionOperation struct {
 	Items []TransactionItem `json:"items,omitempty" nullable:"true" doc:"push: the messages. If omitted, the operation itself is the message."`
 	TransactionItem
 	PartitionID   string  `json:"partitionId,omitempty" doc:"ack: as delivered." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
-	Status        *string `json:"status,omitempty" nullable:"true" doc:"ack: completed (also success, acked, ok, or none), retry, dlq; anything else is failed." example:"completed"`
+	Status        *string `json:"status,omitempty" nullable:"true" doc:"ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed." example:"completed"`
 	ConsumerGroup *string `json:"consumerGroup,omitempty" nullable:"true" maxLength:"255" doc:"ack: the group that received the message." example:"billing"`
 	LeaseID       *string `json:"leaseId,omitempty" nullable:"true" doc:"ack: as delivered. Defaults to the group's current lease on the partition, if the request names any lease."`
 	Error         *string `json:"error,omitempty" nullable:"true" doc:"ack: reason, kept with a dead letter."`

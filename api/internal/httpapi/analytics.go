@@ -85,7 +85,7 @@ func (h *analyticsHandler) register(api *router) {
 		jsonReply[wire.SystemMetrics](api, "By server and bucket.", nil)), h.getSystemMetrics)
 	route(api, auth.ReadOnly.ServerWide(), op("get-worker-metrics", "worker-metrics", "What the servers did", "Over all tenants. "+bucketNote,
 		jsonReply[wire.WorkerMetrics](api, "By bucket, with the servers that are there and lifetime totals.", nil)), h.getWorkerMetrics)
-	route(api, auth.ReadOnly, op("get-dead-letter-signatures", "dlq-signatures", "What the dead letters of a queue have in common", "Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.",
+	route(api, auth.ReadOnly, op("get-dead-letter-signatures", "dlq-signatures", "What the dead letters of a queue have in common", "Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.",
 		jsonReply[wire.DeadLetterSignatures](api, "The most frequent errors first.", nil), http.StatusNotFound), h.getSignatures)
 	route(api, auth.ReadOnly, op("get-partition-liveness", "partition-liveness", "How many partitions are alive", "Partitions of each queue by how long ago the last message was stored in them.",
 		jsonReply[wire.PartitionLiveness](api, "Queues with most partitions first.", nil)), h.getLiveness)

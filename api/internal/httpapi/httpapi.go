@@ -147,7 +147,7 @@ func resources(b *base, d Deps) []resource {
 // newAPI returns a Huma API that speaks only JSON and has none of Huma's own routes or hooks.
 func newAPI(cfg Config, mux humago.Mux) huma.API {
 	config := huma.DefaultConfig("Regent", cfg.Version)
-	config.Info.Description = "A job queue and message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives; consumers of a group get each partition in order, at least once."
+	config.Info.Description = "A job queue and message log inside PostgreSQL, over HTTP. Pushed messages are durable when the response arrives. Each group receives every message at least once, and on an ordered queue each partition in order."
 	config.Info.License = &huma.License{Name: "Apache-2.0"}
 	config.Servers = []*huma.Server{{URL: "/", Description: "The server that offers this document."}}
 	config.Tags = []*huma.Tag{

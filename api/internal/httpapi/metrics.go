@@ -29,7 +29,7 @@ func (h *metricsHandler) register(api *router) {
 		OperationID: "get-prometheus-metrics", Method: http.MethodGet, Path: "/metrics/prometheus", Tags: []string{"operations"},
 		Summary: "Get Prometheus metrics",
 		Description: "queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. " +
-			"The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.",
+			"While the database is unavailable, its series are omitted and the status is still 200.",
 		Errors:    []int{http.StatusInternalServerError},
 		Responses: map[string]*huma.Response{"200": {Description: "The text format 0.0.4.", Content: map[string]*huma.MediaType{"text/plain": {Schema: &huma.Schema{Type: huma.TypeString}}}}},
 	}, h.getPrometheus)

@@ -35,7 +35,7 @@ func (h *statsHandler) register(api *router) {
 	}, h.listNamespaces)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-tasks", Method: http.MethodGet, Path: "/api/v1/resources/tasks", Tags: []string{"numbers"},
-		Summary:     "List tasks",
+		Summary:     "List the task labels of queues",
 		Description: "Partition counts are current. Message counts come from the last refresh.",
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TaskList](api, "By name; queues without one are left out.", nil)},
 	}, h.listTasks)

@@ -66,7 +66,8 @@ func (h *timerHandler) register(api *router) {
 		OperationID: "apply-timers", Method: http.MethodPost, Path: "/api/v1/timers", Tags: tags,
 		Summary: "Schedule and cancel timers",
 		Description: "Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the " +
-			"returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.",
+			"returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and " +
+			"the header regent-deduplicate: true. With that header, the message gets a new message id.",
 		RequestBody: jsonBody[wire.TimersRequest](api, "The operations. A bare array is also accepted.", map[string]any{"operations": []any{
 			map[string]any{"op": "schedule", "queue": "reminders", "timerKey": "cart-17", "delayMs": 60000, "payload": "eyJjYXJ0IjoxN30="},
 		}}),

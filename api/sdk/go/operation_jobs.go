@@ -21,8 +21,8 @@ func reference(queue, partition, id, position string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte(strings.Join([]string{queue, cmp.Or(partition, "Default"), id, position}, "\x1f")))
 }
 
-// JobStatus returns what has become of a job in a consumer group. If group is empty, it reports the one that is furthest
-// behind; queue mode is "__QUEUE_MODE__". A job that is not found has the state unknown.
+// JobStatus returns what has become of a job in a consumer group. If group is empty, it reports the task's group, or else
+// the one that is furthest behind; queue mode is "__QUEUE_MODE__". A job that is not found has the state unknown.
 func (c *Client) JobStatus(ctx context.Context, reference, group string) (rest.Job, error) {
 	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
 		return c.GetJob(ctx, reference, &rest.GetJobParams{ConsumerGroup: optional(group)})

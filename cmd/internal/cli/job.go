@@ -23,9 +23,9 @@ func newJobCmd() *cobra.Command {
 the reference that its push or timer returned. If several have the id, give --queue,
 --partition and --id.
 
-Without --group, it reports the group that is furthest behind. Of a job
-that waits, it says why, and of a child job it names the parent. It exits with 4
-if the state is unknown.`,
+Without --group, it reports the task's group, or else the group that is furthest
+behind. Of a job that waits, it says why, and of a child job it names the parent.
+It exits with 4 if the state is unknown.`,
 			Example: `  regent job status --queue orders --partition customer-17 --id order-4711`,
 		}),
 		jobCmd(client.JobCancel, &cobra.Command{
@@ -49,9 +49,10 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 	cmd.Use, cmd.Args = string(action)+" [ID | REFERENCE]", cobra.MaximumNArgs(1)
 	fl := cmd.Flags()
 	selector := newJobSelector(cmd, jobAccess(action != client.JobStatus))
-	group := fl.String("group", "", "consumer group, or __QUEUE_MODE__ (default: all)")
+	group := fl.String("group", "", "consumer group, or __QUEUE_MODE__")
 	bulk := jobBulk{action: action}
 	if action != client.JobStatus {
+		fl.Lookup("group").Usage += " (default: all)"
 		bulk.addFlags(cmd)
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {

@@ -94,8 +94,9 @@ func newKeyCreateCmd() *cobra.Command {
 SHA-256. Clients send it as "Authorization: Bearer KEY". A key belongs to one
 tenant.
 
-Roles: read-only can inspect; write-only can push; read-write can do both,
-consume and configure; admin can also delete and pause.`,
+Roles: read-only can inspect; write-only can push, replace or cancel any timer,
+and replace any schedule; read-write can do both, consume and configure; admin
+can also delete or pause queues and groups, set limits and purge dead letters.`,
 		Example: `  regent key create shop --role write-only`,
 		Args:    cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -6,8 +6,8 @@ SELECT
     NULL::text AS blocked_by
 WHERE false;
 COMMENT ON VIEW queen.job_wait_row IS
-'Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, limit, delay or ready, and explanation '
-'is a sentence. blocked_by is the reference of the job that must finish first.';
+'Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, '
+'children or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.';
 
 -- Which jobs _select_jobs returns, and how many; see _parse_job_filter. NULL matches everything.
 CREATE OR REPLACE VIEW queen._job_filter AS

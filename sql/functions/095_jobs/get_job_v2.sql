@@ -15,7 +15,8 @@ END $$;
 COMMENT ON FUNCTION queen.get_job_v2(text, text, uuid) IS
 'Returns what has become of the job with a reference in a consumer group. Without p_group, it reports the workers of '
 'the queue''s task, or else the group that is furthest from having completed it. The state is unknown after retention '
-'has deleted the message. If the reference has only an id, the result has one that names this job for good.';
+'has deleted the message, unless it still has a dead letter. If the reference has only an id, the result has one that '
+'names this job for good.';
 
 -- Implements get_job_v2 for any tenant.
 CREATE OR REPLACE FUNCTION queen._job_status(p_tenant_id uuid, p_reference text, p_group text) RETURNS queen.job_row_v2

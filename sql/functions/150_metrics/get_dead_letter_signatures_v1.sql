@@ -53,4 +53,4 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.get_dead_letter_signatures_v1(text, integer, uuid) IS
 'Summarizes a queue''s dead letters by error pattern, day, consumer group and retry count. Error patterns ignore ids, '
-'dates and numbers, and are taken from the newest p_limit dead letters.';
+'dates and numbers other than status codes, and are taken from the newest p_limit dead letters.';

@@ -57,7 +57,7 @@ COMMENT ON COLUMN queen.group_status.behind IS 'The same as pending.';
 COMMENT ON COLUMN queen.group_status.oldest_pending_at IS
 'Time when the oldest pending message was stored; null if there is none.';
 COMMENT ON COLUMN queen.group_status.lag_seconds IS 'Whole seconds since oldest_pending_at; 0 if nothing is pending.';
-COMMENT ON COLUMN queen.group_status.leases IS 'Active leases, one per leased partition.';
+COMMENT ON COLUMN queen.group_status.leases IS 'Active leases. A partition of an unordered queue can have several.';
 COMMENT ON COLUMN queen.group_status.consumed IS 'Total number of messages that the group has consumed.';
 COMMENT ON COLUMN queen.group_status.last_active_at IS
 'Time of the group''s last activity on the queue; null if none is recorded.';

@@ -62,7 +62,8 @@ COMMENT ON COLUMN queen.jobs.payload IS 'The arguments. Null if they are encrypt
 COMMENT ON COLUMN queen.jobs.id IS 'The id that the job was enqueued with, or a generated one. A redrive keeps it.';
 COMMENT ON COLUMN queen.jobs.key IS 'The partition key, as from order_by, partition_by or one_run_per; null if there is none.';
 COMMENT ON COLUMN queen.jobs.priority IS 'high, normal or low.';
-COMMENT ON COLUMN queen.jobs.attempts IS 'How often the job has been started. A redrive begins again at 0.';
+COMMENT ON COLUMN queen.jobs.attempts IS
+'The number of attempts. A run that ends with a postponement or a wait does not count. A redrive begins again at 0.';
 COMMENT ON COLUMN queen.jobs.last_error IS 'The error of the last attempt that failed.';
 COMMENT ON COLUMN queen.jobs.enqueued_at IS
 'When the job was enqueued, or later when its delay ended or it was redriven. Null for a dead letter that has outlived the retention of its job.';

@@ -1469,7 +1469,7 @@ type ConfigureOptions struct {
 	// RetryBackoffMaxMs Upper limit of the back-off in milliseconds; 0 means no limit. Default 60000.
 	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
 
-	// RetryBackoffMs Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+	// RetryBackoffMs Milliseconds that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. Default 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Milliseconds; default 1000.
@@ -1860,7 +1860,7 @@ type DeadLetterCause struct {
 	// Queues The first five affected queues by name.
 	Queues []string `json:"queues"`
 
-	// Signature The error with ids, dates and numbers replaced, or <none>.
+	// Signature The error with ids, dates and numbers other than status codes replaced, or <none>.
 	//
 	// Example: card <n> declined
 	Signature string `json:"signature"`
@@ -2155,7 +2155,7 @@ type ErrorSignature struct {
 	// Share Of the sample.
 	Share float64 `json:"share"`
 
-	// Text Ids are <id>, dates <date>, numbers <n>.
+	// Text Ids are <id>, dates <date>, numbers <n>. Status codes are kept.
 	Text string `json:"text"`
 }
 
@@ -2419,7 +2419,7 @@ type GroupControls struct {
 	// ConsumerGroup Example: billing
 	ConsumerGroup string `json:"consumerGroup"`
 
-	// MaxConcurrency Partitions that may be leased at once; null for no limit.
+	// MaxConcurrency Leases that the group may hold at once; null for no limit.
 	//
 	// Example: 4
 	MaxConcurrency *int32 `json:"maxConcurrency"`
@@ -2449,7 +2449,7 @@ type GroupControls struct {
 
 // GroupControlsRequest defines model for GroupControlsRequest.
 type GroupControlsRequest struct {
-	// MaxConcurrency Partitions that may be leased at once.
+	// MaxConcurrency Leases that the group may hold at once.
 	//
 	// Example: 4
 	MaxConcurrency *int32 `json:"maxConcurrency,omitempty"`
@@ -2553,7 +2553,7 @@ type GroupStats struct {
 	LaggingPartitions int64      `json:"laggingPartitions"`
 	LastActiveAt      *time.Time `json:"lastActiveAt"`
 
-	// Leases Partitions under an active lease.
+	// Leases Active leases. A partition of an unordered queue can have several.
 	//
 	// Example: 1
 	Leases int64 `json:"leases"`
@@ -3809,7 +3809,7 @@ type MessageConsumer struct {
 	// Name Example: billing
 	Name string `json:"name"`
 
-	// State pending, processing, completed or dead_letter.
+	// State pending, processing, completed, canceled or dead_letter.
 	//
 	// Example: pending
 	State *string `json:"state,omitempty"`
@@ -3854,7 +3854,7 @@ type MessageDetail struct {
 	// RetryCount Failed attempts before it became a dead letter, else 0.
 	RetryCount int32 `json:"retryCount"`
 
-	// State pending, processing, completed or dead_letter, as the queue's counts define them.
+	// State pending, processing, completed, canceled or dead_letter, as the queue's counts define them.
 	//
 	// Example: pending
 	State *string `json:"state,omitempty"`
@@ -4128,7 +4128,7 @@ type NewJob struct {
 	// Unique Makes the job a duplicate while a unique job with an equal payload is unfinished.
 	Unique *bool `json:"unique,omitempty"`
 
-	// UniqueKey Like unique, with this key in place of the payload. It has at most 1024 bytes, and is not encrypted.
+	// UniqueKey Like unique, with this key in place of the payload. It has at most 1024 bytes. An encrypted queue stores a keyed hash of it.
 	//
 	// Example: user-7
 	UniqueKey *string `json:"uniqueKey,omitempty"`
@@ -5282,7 +5282,7 @@ type QueueOptions struct {
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
 
-	// RetentionSinkHold Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens.
+	// RetentionSinkHold Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
 	//
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
@@ -5295,7 +5295,7 @@ type QueueOptions struct {
 	// RetryBackoffMaxMs Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
 	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
 
-	// RetryBackoffMs Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
+	// RetryBackoffMs Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Stored but not enforced. In milliseconds.
@@ -5321,7 +5321,7 @@ type QueueOptions struct {
 	// Example: 3600
 	TTL int32 `json:"ttl"`
 
-	// WindowBuffer Time for which a partition must be quiet before it is delivered. In seconds.
+	// WindowBuffer Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
 	//
 	// Example: 0
 	WindowBuffer int32 `json:"windowBuffer"`
@@ -5489,7 +5489,7 @@ type QueueSettings struct {
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
 
-	// RetentionSinkHold Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens.
+	// RetentionSinkHold Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
 	//
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
@@ -5502,7 +5502,7 @@ type QueueSettings struct {
 	// RetryBackoffMaxMs Upper limit of the back-off; 0 means no limit. In milliseconds. Absent: 60000.
 	RetryBackoffMaxMs *int32 `json:"retryBackoffMaxMs,omitempty"`
 
-	// RetryBackoffMs Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
+	// RetryBackoffMs Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
 	RetryBackoffMs *int32 `json:"retryBackoffMs,omitempty"`
 
 	// RetryDelay Stored but not enforced. In milliseconds.
@@ -5523,7 +5523,7 @@ type QueueSettings struct {
 	// Example: 3600
 	TTL int32 `json:"ttl"`
 
-	// WindowBuffer Time for which a partition must be quiet before it is delivered. In seconds.
+	// WindowBuffer Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
 	//
 	// Example: 0
 	WindowBuffer int32 `json:"windowBuffer"`
@@ -8243,7 +8243,7 @@ type TransactionOperation struct {
 	// Example: orders
 	Queue *string `json:"queue,omitempty"`
 
-	// Status ack: completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
+	// Status ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed.
 	//
 	// Example: completed
 	Status *string `json:"status,omitempty"`
@@ -10313,7 +10313,7 @@ type ClientInterface interface {
 
 	// GetDeadLetterSignatures What the dead letters of a queue have in common
 	//
-	// Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+	// Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
 	//
 	// Corresponds with GET /api/v1/analytics/dlq-signatures (the `GetDeadLetterSignatures` operationId).
 	GetDeadLetterSignatures(ctx context.Context, params *GetDeadLetterSignaturesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -11440,7 +11440,7 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention-preview (the `GetRetentionPreview` operationId).
 	GetRetentionPreview(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ListTasks List tasks
+	// ListTasks List the task labels of queues
 	//
 	// Partition counts are current. Message counts come from the last refresh.
 	//
@@ -11710,7 +11710,7 @@ type ClientInterface interface {
 
 	// ApplyTimersWithBody Schedule and cancel timers
 	//
-	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11719,7 +11719,7 @@ type ClientInterface interface {
 
 	// ApplyTimers Schedule and cancel timers
 	//
-	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11749,7 +11749,7 @@ type ClientInterface interface {
 
 	// RecordTraceWithBody Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue; nothing purges them.
+	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11758,7 +11758,7 @@ type ClientInterface interface {
 
 	// RecordTrace Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue; nothing purges them.
+	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11905,7 +11905,7 @@ type ClientInterface interface {
 
 	// GetPrometheusMetrics Get Prometheus metrics
 	//
-	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
 	//
 	// Corresponds with GET /metrics/prometheus (the `GetPrometheusMetrics` operationId).
 	GetPrometheusMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -12130,7 +12130,7 @@ func (c *Client) AckWithOutputs(ctx context.Context, body AckWithOutputsJSONRequ
 
 // GetDeadLetterSignatures What the dead letters of a queue have in common
 //
-// Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+// Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
 //
 // Corresponds with GET /api/v1/analytics/dlq-signatures (the `GetDeadLetterSignatures` operationId).
 func (c *Client) GetDeadLetterSignatures(ctx context.Context, params *GetDeadLetterSignaturesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -14647,7 +14647,7 @@ func (c *Client) GetRetentionPreview(ctx context.Context, queue string, reqEdito
 	return c.Client.Do(req)
 }
 
-// ListTasks List tasks
+// ListTasks List the task labels of queues
 //
 // Partition counts are current. Message counts come from the last refresh.
 //
@@ -15277,7 +15277,7 @@ func (c *Client) ListMaintenanceTasks(ctx context.Context, reqEditors ...Request
 
 // ApplyTimersWithBody Schedule and cancel timers
 //
-// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 //
 // Takes any type of body and a specified content type.
 //
@@ -15296,7 +15296,7 @@ func (c *Client) ApplyTimersWithBody(ctx context.Context, contentType string, bo
 
 // ApplyTimers Schedule and cancel timers
 //
-// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -15366,7 +15366,7 @@ func (c *Client) GetTimer(ctx context.Context, queue string, timerKey string, re
 
 // RecordTraceWithBody Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue; nothing purges them.
+// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 //
 // Takes any type of body and a specified content type.
 //
@@ -15385,7 +15385,7 @@ func (c *Client) RecordTraceWithBody(ctx context.Context, contentType string, bo
 
 // RecordTrace Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue; nothing purges them.
+// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -15722,7 +15722,7 @@ func (c *Client) GetMetrics(ctx context.Context, reqEditors ...RequestEditorFn) 
 
 // GetPrometheusMetrics Get Prometheus metrics
 //
-// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
 //
 // Corresponds with GET /metrics/prometheus (the `GetPrometheusMetrics` operationId).
 func (c *Client) GetPrometheusMetrics(ctx context.Context, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -25810,7 +25810,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetDeadLetterSignaturesWithResponse What the dead letters of a queue have in common
 	//
-	// Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+	// Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -27059,7 +27059,7 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue}/retention-preview (the `GetRetentionPreview` operationId).
 	GetRetentionPreviewWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetRetentionPreviewReply, error)
 
-	// ListTasksWithResponse List tasks
+	// ListTasksWithResponse List the task labels of queues
 	//
 	// Partition counts are current. Message counts come from the last refresh.
 	//
@@ -27385,7 +27385,7 @@ type ClientWithResponsesInterface interface {
 
 	// ApplyTimersWithBodyWithResponse Schedule and cancel timers
 	//
-	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27394,7 +27394,7 @@ type ClientWithResponsesInterface interface {
 
 	// ApplyTimersWithResponse Schedule and cancel timers
 	//
-	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+	// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27430,7 +27430,7 @@ type ClientWithResponsesInterface interface {
 
 	// RecordTraceWithBodyWithResponse Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue; nothing purges them.
+	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27439,7 +27439,7 @@ type ClientWithResponsesInterface interface {
 
 	// RecordTraceWithResponse Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue; nothing purges them.
+	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27610,7 +27610,7 @@ type ClientWithResponsesInterface interface {
 
 	// GetPrometheusMetricsWithResponse Get Prometheus metrics
 	//
-	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+	// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -44867,7 +44867,7 @@ func (c *ClientWithResponses) AckWithOutputsWithResponse(ctx context.Context, bo
 
 // GetDeadLetterSignaturesWithResponse What the dead letters of a queue have in common
 //
-// Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+// Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -46950,7 +46950,7 @@ func (c *ClientWithResponses) GetRetentionPreviewWithResponse(ctx context.Contex
 	return ParseGetRetentionPreviewReply(rsp)
 }
 
-// ListTasksWithResponse List tasks
+// ListTasksWithResponse List the task labels of queues
 //
 // Partition counts are current. Message counts come from the last refresh.
 //
@@ -47492,7 +47492,7 @@ func (c *ClientWithResponses) ListMaintenanceTasksWithResponse(ctx context.Conte
 
 // ApplyTimersWithBodyWithResponse Schedule and cancel timers
 //
-// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47507,7 +47507,7 @@ func (c *ClientWithResponses) ApplyTimersWithBodyWithResponse(ctx context.Contex
 
 // ApplyTimersWithResponse Schedule and cancel timers
 //
-// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+// Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47567,7 +47567,7 @@ func (c *ClientWithResponses) GetTimerWithResponse(ctx context.Context, queue st
 
 // RecordTraceWithBodyWithResponse Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue; nothing purges them.
+// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47582,7 +47582,7 @@ func (c *ClientWithResponses) RecordTraceWithBodyWithResponse(ctx context.Contex
 
 // RecordTraceWithResponse Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue; nothing purges them.
+// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47867,7 +47867,7 @@ func (c *ClientWithResponses) GetMetricsWithResponse(ctx context.Context, reqEdi
 
 // GetPrometheusMetricsWithResponse Get Prometheus metrics
 //
-// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+// queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
 //
 // Returns a wrapper object for the known response body format(s).
 //

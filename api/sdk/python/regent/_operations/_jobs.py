@@ -39,7 +39,7 @@ def queue_of(reference: str) -> str | None:
 def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
     """Return what has become of a job in a consumer group. A job that is not found has the state unknown.
 
-    Without group, it reports the one that is furthest behind. Queue mode is "__QUEUE_MODE__".
+    Without group, it reports the task's group, or else the one that is furthest behind. Queue mode is "__QUEUE_MODE__".
     """
     return _call("GET", reference, "", group)
 

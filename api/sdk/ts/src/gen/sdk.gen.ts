@@ -66,7 +66,7 @@ export const ackWithOutputs = <ThrowOnError extends boolean = false>(options: Op
 /**
  * What the dead letters of a queue have in common
  *
- * Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+ * Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and numbers other than status codes.
  */
 export const getDeadLetterSignatures = <ThrowOnError extends boolean = false>(options?: Options<GetDeadLetterSignaturesData, ThrowOnError>): RequestResult<GetDeadLetterSignaturesResponses, GetDeadLetterSignaturesErrors, ThrowOnError> => (options?.client ?? client).get<GetDeadLetterSignaturesResponses, GetDeadLetterSignaturesErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1320,7 +1320,7 @@ export const getRetentionPreview = <ThrowOnError extends boolean = false>(option
 });
 
 /**
- * List tasks
+ * List the task labels of queues
  *
  * Partition counts are current. Message counts come from the last refresh.
  */
@@ -1690,7 +1690,7 @@ export const listMaintenanceTasks = <ThrowOnError extends boolean = false>(optio
 /**
  * Schedule and cancel timers
  *
- * Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. The message is not deduplicated, so repeating a request after its timer has fired delivers it again.
+ * Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the returned ids. Repeating a request after its timer has fired delivers the message again, unless it has a txn and the header regent-deduplicate: true. With that header, the message gets a new message id.
  */
 export const applyTimers = <ThrowOnError extends boolean = false>(options: Options<ApplyTimersData, ThrowOnError>): RequestResult<ApplyTimersResponses, ApplyTimersErrors, ThrowOnError> => (options.client ?? client).post<ApplyTimersResponses, ApplyTimersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1738,7 +1738,7 @@ export const getTimer = <ThrowOnError extends boolean = false>(options: Options<
 /**
  * Record a trace for a message
  *
- * Traces outlive their message, its partition and its queue; nothing purges them.
+ * Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
  */
 export const recordTrace = <ThrowOnError extends boolean = false>(options: Options<RecordTraceData, ThrowOnError>): RequestResult<RecordTraceResponses, RecordTraceErrors, ThrowOnError> => (options.client ?? client).post<RecordTraceResponses, RecordTraceErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1906,7 +1906,7 @@ export const getMetrics = <ThrowOnError extends boolean = false>(options?: Optio
 /**
  * Get Prometheus metrics
  *
- * queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. The others are gauges. While the database is unavailable, its series are omitted and the status is still 200.
+ * queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
  */
 export const getPrometheusMetrics = <ThrowOnError extends boolean = false>(options?: Options<GetPrometheusMetricsData, ThrowOnError>): RequestResult<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError> => (options?.client ?? client).get<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError>({ url: '/metrics/prometheus', ...options });
 

@@ -619,7 +619,7 @@ export type ConfigureOptions = {
      */
     retryBackoffMaxMs?: number | null;
     /**
-     * Milliseconds that a partition waits after a failed ack; doubles with each failure. Default 0, no back-off.
+     * Milliseconds that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. Default 0, no back-off.
      */
     retryBackoffMs?: number | null;
     /**
@@ -976,7 +976,7 @@ export type DeadLetterCause = {
      */
     queues: Array<string>;
     /**
-     * The error with ids, dates and numbers replaced, or <none>.
+     * The error with ids, dates and numbers other than status codes replaced, or <none>.
      */
     signature: string;
 };
@@ -1237,7 +1237,7 @@ export type ErrorSignature = {
      */
     share: number;
     /**
-     * Ids are <id>, dates <date>, numbers <n>.
+     * Ids are <id>, dates <date>, numbers <n>. Status codes are kept.
      */
     text: string;
 };
@@ -1528,7 +1528,7 @@ export type FoundJob = {
 export type GroupControls = {
     consumerGroup: string;
     /**
-     * Partitions that may be leased at once; null for no limit.
+     * Leases that the group may hold at once; null for no limit.
      */
     maxConcurrency: number | null;
     /**
@@ -1564,7 +1564,7 @@ export type GroupControls = {
 
 export type GroupControlsRequest = {
     /**
-     * Partitions that may be leased at once.
+     * Leases that the group may hold at once.
      */
     maxConcurrency?: number | null;
     /**
@@ -1671,7 +1671,7 @@ export type GroupStats = {
     laggingPartitions: number;
     lastActiveAt: string | null;
     /**
-     * Partitions under an active lease.
+     * Active leases. A partition of an unordered queue can have several.
      */
     leases: number;
     /**
@@ -2991,7 +2991,7 @@ export type MessageConsumer = {
     leaseExpiresAt: string | null;
     name: string;
     /**
-     * pending, processing, completed or dead_letter.
+     * pending, processing, completed, canceled or dead_letter.
      */
     state?: string;
 };
@@ -3036,7 +3036,7 @@ export type MessageDetail = {
      */
     retryCount: number;
     /**
-     * pending, processing, completed or dead_letter, as the queue's counts define them.
+     * pending, processing, completed, canceled or dead_letter, as the queue's counts define them.
      */
     state?: string;
     /**
@@ -3277,7 +3277,7 @@ export type NewJob = {
      */
     unique?: boolean;
     /**
-     * Like unique, with this key in place of the payload. It has at most 1024 bytes, and is not encrypted.
+     * Like unique, with this key in place of the payload. It has at most 1024 bytes. An encrypted queue stores a keyed hash of it.
      */
     uniqueKey?: string | null;
 };
@@ -4411,7 +4411,7 @@ export type QueueOptions = {
      */
     retentionSeconds: number;
     /**
-     * Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens.
+     * Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
      */
     retentionSinkHold: string;
     /**
@@ -4423,7 +4423,7 @@ export type QueueOptions = {
      */
     retryBackoffMaxMs?: number;
     /**
-     * Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
+     * Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
      */
     retryBackoffMs?: number;
     /**
@@ -4447,7 +4447,7 @@ export type QueueOptions = {
      */
     ttl: number;
     /**
-     * Time for which a partition must be quiet before it is delivered. In seconds.
+     * Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
      */
     windowBuffer: number;
 };
@@ -4586,7 +4586,7 @@ export type QueueSettings = {
      */
     retentionSeconds: number;
     /**
-     * Name of a sink that must have copied a message before retention deletes it: at most 64 letters, digits, dots, underscores or hyphens.
+     * Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
      */
     retentionSinkHold: string;
     /**
@@ -4598,7 +4598,7 @@ export type QueueSettings = {
      */
     retryBackoffMaxMs?: number;
     /**
-     * Time that a partition waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
+     * Time that a partition, or in an unordered queue the message, waits after a failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
      */
     retryBackoffMs?: number;
     /**
@@ -4618,7 +4618,7 @@ export type QueueSettings = {
      */
     ttl: number;
     /**
-     * Time for which a partition must be quiet before it is delivered. In seconds.
+     * Time for which a partition collects messages before they are delivered, counted from its oldest pending message. In seconds.
      */
     windowBuffer: number;
 };
@@ -7180,7 +7180,7 @@ export type TransactionOperation = {
      */
     queue?: string;
     /**
-     * ack: completed (also success, acked, ok, or none), retry, dlq; anything else is failed.
+     * ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything else is failed.
      */
     status?: string | null;
     /**

@@ -6,7 +6,10 @@ import type { Job } from '../gen/types.gen.js';
 
 /** Selects the consumer group of a job. */
 export interface JobOptions {
-  /** Queue mode is __QUEUE_MODE__. By default, the status is that of the group furthest behind, and a change affects all. */
+  /**
+   * Queue mode is __QUEUE_MODE__. By default, the status is that of the task's group, or else of the group furthest behind, and a
+   * change affects all.
+   */
   group?: string;
 }
 

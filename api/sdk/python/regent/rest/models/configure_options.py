@@ -51,8 +51,8 @@ class ConfigureOptions:
             lettered. Default 0, no limit.
         retry_backoff_max_ms (int | None | Unset): Upper limit of the back-off in milliseconds; 0 means no limit.
             Default 60000.
-        retry_backoff_ms (int | None | Unset): Milliseconds that a partition waits after a failed ack; doubles with each
-            failure. Default 0, no back-off.
+        retry_backoff_ms (int | None | Unset): Milliseconds that a partition, or in an unordered queue the message,
+            waits after a failed ack; doubles with each failure. Default 0, no back-off.
         spread_partitions (int | None | Unset): Number of partitions over which messages for the default partition are
             spread, so that they run in parallel and in no particular order. Default 0: off, or four partitions in an
             unordered queue.

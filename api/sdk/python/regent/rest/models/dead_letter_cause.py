@@ -23,7 +23,7 @@ class DeadLetterCause:
         first_failed_at (datetime.datetime):
         last_failed_at (datetime.datetime):
         queues (list[str]): The first five affected queues by name.
-        signature (str): The error with ids, dates and numbers replaced, or <none>.
+        signature (str): The error with ids, dates and numbers other than status codes replaced, or <none>.
         functions (list[str] | Unset): The first five Django tasks by name among the newest 100.
     """
 

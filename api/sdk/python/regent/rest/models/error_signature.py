@@ -18,7 +18,7 @@ class ErrorSignature:
     Attributes:
         n (int):
         share (float): Of the sample.
-        text (str): Ids are <id>, dates <date>, numbers <n>.
+        text (str): Ids are <id>, dates <date>, numbers <n>. Status codes are kept.
     """
 
     n: int

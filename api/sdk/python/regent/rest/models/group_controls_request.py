@@ -22,7 +22,7 @@ T = TypeVar("T", bound="GroupControlsRequest")
 class GroupControlsRequest:
     """
     Attributes:
-        max_concurrency (int | None | Unset): Partitions that may be leased at once.
+        max_concurrency (int | None | Unset): Leases that the group may hold at once.
         paused (bool | None | Unset): Pops find nothing while the group is paused. Pushes and acks continue.
         rate_limit (None | RateLimitType0 | Unset):
         partition_concurrency (int | None | Unset): Leases that one partition of an unordered queue may have at once.

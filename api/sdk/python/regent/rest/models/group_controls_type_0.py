@@ -24,7 +24,7 @@ class GroupControlsType0:
     """
     Attributes:
         consumer_group (str):
-        max_concurrency (int | None): Partitions that may be leased at once; null for no limit.
+        max_concurrency (int | None): Leases that the group may hold at once; null for no limit.
         paused (bool): Whether the group itself is paused.
         paused_at (datetime.datetime | None): When the earlier of the two pauses began.
         queue (str):

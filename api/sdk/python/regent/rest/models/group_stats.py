@@ -30,7 +30,7 @@ class GroupStats:
         lag (int): The same as pending.
         lagging_partitions (int):
         last_active_at (datetime.datetime | None):
-        leases (int): Partitions under an active lease.
+        leases (int): Active leases. A partition of an unordered queue can have several.
         oldest_pending_at (datetime.datetime | None): When the oldest pending message was stored.
         partitions (int): Partitions in which the group has a cursor.
         queue (str):

@@ -23,7 +23,7 @@ class MessageConsumer:
         group (str): The same as name.
         lease_expires_at (datetime.datetime | None): While the group holds it.
         name (str):
-        state (str | Unset): pending, processing, completed or dead_letter.
+        state (str | Unset): pending, processing, completed, canceled or dead_letter.
     """
 
     consumed: bool

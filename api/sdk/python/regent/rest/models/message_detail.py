@@ -49,7 +49,7 @@ class MessageDetail:
         task (str):
         trace_id (None | str):
         transaction_id (str):
-        state (str | Unset): pending, processing, completed or dead_letter, as the queue's counts define them.
+        state (str | Unset): pending, processing, completed, canceled or dead_letter, as the queue's counts define them.
         headers (Any | Unset): Absent if the message has none. Names that start with regent- are added by Regent.
     """
 

@@ -29,8 +29,8 @@ class NewJob:
         transaction_id (None | str | Unset): Jobs with the same id, partition and priority are stored once within the
             deduplication window. A delayed job replaces one with its id that is still scheduled.
         unique (bool | Unset): Makes the job a duplicate while a unique job with an equal payload is unfinished.
-        unique_key (None | str | Unset): Like unique, with this key in place of the payload. It has at most 1024 bytes,
-            and is not encrypted.
+        unique_key (None | str | Unset): Like unique, with this key in place of the payload. It has at most 1024 bytes.
+            An encrypted queue stores a keyed hash of it.
         debounce_key (None | str | Unset): Replaces the scheduled job with this key and partition, and is then reported
             as its duplicate. It has at most 512 bytes, and needs a delayed job that is alone in its request.
     """

@@ -37,14 +37,16 @@ class QueueSettings:
         retention_enabled (bool): Enables the age and size limits.
         retention_seconds (int): Age at which messages are deleted, consumed or not; 0 means never. Needs
             retentionEnabled. In seconds.
-        retention_sink_hold (str): Name of a sink that must have copied a message before retention deletes it: at most
-            64 letters, digits, dots, underscores or hyphens.
+        retention_sink_hold (str): Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction
+            wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or
+            hyphens.
         retention_sink_hold_max_seconds (int): Longest time for which the sink may delay retention, from one minute to
             365 days. In seconds.
         retry_delay (int): Stored but not enforced. In milliseconds.
         retry_limit (int): Redeliveries after a failed ack before the message is set aside.
         ttl (int): Stored but not enforced. In seconds.
-        window_buffer (int): Time for which a partition must be quiet before it is delivered. In seconds.
+        window_buffer (int): Time for which a partition collects messages before they are delivered, counted from its
+            oldest pending message. In seconds.
         cleanup_policy (str | Unset): delete: age and size limits apply. compact: the newest message of each key is
             kept, and age and size delete nothing. compact,delete: both. Absent: delete.
         dead_letter_retention_seconds (int | Unset): Age at which a dead letter is deleted; 0 means never. In seconds.
@@ -63,8 +65,8 @@ class QueueSettings:
             means no limit. Absent: 0.
         retry_backoff_max_ms (int | Unset): Upper limit of the back-off; 0 means no limit. In milliseconds. Absent:
             60000.
-        retry_backoff_ms (int | Unset): Time that a partition waits after a failed ack; doubles with each failure. In
-            milliseconds. Absent: 0, no back-off.
+        retry_backoff_ms (int | Unset): Time that a partition, or in an unordered queue the message, waits after a
+            failed ack; doubles with each failure. In milliseconds. Absent: 0, no back-off.
         spread_partitions (int | Unset): Number of partitions over which messages for the default partition are spread;
             0 turns that off, or means four in an unordered queue. Absent: 0.
         numbered_partitions (int | Unset): Number of fixed partitions, among which a key selects as in Kafka's Java

@@ -36,8 +36,8 @@ class TransactionOperation:
         partition_id (str | Unset): ack: as delivered.
         payload (Any | Unset): Any JSON value, including null. Defaults to data, then to an empty object.
         queue (str | Unset): Created with defaults on first use.
-        status (None | str | Unset): ack: completed (also success, acked, ok, or none), retry, dlq; anything else is
-            failed.
+        status (None | str | Unset): ack: completed (also success, acked, ok, or none), retry, unstarted, dlq; anything
+            else is failed.
         trace_id (Any | Unset): A UUID that is delivered with the message; anything else is dropped.
         transaction_id (None | str | Unset): push: the deduplication key; the message id if omitted or empty. ack: as
             delivered.

@@ -108,7 +108,8 @@ def sync_detailed(
 ) -> Response[Error | TraceRefusal | TraceResponse]:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue; nothing purges them.
+     Traces outlive their message, its partition and its queue. They are deleted only if
+    REGENT_TRACE_RETENTION_DAYS is set.
 
     Args:
         body (TraceRequest):
@@ -139,7 +140,8 @@ def sync(
 ) -> Error | TraceRefusal | TraceResponse | None:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue; nothing purges them.
+     Traces outlive their message, its partition and its queue. They are deleted only if
+    REGENT_TRACE_RETENTION_DAYS is set.
 
     Args:
         body (TraceRequest):
@@ -165,7 +167,8 @@ async def asyncio_detailed(
 ) -> Response[Error | TraceRefusal | TraceResponse]:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue; nothing purges them.
+     Traces outlive their message, its partition and its queue. They are deleted only if
+    REGENT_TRACE_RETENTION_DAYS is set.
 
     Args:
         body (TraceRequest):
@@ -194,7 +197,8 @@ async def asyncio(
 ) -> Error | TraceRefusal | TraceResponse | None:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue; nothing purges them.
+     Traces outlive their message, its partition and its queue. They are deleted only if
+    REGENT_TRACE_RETENTION_DAYS is set.
 
     Args:
         body (TraceRequest):

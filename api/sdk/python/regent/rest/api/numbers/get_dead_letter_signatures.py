@@ -100,7 +100,8 @@ def sync_detailed(
 ) -> Response[DeadLetterSignatures | Error]:
     """What the dead letters of a queue have in common
 
-     Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+     Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and
+    numbers other than status codes.
 
     Args:
         queue (str | Unset): The queue; required.
@@ -134,7 +135,8 @@ def sync(
 ) -> DeadLetterSignatures | Error | None:
     """What the dead letters of a queue have in common
 
-     Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+     Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and
+    numbers other than status codes.
 
     Args:
         queue (str | Unset): The queue; required.
@@ -163,7 +165,8 @@ async def asyncio_detailed(
 ) -> Response[DeadLetterSignatures | Error]:
     """What the dead letters of a queue have in common
 
-     Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+     Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and
+    numbers other than status codes.
 
     Args:
         queue (str | Unset): The queue; required.
@@ -195,7 +198,8 @@ async def asyncio(
 ) -> DeadLetterSignatures | Error | None:
     """What the dead letters of a queue have in common
 
-     Looks at the newest dead letters and gathers those whose errors differ only in ids and numbers.
+     Looks at the newest dead letters and gathers those whose errors differ only in ids, dates and
+    numbers other than status codes.
 
     Args:
         queue (str | Unset): The queue; required.

@@ -78,7 +78,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | TaskList]:
-    """List tasks
+    """List the task labels of queues
 
      Partition counts are current. Message counts come from the last refresh.
 
@@ -103,7 +103,7 @@ def sync(
     *,
     client: AuthenticatedClient,
 ) -> Error | TaskList | None:
-    """List tasks
+    """List the task labels of queues
 
      Partition counts are current. Message counts come from the last refresh.
 
@@ -124,7 +124,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
 ) -> Response[Error | TaskList]:
-    """List tasks
+    """List the task labels of queues
 
      Partition counts are current. Message counts come from the last refresh.
 
@@ -147,7 +147,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
 ) -> Error | TaskList | None:
-    """List tasks
+    """List the task labels of queues
 
      Partition counts are current. Message counts come from the last refresh.
 

@@ -54,8 +54,7 @@ def sync_detailed(
     """Get Prometheus metrics
 
      queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
-    servers. The others are gauges. While the database is unavailable, its series are omitted and the
-    status is still 200.
+    servers. While the database is unavailable, its series are omitted and the status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -81,8 +80,7 @@ def sync(
     """Get Prometheus metrics
 
      queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
-    servers. The others are gauges. While the database is unavailable, its series are omitted and the
-    status is still 200.
+    servers. While the database is unavailable, its series are omitted and the status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -104,8 +102,7 @@ async def asyncio_detailed(
     """Get Prometheus metrics
 
      queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
-    servers. The others are gauges. While the database is unavailable, its series are omitted and the
-    status is still 200.
+    servers. While the database is unavailable, its series are omitted and the status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -129,8 +126,7 @@ async def asyncio(
     """Get Prometheus metrics
 
      queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all
-    servers. The others are gauges. While the database is unavailable, its series are omitted and the
-    status is still 200.
+    servers. While the database is unavailable, its series are omitted and the status is still 200.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.

@@ -103,8 +103,9 @@ def sync_detailed(
     """Schedule and cancel timers
 
      Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the
-    returned ids. The message is not deduplicated, so repeating a request after its timer has fired
-    delivers it again.
+    returned ids. Repeating a request after its timer has fired delivers the message again, unless it
+    has a txn and the header regent-deduplicate: true. With that header, the message gets a new message
+    id.
 
     Args:
         body (TimersRequest):
@@ -136,8 +137,9 @@ def sync(
     """Schedule and cancel timers
 
      Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the
-    returned ids. The message is not deduplicated, so repeating a request after its timer has fired
-    delivers it again.
+    returned ids. Repeating a request after its timer has fired delivers the message again, unless it
+    has a txn and the header regent-deduplicate: true. With that header, the message gets a new message
+    id.
 
     Args:
         body (TimersRequest):
@@ -164,8 +166,9 @@ async def asyncio_detailed(
     """Schedule and cancel timers
 
      Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the
-    returned ids. The message is not deduplicated, so repeating a request after its timer has fired
-    delivers it again.
+    returned ids. Repeating a request after its timer has fired delivers the message again, unless it
+    has a txn and the header regent-deduplicate: true. With that header, the message gets a new message
+    id.
 
     Args:
         body (TimersRequest):
@@ -195,8 +198,9 @@ async def asyncio(
     """Schedule and cancel timers
 
      Applies all operations or none. A timer pushes its message once, no earlier than deliverAt, with the
-    returned ids. The message is not deduplicated, so repeating a request after its timer has fired
-    delivers it again.
+    returned ids. Repeating a request after its timer has fired delivers the message again, unless it
+    has a txn and the header regent-deduplicate: true. With that header, the message gets a new message
+    id.
 
     Args:
         body (TimersRequest):
