@@ -98,7 +98,12 @@ type spawn[P, R any] struct {
 	err error
 }
 
-func (s *spawn[P, R]) add(payload P, o EnqueueOptions) error {
+func (s *spawn[P, R]) add(payload P, o EnqueueOptions) (err error) {
+	defer func() {
+		if err != nil && innermostCaller() != stepCaller { // a step would wait for itself
+			s.run.holdSuspension(s.ctx, err)
+		}
+	}()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.err == nil {

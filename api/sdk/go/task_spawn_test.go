@@ -11,6 +11,7 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -196,6 +197,45 @@ func (f stepFixture) crawl(t *testing.T) {
 	must(job.SendSignal(t.Context(), "go", nil))
 	require.Equal(t, []int{1, 2, 3}, must(wait(t, job)))
 	require.Equal(t, []string{"first"}, ran.all())
+}
+
+// add is called while a wait has suspended the job, and a step of the same group is still running.
+func (f stepFixture) addInErrgroup(t *testing.T) {
+	answered := make(chan struct{})
+	answer := sync.OnceFunc(func() { close(answered) })
+	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		next.ServeHTTP(w, r)
+		if strings.HasSuffix(r.URL.Path, "/journal/await") {
+			answer()
+		}
+	})
+	child := childTask(t, func(m regent.Message[int]) (int, error) { return m.Value, nil })
+	var task *regent.Task[int, []int]
+	task = stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+		return resultsOf[int](ctx)(child.SpawnFrom(ctx, "pages", func(add addFunc) error {
+			g, ctx := errgroup.WithContext(ctx)
+			started := make(chan struct{})
+			start := sync.OnceFunc(func() { close(started) })
+			g.Go(func() error {
+				defer start()
+				return errorOf(regent.Step(ctx, "ask", func(ctx context.Context) (bool, error) {
+					start()
+					<-answered
+					time.Sleep(600 * time.Millisecond) // lets add return, if it does so too early
+					return must(task.Job(f.c, m.Reference())).SendSignal(ctx, "answer", nil)
+				}))
+			})
+			<-started
+			g.Go(func() error { return errorOf(regent.WaitForSignal[any](ctx, "answer", 0)) })
+			g.Go(func() error {
+				<-answered
+				time.Sleep(300 * time.Millisecond)
+				return add(1, regent.EnqueueOptions{})
+			})
+			return g.Wait()
+		}))
+	})
+	require.Equal(t, []int{1}, must(wait(t, start(t, c, task, child))))
 }
 
 // The first response to each chunk is lost.

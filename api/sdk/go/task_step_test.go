@@ -72,6 +72,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
 			"mistyped signal": f.mistypedSignal, "step after a timeout": f.stepAfterTimeout,
+			"add in an errgroup": f.addInErrgroup,
 		}
 	})
 }
