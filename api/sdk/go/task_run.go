@@ -54,11 +54,12 @@ type jobRun struct {
 
 	calls sync.WaitGroup
 
-	mu      sync.Mutex
-	stopped error
-	ended   bool               // the handler has returned
-	uses    map[entryKey]int32 // the number of calls with each kind and name
-	waiting *entryKey          // the wait that is in progress
+	mu        sync.Mutex
+	stopped   error
+	stoppedAt time.Time
+	ended     bool               // the handler has returned
+	uses      map[entryKey]int32 // the number of calls with each kind and name
+	waiting   *entryKey          // the wait that is in progress
 	// steps has those in progress by name, each with a channel that its end closes.
 	steps map[string]chan struct{}
 	// failedWait is the wait that has returned waitError, unless another call has begun since.
@@ -132,6 +133,9 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 	if stopped := r.stopReason(); IsPostponed(stopped) && len(r.failures) > 0 {
 		// This step has failed beside the wait, which may never end unless a retry repeats the step.
 		return r.failures[0].err
+	} else if request, found := errors.AsType[*delayError](stopped); found && errors.Is(stopped, ErrSuspended) {
+		// The wait has gone on while the steps and the handler were ending.
+		return suspension(max(request.delay-time.Since(r.stoppedAt).Truncate(time.Millisecond), 0))
 	} else if stopped != nil {
 		return stopped
 	}
@@ -174,7 +178,7 @@ func (r *jobRun) stop(err error) error {
 // stopLocked keeps the first reason, except that a concurrent call's failure replaces a suspension, which would hide it.
 func (r *jobRun) stopLocked(err error) error {
 	if r.stopped == nil || IsPostponed(r.stopped) && !IsPostponed(err) {
-		r.stopped = err
+		r.stopped, r.stoppedAt = err, time.Now()
 	}
 	return err
 }

@@ -72,7 +72,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
 			"mistyped signal": f.mistypedSignal, "step after a timeout": f.stepAfterTimeout,
-			"add in an errgroup": f.addInErrgroup,
+			"add in an errgroup": f.addInErrgroup, "slow return": f.slowReturn,
 		}
 	})
 }
@@ -479,6 +479,25 @@ func (f stepFixture) stepAfterTimeout(t *testing.T) {
 	must(job.SendSignal(t.Context(), "go", nil))
 	redrive(t, f.c, task)
 	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
+}
+
+// A sleep counts from when the job reaches it, however long its steps and deferred calls then take.
+func (f stepFixture) slowReturn(t *testing.T) {
+	errs := make(chan error, 1)
+	c := f.server.Client(regent.WithHandlerMiddleware(func(ctx context.Context, _ regent.Delivery, next func(context.Context) error) error {
+		err := next(ctx)
+		errs <- err
+		return err
+	}))
+	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		defer time.Sleep(500 * time.Millisecond)
+		return nil, regent.Sleep(ctx, "nap", time.Hour)
+	})
+	start(t, c, task)
+	_, text, _ := strings.Cut((<-errs).Error(), "postponed for ")
+	delay := must(time.ParseDuration(text))
+	require.LessOrEqual(t, delay, time.Hour-500*time.Millisecond)
+	require.Greater(t, delay, 58*time.Minute)
 }
 
 func (f stepFixture) mistypedSignal(t *testing.T) {

@@ -8,8 +8,9 @@ import contextvars
 import functools
 import json
 import threading
+import time
 import uuid
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from datetime import UTC, date, datetime, timedelta
 from typing import Any, assert_type
 
@@ -27,6 +28,7 @@ from regent import (
     Failure,
     JobFailed,
     JobHandle,
+    Postpone,
     Regent,
     RegentError,
     SignalTimeout,
@@ -291,6 +293,30 @@ class Waits(StepsCase):
                 self.await_postponement(job)
                 job.send_signal("go", 7)
                 self.assertEqual(job.wait(PATIENCE), 7)
+
+    def test_a_sleep_counts_from_when_the_job_reaches_it(self) -> None:
+        delays: list[int] = []
+
+        @contextlib.contextmanager
+        def note_delay(_: object) -> Iterator[None]:
+            try:
+                yield
+            except Postpone as request:
+                delays.append(request.delay_ms)
+                raise
+
+        def body(_: int) -> None:
+            try:
+                sleep("nap", HOUR)
+            finally:
+                time.sleep(0.5)  # as a step would that runs beside it
+
+        self.regent = self.enterContext(Regent(URL, handler_middleware=[note_delay]))
+        job = self.task(body).enqueue(1)
+        with self.working():
+            self.await_postponement(job)
+        self.assertLessEqual(delays[0], (HOUR - 0.5) * 1000)
+        self.assertGreater(delays[0], (HOUR - PATIENCE) * 1000)
 
     def test_an_ordered_job_keeps_its_key_while_it_waits(self) -> None:
         def body(text: str) -> None:

@@ -10,6 +10,7 @@ import contextlib
 import contextvars
 import inspect
 import threading
+import time
 import uuid
 from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import Future
@@ -71,7 +72,7 @@ class Run:
         self._calls: dict[Future[None], Key] = {}  # those in progress
         self._wait: Key | None = None  # the one in progress
         self._reason: BaseException | None = None  # why it has been stopped
-        self._delay = 0.0  # of a suspension
+        self._resume_at = 0.0  # after a suspension, as time.monotonic counts
         self._stopped_steps: set[str] = set()
         self._has_ended = False
 
@@ -79,7 +80,7 @@ class Run:
         """The first reason counts, except that an error replaces a suspension."""
         with self._lock:
             if self._reason is None or (isinstance(self._reason, Suspended) and not isinstance(reason, Suspended)):
-                self._reason, self._delay = reason, delay
+                self._reason, self._resume_at = reason, time.monotonic() + delay
             reason = self._reason
         if (step := current_step.get(None)) and step[0] is self:
             self._stopped_steps.add(step[1])
@@ -216,7 +217,7 @@ class Run:
                 self.verdict = next((each for each in self.failures.values() if isinstance(each, Exception)), None)
                 if self.verdict:
                     raise self.verdict
-                self.verdict = Postpone(self._delay, str(self._reason))
+                self.verdict = Postpone(max(self._resume_at - time.monotonic(), 0), str(self._reason))
                 raise self.verdict from None
             if self._reason:
                 self.verdict = self._reason
