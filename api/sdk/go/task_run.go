@@ -69,6 +69,8 @@ type jobRun struct {
 	failures                       []stepFailure
 	hasRecordedStep, hasFailedStep bool
 	unfinishedSpawns               int
+	// hasStepBesideWait means that a step has succeeded after a wait had begun.
+	hasStepBesideWait bool
 }
 
 // runs has the *jobRun of each leasedJob that has one. It does not depend on the context that the handler passes on.
@@ -134,6 +136,10 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 		// This step has failed beside the wait, which may never end unless a retry repeats the step.
 		return r.failures[0].err
 	} else if request, found := errors.AsType[*delayError](stopped); found && errors.Is(stopped, ErrSuspended) {
+		if r.hasStepBesideWait {
+			// The suspension may have kept the next step from starting, and the wait may need that step. A replay starts it.
+			return suspension(0)
+		}
 		// The wait has gone on while the steps and the handler were ending.
 		return suspension(max(request.delay-time.Since(r.stoppedAt).Truncate(time.Millisecond), 0))
 	} else if stopped != nil {

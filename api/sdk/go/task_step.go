@@ -177,6 +177,7 @@ func (r *jobRun) noteStep(name string, err error) {
 	defer r.mu.Unlock()
 	if err == nil {
 		r.hasRecordedStep = true
+		r.hasStepBesideWait = r.hasStepBesideWait || r.waiting != nil || r.stopped != nil
 	} else if !errors.Is(err, ErrSuspended) {
 		r.hasFailedStep, r.failures = true, append(r.failures, stepFailure{name, err})
 	}

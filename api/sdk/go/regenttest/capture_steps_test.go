@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 	"time"
 
@@ -21,6 +22,33 @@ var (
 )
 
 func errorOf[T any](_ T, err error) error { return err }
+
+func TestCaptureContinuesASeriesOfStepsBesideAWait(t *testing.T) {
+	t.Parallel()
+	c, jobs := regenttest.Capture(t)
+	var ran []string
+	task := regent.NewTask("ask", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
+		began, waited := make(chan struct{}), make(chan error)
+		begin := sync.OnceFunc(func() { close(began) })
+		go func() {
+			<-began
+			waited <- errorOf(regent.WaitForSignal[any](ctx, "answer", 0))
+		}()
+		for _, name := range []string{"a", "b", "c"} {
+			regent.Step(ctx, name, func(context.Context) (bool, error) {
+				begin()
+				time.Sleep(50 * time.Millisecond) // lets the wait suspend the job
+				ran = append(ran, name)
+				return true, nil
+			})
+		}
+		begin()
+		return <-waited
+	})
+	must(task.Enqueue(t.Context(), c, 1))
+	jobs.Run(t, task)
+	require.Equal(t, []string{"a", "b", "c"}, ran)
+}
 
 func TestCaptureReplaysStepsSignalsAndChildren(t *testing.T) {
 	t.Parallel()

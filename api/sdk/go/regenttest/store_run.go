@@ -267,7 +267,7 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 		j.end(rest.JobCanceled)
 		return false
 	case j.awaiting != nil:
-		r.suspend(j)
+		r.suspend(j, ack)
 		return false
 	case ack.Error == nil:
 		j.attempts--
@@ -284,13 +284,16 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 	return true
 }
 
-// suspend postpones a job until its wait ends. The mutex must be held.
-func (r *run) suspend(j *job) {
+// suspend postpones a job until its wait ends, unless the ack asks for a replay at once. The mutex must be held.
+func (r *run) suspend(j *job, ack *rest.AckItem) {
 	j.attempts--
 	if j.hasNewWait {
 		j.attempts = 0
 	}
 	j.due = *cmp.Or(j.awaiting.Until, new(time.Now().Add(longestPostponement)))
+	if *cmp.Or(ack.RetryAfterMs, new(int32)) == 0 {
+		j.due = time.Now()
+	}
 	j.status.State, j.status.RunAt, j.status.Attempts = rest.JobRetrying, new(j.due), new(j.attempts)
 	if r.suspensions[j]++; r.suspensions[j] > maxRounds {
 		r.fail(fmt.Errorf("a job of task %q still waits after %d waits", j.Task, maxRounds))

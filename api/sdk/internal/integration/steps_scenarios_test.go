@@ -97,6 +97,24 @@ var stepScenarios = []stepScenario{
 		j.ends("completed")
 		require.Equal(c, 1, j.count("(slow)"))
 	}},
+	{"a series of steps continues beside a wait", func(c *stepCase) {
+		inStep, endStep := c.gate("in step")
+		beforeWait, beginWait := c.gate("before wait")
+		// Scripts report between their steps, which takes as long as the wait's request. So a replay waits for the second step.
+		beforeReplay, beginReplay := c.gate("before replay")
+		series := ask("series", func(int) []op { return []op{plainStep("a", inStep), plainStep("b", do("begun", beginReplay))} })
+		j := c.run(together(series, ask("branch", func(int) []op { return []op{beforeWait, waitForSignal("answer")} })))
+		j.reaches("in step")
+		beginWait()
+		c.eventually("the wait", func() bool { return j.explained().Details.Awaiting != nil })
+		require.Never(c, func() bool { return j.status().State != "running" }, 300*time.Millisecond, 50*time.Millisecond)
+		j.replace(together(series, ask("replay", func(int) []op { return []op{beforeReplay, waitForSignal("answer")} })))
+		endStep()
+		j.reaches("(b)")
+		j.signal("answer", 1)
+		j.ends("completed")
+		require.Equal(c, []int{1, 1}, mapped([]string{"(a)", "(b)"}, j.count))
+	}},
 	{"a retry repeats a step whose error was caught", func(c *stepCase) {
 		j := c.run(plainStep("a", failTimes("inside", 1), value(1)).caught(), plainStep("fallback"), failTimes("after", 1))
 		j.completes(`(a) inside a:error (fallback) fallback after | (a) inside a=1 fallback after`)

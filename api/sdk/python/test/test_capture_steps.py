@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import functools
 import unittest
 import uuid
 from collections.abc import Callable, Iterator
@@ -19,6 +20,7 @@ from regent import (
     SignalTimeout,
     StepFailed,
     astep,
+    await_for_signal,
     current_job,
     sleep,
     step,
@@ -156,6 +158,19 @@ class Captured(unittest.TestCase):
             job = task.enqueue(1)
             self.assertRaisesRegex(DeadLetter, text, self.jobs.run)
             self.assertEqual(job.status().state, "dead_letter")
+
+    def test_a_series_of_steps_continues_beside_a_wait(self) -> None:
+        async def series() -> None:
+            for name in "abcdef":
+                await astep(name, functools.partial(self.ran.append, name))
+
+        async def body(_: int) -> object:
+            return await asyncio.gather(await_for_signal("answer"), series())
+
+        job = self.task(body).enqueue(1)
+        self.assertEqual((self.jobs.run(), self.ran), (0, list("abcdef")))
+        job.send_signal("answer", 7)
+        self.assertEqual(job.wait(), [7, None])
 
     def test_async_functions(self) -> None:
         regent = AsyncRegent(URL)

@@ -1,6 +1,7 @@
 // Steps, waits and children in unit tests. These need no server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
 import { ChildFailed, ChildTimeout, Regent, SignalTimeout, Transaction, type Failure, type StepMessage } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { states, toArray } from './support.js';
@@ -32,6 +33,22 @@ await test('outside a job a step simply runs, and other calls point to capture',
   for (const call of [given.sleep('a', 1), given.waitForSignal('a'), task.spawn(given, 'a', 1), task.spawnMany(given, 'a', [])]) await assert.rejects(call, /use capture/);
   given.step = () => Promise.resolve('mocked' as never);
   assert.deepEqual(await task(0, given), ['mocked', 'mocked']);
+});
+
+await test('a series of steps continues beside a wait', async () => {
+  const regent = client();
+  const ran: string[] = [];
+  const task = regent.task('a', STEPS, async (_: void, m) => {
+    const series = async () => {
+      for (const name of 'abcdef') await m.step(name, async () => ran.push(await setTimeout(1, name)));
+    };
+    return (await Promise.all([m.waitForSignal('answer'), series()]))[0];
+  });
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  assert.deepEqual([await jobs.run(), ran], [0, [...'abcdef']]);
+  await job.sendSignal('answer', 7);
+  assert.equal(await job.wait(), 7);
 });
 
 await test('run replays from memory, runs children, and ends sleeps only with scheduled', async () => {

@@ -73,6 +73,7 @@ class Run:
         self._wait: Key | None = None  # the one in progress
         self._reason: BaseException | None = None  # why it has been stopped
         self._resume_at = 0.0  # after a suspension, as time.monotonic counts
+        self._has_step_beside_wait = False  # one has succeeded after a wait had begun
         self._stopped_steps: set[str] = set()
         self._has_ended = False
 
@@ -107,6 +108,11 @@ class Run:
         """Follow the function of a step. It counts unless the run was stopped inside it, even if it has caught that."""
         if self._reason and name in self._stopped_steps:
             raise self._reason
+
+    def note_success(self) -> None:
+        """Follow a step that this run has executed and recorded."""
+        with self._lock:
+            self._has_step_beside_wait |= bool(self._wait or self._reason)
 
     def require_free_loop(self, instead: str) -> None:
         """Precede a call that blocks."""
@@ -217,7 +223,9 @@ class Run:
                 self.verdict = next((each for each in self.failures.values() if isinstance(each, Exception)), None)
                 if self.verdict:
                     raise self.verdict
-                self.verdict = Postpone(max(self._resume_at - time.monotonic(), 0), str(self._reason))
+                # The suspension may have kept the next step from starting, which the wait may need. A replay starts it.
+                delay = 0 if self._has_step_beside_wait else max(self._resume_at - time.monotonic(), 0)
+                self.verdict = Postpone(delay, str(self._reason))
                 raise self.verdict from None
             if self._reason:
                 self.verdict = self._reason

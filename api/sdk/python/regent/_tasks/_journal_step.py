@@ -81,6 +81,7 @@ def step(name: str, function: Callable[..., Any], *, transaction: Any = None, re
                     raise
             if run:
                 run.drive(call.record(run))
+                run.note_success()
         return call.result()
 
 
@@ -123,6 +124,7 @@ async def astep(name: str, function: Callable[..., Any], *, transaction: Any = N
                     raise
             if run:
                 await run.drive_async(call.record(run))
+                run.note_success()
         return call.result()
 
 

@@ -168,7 +168,8 @@ class Memory:
             elif isinstance(error, Postpone):
                 job.state, job._attempts, job._is_postponed = "retrying", job._attempts - 1, True
                 # Without a least delay, a job that always postpones itself would keep run from returning.
-                job._due = datetime.now(UTC) + max(timedelta(milliseconds=error.delay_ms), timedelta(seconds=1))
+                least_ms = 0 if job._journal.waiting else 1000
+                job._due = datetime.now(UTC) + timedelta(milliseconds=max(error.delay_ms, least_ms))
             else:
                 self._fail(job, message, error)
                 raise

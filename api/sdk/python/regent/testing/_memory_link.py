@@ -29,7 +29,9 @@ class MemoryLink(Link):
             return json.loads(encode_json(response))  # a copy, so that the function cannot change the journal
 
     async def send_async(self, request: Request) -> Any:
-        await asyncio.sleep(0)  # concurrent calls must overlap, as they do in a worker
+        # Concurrent calls must overlap, as they do in a worker. There a wait also outlasts the replay of other steps.
+        for _ in range(1 + len(self._journal.entries) if request.path.endswith("/await") else 1):
+            await asyncio.sleep(0)
         return self.send(request)
 
     def _answer(self, action: str, request: Any) -> Encoded:

@@ -72,6 +72,8 @@ export class StepRun {
   /** The errors of the steps that have failed in this run, by name, until a wait makes them final. */
   private readonly failures = new Map<string, unknown>();
   private isWaiting = false;
+  /** A step has succeeded after a wait had begun. */
+  private hasStepBesideWait = false;
   private unfinishedSpawns = 0;
   /** The latest call if it is a wait that has failed. A redrive repeats it, unless the function has handled the error. */
   private failedWait?: { key: WaitKey; error: Error };
@@ -86,8 +88,9 @@ export class StepRun {
   /** What must become of the job even if middleware catches the error. */
   get verdict(): { error: unknown } | undefined {
     const { stopped } = this;
-    if (stopped?.source === 'wait') return { error: new Postpone(Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
-    return stopped?.source === 'run' ? stopped : undefined;
+    if (stopped?.source !== 'wait') return stopped?.source === 'run' ? stopped : undefined;
+    // The suspension may have kept the next step from starting, and the wait may need that step. A replay starts it.
+    return { error: new Postpone(this.hasStepBesideWait ? 0 : Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
   }
 
   /** Calls the job's function, and waits for the calls that it has left running. It throws Postpone if the job has to wait. */
@@ -169,6 +172,7 @@ export class StepRun {
       this.hasExecutedStep = true;
       try {
         result = step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(name, await this.callStep(step));
+        this.hasStepBesideWait ||= this.isWaiting || this.isSuspended;
       } catch (error) {
         this.failures.set(name, error);
         if (this.isSuspended) expectRejections(error); // the function may have been left

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RegentError } from '../core/errors.js';
 import type { AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, SpawnResponse } from '../gen/types.gen.js';
 import type { EncodedJob } from '../tasks/job-store.js';
@@ -81,7 +82,8 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return Promise.resolve({ earlier });
   }
 
-  wait(key: WaitKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
+  async wait(key: WaitKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
+    await nextTurn(); // as in a worker, it outlasts the replay of concurrent steps
     if (this.parent.conflates()) throw refuse(400, 'a job of a task with oneRunPer cannot wait, because a newer job would replace it');
     const earlier = this.find(key.kind, key.name, key.number);
     const entry = earlier ?? this.add({ ...key, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
@@ -90,7 +92,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     if (result) Object.assign(entry, result, { endedAt: new Date().toISOString() });
     else this.awaiting = entry;
     if (!result && !earlier) this.parent.restartAttempts();
-    return Promise.resolve({ entry: structuredClone(entry), postponeMs: Math.min(leftMs, MAX_POSTPONE_MS) });
+    return { entry: structuredClone(entry), postponeMs: Math.min(leftMs, MAX_POSTPONE_MS) };
   }
 
   reopen({ kind, name, number }: WaitKey): Promise<unknown> {
