@@ -2,7 +2,7 @@ package interop
 
 // difference accepts the reported lines that match one pattern, for the requests whose labels begin with another.
 type difference struct {
-	row           string // of the table "Differences from Kafka" in docs/reference/kafka.md
+	row           string // of "Differences from Kafka" in docs/reference/kafka.md or in the README of api/internal/kafka
 	request, line string
 }
 

@@ -63,9 +63,13 @@ func testComparison(t *testing.T, r *installation) {
 	for key := range lowest {
 		assert.True(t, compared[[2]int16{key, lowest[key]}] && compared[[2]int16{key, highest[key]}], "%s is compared", kmsg.NameForKey(key))
 	}
-	_, table, _ := strings.Cut(manual(t, "reference/kafka.md"), "## Differences from Kafka")
+	var tables string
+	for _, page := range []string{"reference/kafka.md", "../api/internal/kafka/README.md"} {
+		_, table, _ := strings.Cut(manual(t, page), "## Differences from Kafka")
+		tables += table
+	}
 	for i, d := range accepted {
-		assert.True(t, strings.Contains(table, "\n| "+d.row+" |"), "the manual has the row %q", d.row)
+		assert.True(t, strings.Contains(tables, "\n| "+d.row+" |"), "a table of differences has the row %q", d.row)
 		assert.True(t, used[i], "the difference %v occurs", d)
 	}
 }
