@@ -181,6 +181,10 @@ class Run:
             self.check()
         return self._entries.pop(key, None)
 
+    def has_entry(self, key: Key) -> bool:
+        """Report whether entry would return one without a request."""
+        return key in (self._entries or ())
+
     def _open(self, opening: Future[None]) -> Work[None]:
         try:
             if self._entries is None:

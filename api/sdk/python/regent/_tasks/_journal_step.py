@@ -114,7 +114,9 @@ async def astep(name: str, function: Callable[..., Any], *, transaction: Any = N
     run = find_run()
     async with run.call_async("step", name) if run else _outside_job(name) as key:
         call = _Step(run, key, function, transaction, result_type)
-        if run:  # a wait of the same gather must begin first, or it would make an immediate failure final
+        # A wait of the same gather must begin first, or it would make an immediate failure final. A recorded step does
+        # not yield, or that wait could suspend the run before the replay has reached the next new step.
+        if run and not run.has_entry(key):
             await asyncio.sleep(0)
         if not run or await run.drive_async(call.must_execute(run)):
             try:

@@ -1,5 +1,6 @@
 """Tasks with steps, of both kinds."""
 
+import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 from typing import Any
@@ -58,6 +59,15 @@ async def summarize_async() -> list[Any]:
 def nap() -> str:
     regent.sleep("nap", HOUR)
     return str(regent.wait_for_signal("never", timeout=HOUR))
+
+
+@task
+@options(steps=True)
+async def ask(parts: int) -> list[Any]:
+    async def series() -> int:
+        return sum([await regent.astep(f"part {number}", lambda: 1) for number in range(parts)])
+
+    return list(await asyncio.gather(regent.await_for_signal("answer"), series()))
 
 
 @task
