@@ -5,11 +5,12 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
@@ -25,29 +26,31 @@ func errorOf[T any](_ T, err error) error { return err }
 
 func TestCaptureContinuesASeriesOfStepsBesideAWait(t *testing.T) {
 	t.Parallel()
-	c, jobs := regenttest.Capture(t)
-	var ran []string
-	task := regent.NewTask("ask", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
-		began, waited := make(chan struct{}), make(chan error)
-		begin := sync.OnceFunc(func() { close(began) })
-		go func() {
-			<-began
-			waited <- errorOf(regent.WaitForSignal[any](ctx, "answer", 0))
-		}()
-		for _, name := range []string{"a", "b", "c"} {
-			regent.Step(ctx, name, func(context.Context) (bool, error) {
-				begin()
-				time.Sleep(50 * time.Millisecond) // lets the wait suspend the job
-				ran = append(ran, name)
-				return true, nil
+	synctest.Test(t, func(t *testing.T) { // so that the machine's load cannot delay a replay
+		c, jobs := regenttest.Capture(t)
+		var ran []string
+		task := regent.NewTask("ask", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
+			g, ctx := errgroup.WithContext(ctx)
+			g.Go(func() error {
+				for _, name := range []string{"a", "b", "c"} {
+					_, err := regent.Step(ctx, name, func(context.Context) (bool, error) {
+						time.Sleep(time.Second) // lets the wait suspend the job
+						ran = append(ran, name)
+						return true, nil
+					})
+					if err != nil {
+						return err
+					}
+				}
+				return nil
 			})
-		}
-		begin()
-		return <-waited
+			g.Go(func() error { return errorOf(regent.WaitForSignal[any](ctx, "answer", 0)) })
+			return g.Wait()
+		})
+		must(task.Enqueue(t.Context(), c, 1))
+		jobs.Run(t, task)
+		require.Equal(t, []string{"a", "b", "c"}, ran)
 	})
-	must(task.Enqueue(t.Context(), c, 1))
-	jobs.Run(t, task)
-	require.Equal(t, []string{"a", "b", "c"}, ran)
 }
 
 func TestCaptureReplaysStepsSignalsAndChildren(t *testing.T) {

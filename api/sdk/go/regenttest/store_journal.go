@@ -132,7 +132,12 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	if e.Until != nil {
 		delay = min(delay, time.Until(*e.Until))
 	}
-	return http.StatusOK, map[string]any{"entry": e, "postponeMs": delay.Milliseconds()}
+	response := map[string]any{"entry": e, "postponeMs": delay.Milliseconds()}
+	if e.Kind == "sleep" { // it ends without any step, and a test may have thousands
+		return http.StatusOK, response
+	}
+	// As in a worker, other goroutines must have time to replay their steps and start a new one, which this wait may need.
+	return http.StatusOK, slowResponse(response)
 }
 
 // outcomeOf returns the state and value that a wait has now.

@@ -14,6 +14,9 @@ import (
 // maxValueBytes is the server's limit for an output or a progress.
 const maxValueBytes = 64 << 10
 
+// slowResponse takes about as long as a server's response.
+type slowResponse map[string]any
+
 // RoundTrip answers the requests that the client makes about jobs, and refuses all others.
 func (s *store) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Body != nil {
@@ -24,6 +27,9 @@ func (s *store) RoundTrip(r *http.Request) (*http.Response, error) {
 	response.Header().Set("Content-Type", "application/json")
 	response.WriteHeader(status)
 	err := json.NewEncoder(response).Encode(body)
+	if _, isSlow := body.(slowResponse); isSlow {
+		time.Sleep(time.Millisecond)
+	}
 	return response.Result(), err
 }
 
