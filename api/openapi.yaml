@@ -9447,6 +9447,7 @@ components:
         items:
           description: "For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."
           items: {}
+          maxItems: 1000
           type: array
         jobs:
           description: Leave out generated ids, because the request is safe to repeat without them.

@@ -107,7 +107,7 @@ type SpawnRequest struct {
 	Position int32             `json:"position" minimum:"0" doc:"The number of items that this lease has sent in its earlier chunks."`
 	Last     bool              `json:"last,omitempty" doc:"Whether this chunk ends the spawn. It may be empty."`
 	Jobs     []NewJob          `json:"jobs" nullable:"false" maxItems:"1000" doc:"Leave out generated ids, because the request is safe to repeat without them."`
-	Items    []json.RawMessage `json:"items,omitempty" doc:"For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."`
+	Items    []json.RawMessage `json:"items,omitempty" maxItems:"1000" doc:"For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."`
 }
 
 // SpawnResponse tells a worker whether to continue.
