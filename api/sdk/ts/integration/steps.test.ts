@@ -254,8 +254,9 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     });
     await working(regent, async () => {
       const job = await task.enqueue();
+      await until(job, () => ran.length === 2); // a replay starts the next step, although the wait has not ended
       await waitsFor(job, 'go');
-      assert.deepEqual(await summary(job), ['signal_wait go waiting', 'step slow completed']);
+      assert.deepEqual(await summary(job), ['signal_wait go waiting', 'step slow completed', 'step next completed']);
       await job.sendSignal('go');
       assert.deepEqual(await job.wait(), ['fulfilled', 'fulfilled']);
     });
