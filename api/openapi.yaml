@@ -31111,7 +31111,7 @@ paths:
       x-access-level: read-only
   /api/v1/traces:
     post:
-      description: Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+      description: Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
       operationId: record-trace
       requestBody:
         content:

@@ -38,7 +38,7 @@ func (h *traceHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "record-trace", Method: http.MethodPost, Path: "/api/v1/traces", Tags: []string{"browse"},
 		Summary:     "Record a trace for a message",
-		Description: "Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.",
+		Description: "Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.",
 		RequestBody: jsonBody[wire.TraceRequest](api, "The note.", map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "data": map[string]any{"text": "charged"}, "traceNames": []string{"order 4711"}}),
 		Responses: map[string]*huma.Response{
 			"201": jsonReply[wire.TraceResponse](api, "It is stored.", wire.TraceResponse{Success: true, TraceID: "01890a5d-ac97-7000-8000-1b2c3d4e5f60"}),

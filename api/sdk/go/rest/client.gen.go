@@ -11749,7 +11749,7 @@ type ClientInterface interface {
 
 	// RecordTraceWithBody Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+	// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11758,7 +11758,7 @@ type ClientInterface interface {
 
 	// RecordTrace Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+	// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -15366,7 +15366,7 @@ func (c *Client) GetTimer(ctx context.Context, queue string, timerKey string, re
 
 // RecordTraceWithBody Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 //
 // Takes any type of body and a specified content type.
 //
@@ -15385,7 +15385,7 @@ func (c *Client) RecordTraceWithBody(ctx context.Context, contentType string, bo
 
 // RecordTrace Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -27430,7 +27430,7 @@ type ClientWithResponsesInterface interface {
 
 	// RecordTraceWithBodyWithResponse Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+	// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27439,7 +27439,7 @@ type ClientWithResponsesInterface interface {
 
 	// RecordTraceWithResponse Record a trace for a message
 	//
-	// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+	// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -47567,7 +47567,7 @@ func (c *ClientWithResponses) GetTimerWithResponse(ctx context.Context, queue st
 
 // RecordTraceWithBodyWithResponse Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47582,7 +47582,7 @@ func (c *ClientWithResponses) RecordTraceWithBodyWithResponse(ctx context.Contex
 
 // RecordTraceWithResponse Record a trace for a message
 //
-// Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+// Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -1738,7 +1738,7 @@ export const getTimer = <ThrowOnError extends boolean = false>(options: Options<
 /**
  * Record a trace for a message
  *
- * Traces outlive their message, its partition and its queue. They are deleted only if REGENT_TRACE_RETENTION_DAYS is set.
+ * Traces outlive their message, its partition and its queue. They are kept by default; REGENT_TRACE_RETENTION_DAYS limits their age.
  */
 export const recordTrace = <ThrowOnError extends boolean = false>(options: Options<RecordTraceData, ThrowOnError>): RequestResult<RecordTraceResponses, RecordTraceErrors, ThrowOnError> => (options.client ?? client).post<RecordTraceResponses, RecordTraceErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

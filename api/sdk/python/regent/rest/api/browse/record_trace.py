@@ -108,8 +108,8 @@ def sync_detailed(
 ) -> Response[Error | TraceRefusal | TraceResponse]:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue. They are deleted only if
-    REGENT_TRACE_RETENTION_DAYS is set.
+     Traces outlive their message, its partition and its queue. They are kept by default;
+    REGENT_TRACE_RETENTION_DAYS limits their age.
 
     Args:
         body (TraceRequest):
@@ -140,8 +140,8 @@ def sync(
 ) -> Error | TraceRefusal | TraceResponse | None:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue. They are deleted only if
-    REGENT_TRACE_RETENTION_DAYS is set.
+     Traces outlive their message, its partition and its queue. They are kept by default;
+    REGENT_TRACE_RETENTION_DAYS limits their age.
 
     Args:
         body (TraceRequest):
@@ -167,8 +167,8 @@ async def asyncio_detailed(
 ) -> Response[Error | TraceRefusal | TraceResponse]:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue. They are deleted only if
-    REGENT_TRACE_RETENTION_DAYS is set.
+     Traces outlive their message, its partition and its queue. They are kept by default;
+    REGENT_TRACE_RETENTION_DAYS limits their age.
 
     Args:
         body (TraceRequest):
@@ -197,8 +197,8 @@ async def asyncio(
 ) -> Error | TraceRefusal | TraceResponse | None:
     """Record a trace for a message
 
-     Traces outlive their message, its partition and its queue. They are deleted only if
-    REGENT_TRACE_RETENTION_DAYS is set.
+     Traces outlive their message, its partition and its queue. They are kept by default;
+    REGENT_TRACE_RETENTION_DAYS limits their age.
 
     Args:
         body (TraceRequest):
