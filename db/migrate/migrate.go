@@ -22,7 +22,7 @@ import (
 // Release numbers the set of stored functions in this binary. It rises with
 // every release that changes a function, so that an older binary can tell that
 // the functions in the database are not its own.
-const Release = 8
+const Release = 9
 
 // oldestServer is the oldest release whose servers may start on the schema of this one. It is stored in the database,
 // where they read it. Servers before release 4 do not, and refuse every later schema.
