@@ -2,9 +2,7 @@ package integration
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -49,22 +47,6 @@ var cancelScenarios = []scenario{
 		require.Equal(f, "completed", f.jobs("get", "c", 6))
 		require.ElementsMatch(f, []string{"4", "5", "6"}, f.query(`SELECT value::text FROM queen_streams.state`))
 		require.NotContains(f, f.output.String(), "failed")
-	}},
-	{name: "cancel: an older server is not asked again, and refuses outputs", tier: long, run: func(f *fixture) {
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			unknown := r.URL.Path == "/api/v1/cancellations" || r.URL.Path == "/api/v1/outputs"
-			if unknown {
-				http.NotFound(w, r.Request)
-			}
-			return unknown
-		})
-		f.push("a", "output")
-		f.start(workerConfig{})
-		f.await(3, "output 501 the server does not support outputs")
-		f.await(1, "request /api/v1/cancellations")
-		time.Sleep(5 * time.Second)
-		require.Equal(f, 1, f.count("request", "/api/v1/cancellations"))
-		require.NotContains(f, f.output.String(), "regent:")
 	}},
 	{name: "output: it is stored during a call and with its ack, and needs the lease", run: func(f *fixture) {
 		f.push("a", "output")

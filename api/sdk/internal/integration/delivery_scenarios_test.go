@@ -1,9 +1,7 @@
 package integration
 
 import (
-	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/stretchr/testify/require"
 )
@@ -20,26 +18,6 @@ var deliveryScenarios = []scenario{
 		f.start(workerConfig{})
 		f.await(8, "via ")
 		require.Equal(f, []string{"-", `push é"`, "batcher", "transaction", "stream from SQL", "-", "-", `outbox é"`}, f.lines("via"))
-	}},
-	{name: "nothing is sent to a server or database that would lose its headers or onlyGroup", run: func(f *fixture) {
-		f.pushStreamInput()
-		f.released.Store(true)
-		require.Equal(f, []string{"ok", "501", "501", "501", "501", "501", "501"}, f.runProgram("headers"))
-		require.Equal(f, "501 0", f.runProgram("redrive")[2])
-		require.Zero(f, f.count("request", "/api/v1/(dlq/.*|transaction|timers)|/streams/v1/cycle"))
-		f.query(`DROP FUNCTION queen.push_many_v2`)
-		require.Equal(f, []string{"ok", "error"}, f.runProgram("outboxHeaders"))
-		require.Len(f, f.available(), 2)
-	}},
-	{name: "headers that one older server among newer ones ignores are an error", run: func(f *fixture) {
-		f.pushStreamInput()
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if strings.Contains(r.body, `"via"`) {
-				w.Header().Add("Regent-Warning", `unknown member "headers"`)
-			}
-			return false
-		})
-		require.Equal(f, []string{"ok", "501", "501", "501", "501", "501", "501"}, f.runProgram("headers"))
 	}},
 	{name: "options and controls are set, kept and reset", run: func(f *fixture) {
 		require.Equal(f, []string{

@@ -48,10 +48,6 @@ type fixture struct {
 	output transcript
 	// outage, if not 0, is the status with which the proxy responds instead of the server.
 	outage atomic.Int32
-	// released makes the proxy hide what the released servers do not have.
-	released atomic.Bool
-	// ungoverned makes the proxy hide only that the server returns tokens and isolates crashes.
-	ungoverned atomic.Bool
 	// longLeases makes the proxy ask for leases of an hour, so that no stall ends one. Workers still go by their own lease time.
 	longLeases atomic.Bool
 	// intercept, if set, sees each request first, and reports whether it has responded.

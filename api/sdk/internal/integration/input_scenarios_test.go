@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"io"
 	"net/http"
 	"slices"
 	"strings"
@@ -29,40 +28,13 @@ var inputScenarios = []scenario{
 				f.query(`SELECT concat_ws(' ', payload, partition, length(transaction_id)) FROM queen.pop_v1($1, 100, p_max_partitions => 9)`, queue))
 		}
 	}},
-	{name: "a timer keeps its time exactly, or says that the server is too old", run: func(f *fixture) {
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(http.StatusBadRequest)
-			_, _ = io.WriteString(w, `{"error":"timers_bad_request","detail":"operations[0].deliverAt cannot be set; the members are op"}`)
-			return true
-		})
-		require.Equal(f, []string{"501 501", "error error"}, f.runProgram("timersAt"))
-		f.intercept.Store(nil)
+	{name: "a timer keeps its time exactly", run: func(f *fixture) {
 		require.Equal(f, []string{"ok ok", "error error"}, f.runProgram("timersAt"))
 		require.Equal(f, []string{"timer true", "transaction true", "within true"},
 			f.query(`SELECT timer_key || ' ' || (deliver_at = '2001-02-03 04:05:06.789Z') FROM queen.list_timers_v1('later')`))
 	}},
-	{name: "a timer has a message key, or says that the server or schema is too old", run: func(f *fixture) {
+	{name: "a timer has a message key", run: func(f *fixture) {
 		f.query(`SELECT queen.configure_queue_v1('jobs', '{"ordered": false}')::text`)
-		later := []string{"reference_v1", "enqueue_many_v1", "enqueue_v2"} // by which the clients tell the schema's release
-		for _, name := range later {
-			f.query(`ALTER FUNCTION queen.` + name + ` RENAME TO absent_` + name)
-		}
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if !strings.Contains(r.body, "regent-priority") && !strings.Contains(r.body, "messageKey") {
-				return false
-			}
-			w.Header().Set("Content-Type", "application/json")
-			w.WriteHeader(http.StatusBadRequest)
-			_, _ = io.WriteString(w, `{"error":"a member is unknown or missing"}`)
-			return true
-		})
-		require.Equal(f, []string{"501 501", "400", "501 501"}, f.runProgram("messageKeys"))
-		require.Empty(f, f.query(`SELECT timer_key FROM queen.log_timers`))
-		f.intercept.Store(nil)
-		for _, name := range later {
-			f.query(`ALTER FUNCTION queen.absent_` + name + ` RENAME TO ` + name)
-		}
 		require.Equal(f, []string{"ok ok", "ok", "ok ok"}, f.runProgram("messageKeys"))
 		f.query(`SELECT status FROM queen.fire_schedule_v1('later', 's')`)
 		f.update(`UPDATE queen.log_timers SET fire_at = now()`)

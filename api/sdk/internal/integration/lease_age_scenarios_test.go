@@ -1,9 +1,7 @@
 package integration
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -26,16 +24,19 @@ const (
 // leaseAgeScenarios let a lease expire in each place where a worker can be held up before a call.
 var leaseAgeScenarios = []scenario{
 	{name: "expiry: a worker that was frozen while it waited starts nothing", run: func(f *fixture) {
-		f.freezeAt((*request).isPop, "")
+		f.freezeAt((*request).isPop)
 	}},
-	{name: "expiry: nor does it with an older server, or after a renewal whose response has waited", run: func(f *fixture) {
-		f.freezeAt((*request).isPop, "leasedAfterMs waitedMs")
+	{name: "expiry: nor does it after a renewal whose response has waited", run: func(f *fixture) {
 		f.freezeAt(func(r *request) bool {
-			if r.isPop() {
-				time.Sleep(mostOfLease)
+			if r.isPop() { // the delay of the response makes the worker renew the lease first
+				server := r.server
+				r.server = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+					server.ServeHTTP(w, r)
+					time.Sleep(mostOfLease)
+				})
 			}
 			return r.LeaseIds != nil
-		}, "leasedAfterMs")
+		})
 	}},
 	{name: "expiry: a lease that ends before the server responds starts nothing", run: func(f *fixture) {
 		f.exec(`CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
@@ -58,7 +59,7 @@ var leaseAgeScenarios = []scenario{
 			if strings.Contains(response.Body.String(), "regent-expires-at") {
 				<-delayed.Done()
 			}
-			respond(w, response, "")
+			respond(w, response)
 			return true
 		})
 		f.start(workerConfig{LeaseMs: shortLease, Concurrency: 2})
@@ -125,40 +126,25 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "lease lost")
 		require.Zero(f, f.count("run", "2 .*"))
 	}},
-	{name: "expiry: a long poll needs no renewal before its call, unless the server is older", run: func(f *fixture) {
-		var hidden atomic.Value
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if r.isPop() {
-				respond(w, record(r), hidden.Load().(string))
-			}
-			return r.isPop()
-		})
-		// renewsFirst pushes a job when the worker has waited for long, and reports whether a renewal precedes its call.
-		renewsFirst := func() bool {
-			time.Sleep(keptLease * time.Millisecond)
-			before := len(f.output.String())
-			f.spread(1, "ok")
-			f.awaitDone(f.pushed)
-			f.awaitOutput(`run ` + fmt.Sprint(f.pushed))
-			requests, _, _ := strings.Cut(f.output.String()[before:], "run ")
-			return strings.Contains(requests, "extend")
-		}
-		hidden.Store("leasedAfterMs")
+	{name: "expiry: a long poll needs no renewal before its call", run: func(f *fixture) {
 		f.spread(1, "ok") // Python's first pop is short
 		f.start(workerConfig{LeaseMs: keptLease})
 		f.awaitDone(1)
 		f.await(1, "run 1")
 		f.await(2, "request /api/v1/pop")
-		require.True(f, renewsFirst())
-		hidden.Store("")
-		require.False(f, renewsFirst())
+		time.Sleep(keptLease * time.Millisecond)
+		before := len(f.output.String())
+		f.spread(1, "ok")
+		f.awaitDone(2)
+		f.await(1, "run 2")
+		requests, _, _ := strings.Cut(f.output.String()[before:], "run ")
+		require.NotContains(f, requests, "extend")
 	}},
 }
 
 // freezeAt starts a worker for a new job, and stops its process just before the response to a request arrives. It wakes
-// the worker when the lease has expired and the job is canceled, and checks that the job does not start. The responses
-// to pops lack the hidden members.
-func (f *fixture) freezeAt(matches func(*request) bool, hidden string) {
+// the worker when the lease has expired and the job is canceled, and checks that the job does not start.
+func (f *fixture) freezeAt(matches func(*request) bool) {
 	var freeze sync.Once
 	var frozen atomic.Bool
 	started, lost := make(chan struct{}), strings.Count(f.output.String(), "regent: lease lost")
@@ -173,7 +159,7 @@ func (f *fixture) freezeAt(matches func(*request) bool, hidden string) {
 				frozen.Store(true)
 			})
 		}
-		respond(w, response, hidden)
+		respond(w, response)
 		return true
 	})
 	f.push("a", "ok")
@@ -216,13 +202,9 @@ func record(r *request) *httptest.ResponseRecorder {
 	return response
 }
 
-// respond sends a recorded response without some of its members, whose names are separated by spaces.
-func respond(w http.ResponseWriter, response *httptest.ResponseRecorder, hidden string) {
-	body := response.Body.Bytes()
-	for name := range strings.FieldsSeq(hidden) {
-		body = bytes.Replace(body, []byte(`"`+name+`"`), []byte(`"no`+name+`"`), 1)
-	}
+// respond sends a recorded response.
+func respond(w http.ResponseWriter, response *httptest.ResponseRecorder) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(response.Code)
-	_, _ = w.Write(body) // the worker may have gone
+	_, _ = w.Write(response.Body.Bytes()) // the worker may have gone
 }

@@ -142,54 +142,6 @@ var leaseScenarios = []scenario{
 		f.awaitLeases(0)
 		f.awaitDone(len(f.lines("run")))
 	}},
-	{name: "with an older server, crashes dead-letter no message that was leased ahead", run: func(f *fixture) {
-		f.ungoverned.Store(true)
-		f.configure(`{"maxDeliveries":1}`)
-		resume := f.startAhead(workerConfig{})
-		f.spread(1, "ok")
-		f.spread(1, "crash")
-		crash := f.pushed
-		f.spread(1, "ok")
-		resume()
-		f.requireExit(9)
-		f.expireLeases()
-		f.restartUntilDeadLetter(workerConfig{}, crash, 2) // only the first crash does not show which lease had started
-		f.awaitDone(f.pushed)
-		require.Regexp(f, fmt.Sprint("^", crash, " .*$"), strings.Join(f.deadLetters(), "\n"))
-	}},
-	{name: "with an older server, a redelivery that was leased ahead is extended before it starts", run: func(f *fixture) {
-		f.ungoverned.Store(true)
-		resume := f.startAhead(workerConfig{})
-		var attempts atomic.Int32
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if r.LeaseIds == nil || attempts.Add(1) > 2 {
-				return false
-			}
-			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `{"results":[{"leaseId":%q,"success":false,"locked":true,"expiresAt":null}]}`, r.LeaseIds[0])
-			return true
-		})
-		f.push("a", "ok")
-		f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`)
-		f.expireLeases()
-		resume()
-		run := fmt.Sprint("run ", f.pushed, " 2")
-		f.await(1, run)
-		before, _, _ := strings.Cut(f.output.String(), run)
-		require.Equal(f, 3, strings.Count(before, "extend 1"), "a locked cursor is tried again")
-		require.Empty(f, f.lines("hook"))
-	}},
-	{name: "with an older server, a lease that counts keeps its slot until its ack is answered", run: func(f *fixture) {
-		f.ungoverned.Store(true)
-		resume := f.hold(func(r *request) bool { return strings.HasPrefix(r.acks(), "1=") })
-		f.spread(1, "ok")
-		f.start(workerConfig{})
-		f.awaitLine("acks", "1=upto")
-		f.spread(1, "ok")
-		require.Never(f, func() bool { return len(f.lines("run")) > 1 }, dbtest.Scaled(400*time.Millisecond), 20*time.Millisecond)
-		resume()
-		f.awaitDone(2)
-	}},
 	{name: "finished leases are bounded while acks stall", run: func(f *fixture) {
 		resumePop := f.startAhead(workerConfig{})
 		resumeAcks, before := f.hold(func(r *request) bool { return r.Acknowledgments != nil }), f.pushed
@@ -278,41 +230,6 @@ var leaseScenarios = []scenario{
 		f.await(2, "run ")
 		require.Regexp(f, `deleted 1 unread messages of partition \W+p1`, f.output.String())
 		require.Regexp(f, `deleted 2 unread messages of partition \W+p2`, f.output.String())
-	}},
-	{name: "a released server gets a pop for each slot and every ack by id", run: func(f *fixture) {
-		f.released.Store(true)
-		f.push("a", "ok", "ok", "wait")
-		f.start(workerConfig{Concurrency: 4, LeaseMs: 4 * keptLease}) // a renewal that takes a quarter of this reaches the hook
-		f.await(4, "request /api/v1/pop")
-		f.await(2, "request /api/v1/lease/")
-		f.openGate()
-		f.spread(20, "ok")
-		f.awaitDone(23)
-		require.Len(f, f.acked(), 23)
-		require.Empty(f, f.linesExcept("acks", `( ?\d+=completed)+`))
-		require.Len(f, f.linesExcept("pop", "1"), 1)
-		require.Empty(f, f.lines("hook"))
-
-		f.released.Store(false)
-		f.spread(100, "ok")
-		f.awaitDone(123)
-		require.Positive(f, f.count("pop", `\d+ ahead`), "an upgraded server is noticed")
-	}},
-	{name: "a worker stops leasing ahead when a released server responds", run: func(f *fixture) {
-		resume := f.startAhead(workerConfig{})
-		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
-			f.released.CompareAndSwap(false, r.isPop()) // only the held pop reaches the current server
-			return false
-		})
-		f.push("a", "wait")
-		resume()
-		f.await(f.pushed, "run ")
-		f.push("b", "ok")
-		f.awaitLine("acks", fmt.Sprint(f.pushed, "=unstarted"))
-		pops := len(f.lines("pop"))
-		f.openGate()
-		f.awaitDone(f.pushed)
-		require.Equal(f, "1", f.lines("pop")[pops])
 	}},
 }
 

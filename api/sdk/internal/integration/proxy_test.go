@@ -25,7 +25,8 @@ type request struct {
 	server          http.Handler
 }
 
-// proxy stands between the workers and the server. It adds these lines to the output:
+// proxy stands between the workers and the server. It passes the check of the server's release on, even during an
+// outage. For all other requests, it adds these lines to the output:
 //
 //	request PATH       for each request
 //	pop N [ahead]      for a pop of N leases
@@ -33,6 +34,10 @@ type request struct {
 //	delay MS           for the back-off that a failed ack asks for
 //	extend N           for an extension of N leases
 func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Request) {
+	if r.URL.Path == "/livez" {
+		server.ServeHTTP(w, r)
+		return
+	}
 	status := int(f.outage.Load())
 	body, _ := io.ReadAll(r.Body)
 	r.Body = io.NopCloser(bytes.NewReader(body))
@@ -57,33 +62,10 @@ func (f *fixture) proxy(server http.Handler, w http.ResponseWriter, r *http.Requ
 		panic(http.ErrAbortHandler)
 	case status != 0:
 		http.Error(w, "a proxy's page", status)
-	case f.released.Load() && parsed.LeaseIds != nil:
-		http.NotFound(w, r)
-	case f.released.Load():
-		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"headers"`), []byte(`"unknown"`))))
-		query := r.URL.Query()
-		query.Del("leases")
-		query.Del("leaseAhead")
-		r.URL.RawQuery = query.Encode()
-		fallthrough
-	case f.ungoverned.Load():
-		r.URL.RawQuery = strings.NewReplacer("isolateCrashes", "unknown", "unorderedBatch", "unknownBatch").Replace(r.URL.RawQuery)
-		r.Header.Del("Accept-Encoding")
-		parsed.server.ServeHTTP(withoutWaitedMs{w}, r)
 	default:
 		parsed.server.ServeHTTP(w, r)
 	}
 }
-
-// withoutWaitedMs hides the members by which a worker recognizes a current server.
-type withoutWaitedMs struct{ http.ResponseWriter }
-
-func (w withoutWaitedMs) Write(body []byte) (int, error) {
-	hide := strings.NewReplacer(`"waitedMs"`, `"whatever"`, `"leasedAfterMs"`, `"somethingElse"`)
-	return io.WriteString(w.ResponseWriter, hide.Replace(string(body)))
-}
-
-func (w withoutWaitedMs) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 // waitSince makes the response to a pop say that the server has had it since then. The worker does not count that
 // time toward the age at which it releases a lease that has not started.

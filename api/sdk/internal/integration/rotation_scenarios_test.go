@@ -63,15 +63,6 @@ var rotationScenarios = []scenario{
 		require.Equal(f, "1 3 2", f.handled())
 		require.Greater(f, acked.Load().Sub(opened), 15*time.Millisecond)
 	}},
-	{name: "turns: with an older server, a lease runs to its end and the next is smaller", run: func(f *fixture) {
-		f.ungoverned.Store(true)
-		f.push("a", "slow", "slow", "slow")
-		f.recordBatchSizes()
-		f.start(workerConfig{})
-		f.awaitLine("size", "1")
-		require.Equal(f, "1 2 3", f.handled())
-		require.Zero(f, f.count("acks", ".*unstarted.*"))
-	}},
 	{name: "turns: the wait for a slow server does not shorten a lease", run: func(f *fixture) {
 		f.push("a", "ok", "ok")
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {

@@ -2,9 +2,7 @@ package integration
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
-	"sync/atomic"
 
 	"github.com/stretchr/testify/require"
 
@@ -25,29 +23,6 @@ var serverScenarios = []scenario{
 		r.awaitCall("secret", 1)
 		r.requireCompletedAtFirstAttempt(secret)
 		r.await(1, "jobs are waiting because a server cannot decrypt them")
-	}},
-	{name: "a worker does not run a job that an older server could not decrypt", run: func(f *fixture) {
-		keyed := apitest.NewServerOn(f.T, f.db, apitest.WithKeys(apitest.KeyA, ""))
-		var hasKey atomic.Bool
-		f.onRequest(func(w http.ResponseWriter, r *request) bool {
-			if hasKey.Load() {
-				r.server = keyed.Handler()
-			}
-			r.server.ServeHTTP(withoutRelease{w}, r.Request)
-			return true
-		})
-		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", Keyed: true, RetryLimit: new(0)}}})
-		// On a queue that was never encrypted, the current server delivers an envelope as the older ones do on any.
-		envelope := keyed.Keyring.For(apitest.QueueKey("q").Tenant).Encrypt(apitest.Quote(r.jobsURL + "secret"))
-		secret := f.query(`SELECT reference FROM queen.enqueue_many_v1('q', ARRAY[to_json($1::text), $2::json], '[{"partition": "a"}, {"partition": "a"}]')`,
-			r.jobsURL+"plain", envelope)[1]
-		r.awaitReason(secret, "could not decrypt")
-		r.await(1, "regent: jobs are waiting")
-		require.Equal(f, "plain", r.handled())
-
-		hasKey.Store(true)
-		r.awaitCall("secret", 1)
-		r.requireCompletedAtFirstAttempt(secret)
 	}},
 	{name: "the failure hook runs for a job from before the encryption", run: func(f *fixture) {
 		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": true}')::text`)
@@ -106,13 +81,3 @@ func (r *remote) requireCompletedAtFirstAttempt(reference string) {
 	r.awaitQuery(fmt.Sprintf(`SELECT state FROM queen.get_job_v2('%s') WHERE state = 'completed'`, reference))
 	require.Equal(r, []string{"1"}, r.query(`SELECT attempts::text FROM queen.get_job_v2($1)`, reference))
 }
-
-// withoutRelease makes a response look like that of release 7.
-type withoutRelease struct{ http.ResponseWriter }
-
-func (w withoutRelease) WriteHeader(status int) {
-	w.Header().Del("Regent-Release")
-	w.ResponseWriter.WriteHeader(status)
-}
-
-func (w withoutRelease) Unwrap() http.ResponseWriter { return w.ResponseWriter }

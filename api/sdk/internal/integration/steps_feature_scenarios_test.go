@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"net/http"
 	"os/exec"
 	"strings"
 
@@ -45,15 +44,6 @@ var stepFeatureScenarios = []stepScenario{
 		c.request("POST", "/jobs/"+j.reference()+"/retry", struct{}{}, nil)
 		j.ends("completed")
 		require.Equal(c, `a (b) b`, j.lastRun())
-	}},
-	{"with an old server, a step fails before it runs", func(c *stepCase) {
-		j := c.newJob("flow")
-		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			r.URL.Path = "/api/v1/nothing"
-			server.ServeHTTP(w, r)
-		}), plainStep("a").caught())
-		j.enqueue().fails(`(?i)upgrade`)
-		require.Equal(c, []int{3, 0}, []int{j.runCount(), j.count("(a)")})
 	}},
 	{"a waiting job is postponed, and a retry does not end its wait", func(c *stepCase) {
 		child := c.newJob("flow", waitForSignal("never"))
