@@ -312,14 +312,10 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.equal(lines.filter((line) => line.includes('progress cannot be stored')).length, 1);
   });
 
-  void test('an older server is explained, and its lack of progress fails no job', async () => {
-    const old = client({ fetch: async (request) => (/\/(jobs|progress)$/.test((request as Request).url) ? new Response('', { status: 405 }) : fetch(request)) });
-    const task = old.task(randomUUID(), {}, (_, m) => m.setProgress(1));
-    await assert.rejects(task.enqueue(undefined, { uniqueKey: 'k' }), /need a newer Regent server/);
-    await assert.rejects(task.enqueueMany([undefined]), /need a newer Regent server/);
-    await assert.rejects(task.debounce('k', undefined, { delayMs: 1 }), /debounce needs a newer Regent server/);
-    const jobs = [await task.enqueue(), await task.enqueue(undefined, { id: 'a', delayMs: 0 })];
-    assert.match((await working(old, () => Promise.all(jobs.map((job) => job.wait())))).join('\n'), /^warn .*progress needs a newer Regent server.*$/);
+  void test('refused progress fails no job', async () => {
+    const regent = intercepting('/progress', () => Promise.resolve(new Response('', { status: 403 })));
+    const job = await regent.task(randomUUID(), {}, (_, m) => m.setProgress(1)).enqueue();
+    assert.match((await working(regent, () => job.wait())).join('\n'), /^warn .*progress cannot be stored.*$/);
   });
 
   void test('enqueueMany reads one chunk ahead, and tells what it has stored', async () => {
@@ -368,21 +364,6 @@ await describe('enqueue', { concurrency: 4 }, () => {
     }
     await assert.rejects(task.enqueue(3), /its own server, with Bearer secret/);
   });
-});
-
-await test('an older schema is explained, and still takes a delayed job with an id', async () => {
-  const library = nodePostgres();
-  const task = client().task(randomUUID(), {}, (n: number) => n);
-  await assert.rejects(library.transaction(async ({ handle: within, execute }) => {
-    await execute('ALTER FUNCTION queen.enqueue_v2 RENAME TO missing_v2');
-    await assert.rejects(task.debounce('k', 1, { within, delayMs: 1 }), /too old for debounce/);
-    const twice = async (options: EnqueueOptions) => duplicates([await task.enqueue(1, { ...options, within }), await task.enqueue(2, { ...options, within })]);
-    assert.deepEqual([await twice({ id: 'a' }), await twice({ id: 'b', delayMs: HOUR_MS })], [[false, true], [false, true]]);
-    await execute('ALTER FUNCTION queen.enqueue_many_v1 RENAME TO missing');
-    assert.deepEqual([await twice({ id: 'c' }), await twice({ id: 'd', delayMs: HOUR_MS })], [[false, true], [false, false]]);
-    await task.enqueue(3, { within, uniqueKey: 'k' });
-  }), /too old for unique jobs, expiry and enqueueMany/);
-  await library.close();
 });
 
 await test('200,000 jobs need memory only for their handles', { skip: !process.env.REGENT_TEST_LONG && 'set REGENT_TEST_LONG=1' }, async (t) => {

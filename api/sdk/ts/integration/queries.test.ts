@@ -111,10 +111,3 @@ void test('a payload that cannot be decoded does not end the list', async () => 
   assert.deepEqual(found.map((job) => [job.payload, job.payloadError !== undefined]), [[2, false], [undefined, true], [1, false]]);
   assert.deepEqual([found[1].payloadText, (await found[1].cancel()).state], ['"text"', 'canceled']);
 });
-
-void test('an older server is named', async () => {
-  const refuse = (input: unknown) =>
-    (input as Request).url.endsWith('cancel') ? Response.json({ error: 'unknown field "strict"' }, { status: 400 }) : Response.json({}, { status: 405 });
-  const jobs = new Regent(url, { fetch: (input) => Promise.resolve(refuse(input)) }).jobs({ state: 'pending' });
-  for (const call of [() => jobs.count(), () => jobs.cancel(), () => all(jobs)]) await assert.rejects(call, /upgrade it/);
-});

@@ -31,7 +31,7 @@ function intercepted(answer: (route: string, send: () => Promise<Response>) => P
 }
 
 /** It is never called: each directive fails the build unless its line is an error. */
-export function types(regent: Regent, released: TaskOptions<number>, mock: TaskMessage<number>): unknown[] {
+export function types(regent: Regent, options: TaskOptions<number>, mock: TaskMessage<number>): unknown[] {
   // @ts-expect-error a task without the option has no steps
   regent.task('a', {}, (_: number, message) => message.step('a', () => 1));
   const task = regent.task('b', { steps: true, onFailure: ({ payload }: Failure<number>, { step }) => step('a', () => payload) }, async (n: number, { step, waitForSignal }) => {
@@ -46,8 +46,8 @@ export function types(regent: Regent, released: TaskOptions<number>, mock: TaskM
   const parsed = regent.task('d', { steps: true, schema: z.coerce.date(), orderBy: (date) => date.getTime() }, (date, { sleep }) => sleep('a', date).then(() => date.getTime()));
   // @ts-expect-error there is no such option
   regent.task('e', { steps: true, retries: 1 }, () => {});
-  // Programs of earlier releases still compile.
-  const wrapped = regent.task('c', { ...released, onFailure: (failure, hint?: string) => hint ?? released.onFailure?.(failure) }, (n: number) => n);
+  // A wrapper can pass on options and messages that have no steps.
+  const wrapped = regent.task('c', { ...options, onFailure: (failure, hint?: string) => hint ?? options.onFailure?.(failure) }, (n: number) => n);
   return [output, parsed.enqueue('2030-01-01'), wrapped(1, mock), task(1, mock)];
 }
 
@@ -421,9 +421,9 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 2));
   });
 
-  void test('an error of the journal cannot be swallowed, and an old server fails a step before it runs', async () => {
+  void test('an error of the journal cannot be swallowed, and a step does not run without its journal', async () => {
     const answers: [string, Response, RegExp, string[]][] = [
-      ['open', Response.json({ error: 'not found', code: 'no_such_route', retryable: false }, { status: 404 }), /does not support steps.*upgrade it/, ['a', 'b']],
+      ['open', Response.json({ error: 'unreadable', retryable: false }, { status: 500 }), /unreadable/, ['a', 'b']],
       ['record', Response.json({ error: 'broken', retryable: false }, { status: 500 }), /broken/, ['a', 'a', 'b']],
       ['record', Response.json({ error: 'no lease', code: 'QN409' }, { status: 409 }), /LeaseLost: no lease/, ['a', 'a', 'b']],
     ];

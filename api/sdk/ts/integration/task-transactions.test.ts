@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, test } from 'node:test';
 import pg from 'pg';
-import { Regent, type TaskJob } from 'regent-client';
+import { Regent, type RegentError, type TaskJob, type TransactionHandle } from 'regent-client';
 import { pushed, redirect } from 'regent-client/testing';
 import { libraries } from './libraries.js';
 import { duplicates, settings, states } from './support.js';
@@ -29,18 +29,24 @@ await describe('tasks in transactions', () => {
       assert.deepEqual(await settings(pool, task.name), [false, 2, 5000, 3]);
       assert.deepEqual(await Promise.all(jobs.map(async (job) => (await client().jobStatus(job.reference)).state)), ['scheduled', 'pending']);
       assert.deepEqual((await pushed(client(), task.name)).map((m) => [m.value, m.headers]), [[3, { via: 'middleware', 'regent-priority': 'high' }]]);
+      await library.close();
+    });
 
-      await assert.rejects(library.transaction(async ({ handle: within, execute }) => {
-        const older = client().task(randomUUID(), {}, (n: number) => n);
-        for (const missing of ['enqueue_v2', 'enqueue_many_v1']) {
-          await execute(`ALTER FUNCTION queen.${missing} RENAME TO missing_${missing}`);
-          for (const [delayMs, state] of [[undefined, 'pending'], [HOUR_MS, 'scheduled']] as const) {
-            assert.equal((await regent.within(within).jobStatus((await older.enqueue(4, { within, delayMs })).reference)).state, state);
-          }
-        }
-        await execute('ALTER FUNCTION queen.reference_v1 RENAME TO missing');
-        await older.enqueue(4, { within });
-      }), /too old for tasks; install or upgrade it/);
+    void test(`a missing schema or function is explained in a transaction of ${name}`, async () => {
+      const library = open();
+      const regent = client();
+      const task = regent.task(randomUUID(), {}, (n: number) => n);
+      const after = (change: string, call: (within: TransactionHandle) => Promise<unknown>) =>
+        library.transaction(async ({ handle, execute }) => {
+          await execute(change);
+          await call(handle);
+          throw rollback;
+        });
+      const enqueue = (within: TransactionHandle) => task.enqueue(1, { within });
+      const explained = (error: RegentError) => error.status === 501 && /regent migrate up$/.test(error.message) && error.cause instanceof Error;
+      await assert.rejects(after('ALTER FUNCTION queen.enqueue_v2 RENAME TO missing', enqueue), explained);
+      await assert.rejects(after('ALTER SCHEMA queen RENAME TO missing', enqueue), explained);
+      await assert.rejects(after('ALTER SCHEMA queen RENAME TO missing', (within) => regent.within(within).push('q', { value: 1 })), explained);
       await library.close();
     });
 

@@ -198,7 +198,7 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.deepEqual([...failures.values(), calls], [0, 0, 0, 1]);
   });
 
-  void test('an output is part of the ack, unless that reaches an older server', async () => {
+  void test('an output is part of the ack, unless a proxy refuses that', async () => {
     const paths: string[] = [];
     const regent = client(intercepting(({ url }) => {
       const path = /\/v1\/(ack\/.*|outputs)$/.exec(url)?.[1];
@@ -390,17 +390,17 @@ await describe('tasks', { concurrency: 4 }, () => {
     assert.equal((await first.status()).state, 'scheduled');
   });
 
-  void test('an older server is explained, and a failed definition is repeated', async () => {
-    let old = true;
+  void test('a failed definition is repeated', async () => {
+    let refuses = true;
     const requests: string[] = [];
     const regent = client(intercepting(({ url }) => {
       requests.push(url.slice(url.lastIndexOf('/') + 1));
-      return old ? Response.json({ code: 'no_such_route' }, { status: 404 }) : undefined;
+      return refuses ? Response.json({ error: 'not allowed', code: 'QN403' }, { status: 403 }) : undefined;
     }));
     const task = regent.task(randomUUID(), {}, () => {});
-    await assert.rejects(task.enqueue(), /does not support tasks; upgrade it/);
-    await assert.rejects(regent.work({ noSignals: true, logger }), /does not support tasks; upgrade it/);
-    [old, requests.length] = [false, 0];
+    await assert.rejects(task.enqueue(), /not allowed/);
+    await assert.rejects(regent.work({ noSignals: true, logger }), /not allowed/);
+    [refuses, requests.length] = [false, 0];
     await Promise.all([task.enqueue(), task.enqueue()]);
     await task.enqueue();
     assert.deepEqual(requests, ['definition', 'push', 'push', 'push']);

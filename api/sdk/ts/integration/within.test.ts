@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { after, describe, test } from 'node:test';
 import { inspect } from 'node:util';
 import pg from 'pg';
-import { pushInTransaction, Regent, Transaction, type ConsumeHandler, type Outgoing, type TransactionHandle } from 'regent-client';
+import { Regent, Transaction, type ConsumeHandler, type Outgoing, type TransactionHandle } from 'regent-client';
 import { libraries } from './libraries.js';
 
 const url = process.env.REGENT_URL ?? '';
@@ -241,7 +241,7 @@ await test('unknown handles and invalid arguments are refused, and the transacti
   assert.deepEqual(await stored(queue), ['2']);
 });
 
-await test('push middleware sees the messages of within, and not those of pushInTransaction', async (t) => {
+await test('push middleware sees the messages of within', async (t) => {
   const queue = randomUUID();
   const seen: Outgoing[] = [];
   const tagging = new Regent(url, {
@@ -254,14 +254,13 @@ await test('push middleware sees the messages of within, and not those of pushIn
   const client = await pool.connect();
   t.after(() => client.release());
   await client.query('BEGIN');
-  await pushInTransaction(client, queue, { value: 1, partition: 'p' });
   await tagging.within(client).push(queue, { value: 2, partition: 'p', id: 'a', headers: { own: '1' } });
   await tagging.within(client).schedule(queue, 'k', 3, { delayMs: 0, partition: 'p', id: 'b' });
   await client.query('COMMIT');
   assert.deepEqual(seen, [{ queue, partition: 'p', id: 'a', headers: { own: '1' } }, { queue, partition: 'p', id: 'b', headers: {} }]);
   const headers: unknown[] = [];
-  await consumeUntil(queue, 3, (m) => void headers.push(m.headers));
-  assert.deepEqual(headers, [undefined, { own: '1', tenant: 'acme' }, { tenant: 'acme' }]);
+  await consumeUntil(queue, 2, (m) => void headers.push(m.headers));
+  assert.deepEqual(headers, [{ own: '1', tenant: 'acme' }, { tenant: 'acme' }]);
 });
 
 await test('a handler that fails after committing its ack over HTTP does not hold up its batch', async () => {

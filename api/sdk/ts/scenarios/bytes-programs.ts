@@ -1,8 +1,8 @@
 // The programs of ../../bytes_programs_test.go.
 import assert from 'node:assert/strict';
-import { Batcher, encodeBytes, keyBytes, pushInTransaction, Transaction, valueBytes } from '../src/index.js';
+import { Batcher, encodeBytes, keyBytes, Transaction, valueBytes } from '../src/index.js';
 import { message } from '../src/tasks/unleased-message.js';
-import { say, type Program } from './programs.js';
+import { pushWithin, say, type Program } from './programs.js';
 
 const show = (bytes: Buffer | null) => (bytes ? `x${bytes.toString('hex')}` : 'null');
 
@@ -25,7 +25,7 @@ export const bytesPrograms: Record<string, Program> = {
       await regent.push('push', item);
       await batcher.push(item);
       await regent.commit(new Transaction().push('transaction', item));
-      await pushInTransaction(client, 'database', item);
+      await pushWithin(client, 'database', item);
       await regent.timers('timer').schedule(m.id, item.value, { delayMs: 0, headers: item.headers });
     });
     await batcher.close();

@@ -4,12 +4,11 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher, Regent } from '../src/index.js';
-
-const url = process.env.REGENT_URL ?? '';
+import { exceptLivez, url } from './fixture.js';
 
 await test('a batcher keeps call order when its first request is slow', async () => {
   let requests = 0;
-  const regent = new Regent(url, { fetch: (request) => sleep(requests++ === 0 ? 100 : 0).then(() => fetch(request)) });
+  const regent = new Regent(url, { fetch: exceptLivez((request) => sleep(requests++ === 0 ? 100 : 0).then(() => fetch(request))) });
   const values = Array.from({ length: 5001 }, (_, n) => n);
   const batcher = new Batcher<number>(regent, 'batcher-order');
   await Promise.all(values.map((value) => batcher.push({ value })));

@@ -23,13 +23,18 @@ export const loops: Record<string, Loop> = {
   stream: (client, queue, options, handle) => client.stream(queue, queue).run(options, handle),
 };
 
+/** Returns a fetch that passes the check of the server's release on, and gives all other requests to send. */
+export function exceptLivez(send: typeof fetch): typeof fetch {
+  return (request) => ((request as Request).url.endsWith('/livez') ? fetch(request) : send(request));
+}
+
 /** Returns a fetch that awaits intercept before it passes a response on. */
 export function intercepting(intercept: (path: string, response: Response) => unknown): typeof fetch {
-  return async (request) => {
+  return exceptLivez(async (request) => {
     const response = await fetch(request);
     await intercept(new URL(response.url).pathname, response.clone());
     return response;
-  };
+  });
 }
 
 /** Returns a promise with the function that resolves it. */

@@ -11,14 +11,14 @@ async function until(condition: () => boolean): Promise<void> {
   for (const end = performance.now() + 120_000; !condition(); await sleep(10)) assert.ok(performance.now() < end);
 }
 
-/** Runs a worker with a task for each set of options. The server lacks the routes that match missing. */
+/** Runs a worker with a task for each set of options. A proxy refuses the routes that match missing. */
 async function working(options: TaskOptions<number>[], missing: RegExp | undefined, body: (tools: Tools) => Promise<void>): Promise<void> {
   const paths: string[] = [];
   const warnings: unknown[] = [];
   const regent = new Regent(url, {
     async fetch(request) {
       paths.push(new URL((request as Request).url).pathname);
-      return missing?.test(paths[paths.length - 1]) ? Response.json({ code: 'no_such_route' }, { status: 404 }) : fetch(request);
+      return missing?.test(paths[paths.length - 1]) ? new Response('', { status: 403, statusText: 'Forbidden' }) : fetch(request);
     },
   });
   const tasks = options.map((each) => regent.task(randomUUID(), each, (n: number) => n));
@@ -52,9 +52,9 @@ await test('idle tasks share one request', () =>
     await untilQuiet();
   }));
 
-await test('on an older server the tasks pop, and the worker warns of onFailure', () =>
+await test('if a proxy refuses the shared request and the report, the tasks pop and the worker warns', () =>
   working([{}, { onFailure() {} }], /\/v1\/(wait|workers)/, async ({ count, runJob, warnings }) => {
-    await until(() => count('/v1/wait') > 0 && warnings.includes('its server is too old to run onFailure'));
+    await until(() => count('/v1/wait') > 0 && warnings.includes('it cannot report itself: Forbidden'));
     await runJob();
     assert.equal(count('/v1/wait'), 1);
   }));

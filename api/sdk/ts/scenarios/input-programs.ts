@@ -1,7 +1,7 @@
 // The programs of ../../input_programs_test.go.
 import assert from 'node:assert/strict';
-import { Batcher, pushInTransaction, Regent, Transaction, type Item, type WorkerOptions } from '../src/index.js';
-import { outcome, say, type Program } from './programs.js';
+import { Batcher, Regent, Transaction, type Item, type WorkerOptions } from '../src/index.js';
+import { outcome, pushWithin, say, type Program } from './programs.js';
 
 const BROKEN = 'caf\ud83d';
 
@@ -21,7 +21,7 @@ export const inputPrograms: Record<string, Program> = {
       { value: 1, id: '' }, { value: 2, id: 0, partition: 17 }, { value: 3, id: BROKEN }, { value: 4, partition: BROKEN },
       { value: 5, headers: { a: BROKEN } }, { value: [NaN] },
     ] as Item<unknown>[];
-    for (const item of items) say(await outcome(regent.push('q', item, item)), await outcome(pushInTransaction(client, 'sql', item, item)));
+    for (const item of items) say(await outcome(regent.push('q', item, item)), await outcome(pushWithin(client, 'sql', item, item)));
     await client.end();
     const [kv, timers] = [regent.kv('n'), regent.timers('later')];
     say(await outcome(kv.put(BROKEN, 1)), await outcome(kv.put('k', Infinity)));

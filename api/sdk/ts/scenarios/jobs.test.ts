@@ -12,6 +12,7 @@ await test('references are those of SQL', () => {
 await test('jobs', async () => {
   await assert.rejects(regent.push('jobs', { value: 1, priority: 'high' }), /unordered queue/);
   await regent.queue('jobs').configure({ ordered: false });
+  await assert.rejects(regent.jobStatus(undefined), /reference must be/);
   const [pushed] = await regent.push('jobs', { value: 1, id: 'é', priority: 'high' });
   assert.match((await regent.jobStatus(jobReference('jobs', undefined, 'é'))).partition, /^Default-high-/);
   assert.equal((await regent.retryJob(pushed.reference)).state, 'pending');
@@ -26,19 +27,6 @@ await test('jobs', async () => {
   const controls = await regent.queue('jobs').group('g').setControls(limits);
   assert.deepEqual(controls, { ...controls, ...limits });
   await assert.rejects(regent.queue('jobs').group('g').setControls({ partitionConcurrency: NaN }), /partitionConcurrency/);
-});
-
-await test('an older server', async () => {
-  const older = new Regent(url, {
-    fetch: async (input) => {
-      const request = input as Request;
-      if (!request.url.endsWith('/push')) return Response.json({ error: 'Not Found', code: 'no_such_route' }, { status: 404 });
-      return Response.json({ error: (await request.text()).includes('{}') ? 'queue is required' : 'headers must be an object' }, { status: 400 });
-    },
-  });
-  await assert.rejects(older.jobStatus(jobReference('q', undefined, 'a')), /upgrade/);
-  await assert.rejects(older.jobStatus(undefined), /older server/);
-  await assert.rejects(older.push('q', { value: 1, priority: 'high' }), /support priorities/);
 });
 
 await test('a search applies an object as match', async () => {

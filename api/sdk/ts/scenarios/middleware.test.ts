@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { api, Batcher, check, Regent, Transaction, type HandlerMiddleware, type PushMiddleware } from '../src/index.js';
 import { drain, pushed } from '../src/testing.js';
-import { latch, logger, queueOf, regent, url } from './fixture.js';
+import { exceptLivez, latch, logger, queueOf, regent, url } from './fixture.js';
 
 type Layer = (argument: unknown, next: () => Promise<void>) => Promise<void>;
 
@@ -103,7 +103,7 @@ await test('a push that was not stored fails, whatever its middleware does', asy
 await test('push middleware can repeat a failed request or give up early, and cannot commit twice', async () => {
   const queue = await queueOf([1]);
   let requests = 0;
-  const failsOnce: typeof fetch = (request) => (requests++ === 0 ? Promise.reject(new Error('reset')) : fetch(request));
+  const failsOnce = exceptLivez((request) => (requests++ === 0 ? Promise.reject(new Error('reset')) : fetch(request)));
   await new Regent(url, { pushMiddleware: [retry], fetch: failsOnce, tries: 1 }).push(queue, { value: 2 });
 
   const twice: PushMiddleware = (_, next) => Promise.all([next(), next()]).then(next);

@@ -1,6 +1,7 @@
 // The programs of ../../programs_test.go.
 import { writeSync } from 'node:fs';
-import { Batcher, pushInTransaction, RegentError, Transaction, type GroupControls, type Regent } from '../src/index.js';
+import type { Client } from 'pg';
+import { Batcher, RegentError, Transaction, within, type GroupControls, type Item, type Regent } from '../src/index.js';
 
 /** See remoteTask in remote_tasks_test.go. */
 export interface RemoteConfig {
@@ -19,6 +20,12 @@ export function say(...words: unknown[]): void {
 /** Returns "ok", the status of an error response, or "error". */
 export function outcome(call: Promise<unknown>): Promise<string> {
   return call.then(() => 'ok', (error) => (error instanceof RegentError ? String(error.status) : 'error'));
+}
+
+/** Pushes items in a transaction of their own. */
+export async function pushWithin(client: Client, queue: string, ...items: Item<unknown>[]): Promise<void> {
+  await client.query('BEGIN');
+  await within(client).push(queue, ...items).finally(() => client.query('COMMIT')); // after an error of the database, this rolls back
 }
 
 const value = { do: 'headers' };
@@ -43,8 +50,8 @@ export const programs: Record<string, Program> = {
     const { Client } = await import('pg');
     const client = new Client(dsn);
     await client.connect();
-    say(await outcome(pushInTransaction(client, 'q', { value, headers: {} })));
-    say(await outcome(pushInTransaction(client, 'q', { value }, { value, headers: { via: 'outbox é"' } })));
+    say(await outcome(pushWithin(client, 'q', { value, headers: {} })));
+    say(await outcome(pushWithin(client, 'q', { value }, { value, headers: { via: 'outbox é"' } })));
     await client.end();
   },
 

@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Regent, RolledBack, Transaction } from '../src/index.js';
+import { exceptLivez, regent, url } from './fixture.js';
 
-const url = process.env.REGENT_URL ?? '';
-const regent = new Regent(url);
 const hour = 3_600_000;
 
 async function all<T>(source: AsyncIterable<T>): Promise<T[]> {
@@ -29,7 +28,7 @@ await test('keys', async () => {
 await test('only reads are repeated after a lost response', async () => {
   let requests = 0;
   const lose = (response: Response) => (requests++ < 2 ? Promise.reject(new Error('lost')) : response);
-  const kv = new Regent(url, { fetch: (request) => fetch(request).then(lose) }).kv('lost');
+  const kv = new Regent(url, { fetch: exceptLivez((request) => fetch(request).then(lose)) }).kv('lost');
   await assert.rejects(kv.increment('n'), /lost/);
   assert.equal((await kv.get('n'))?.value, 1);
 });

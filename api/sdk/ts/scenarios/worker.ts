@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
-  DeadLetter, JobCanceled, Postpone, pushInTransaction, Regent, RetryAfter, Transaction,
+  DeadLetter, JobCanceled, Postpone, Regent, RetryAfter, Transaction,
   type BatchHandler, type ConsumeHandler, type ConsumeOptions, type HandlerMiddleware, type Item, type PushMiddleware, type RegentError,
 } from '../src/index.js';
 import { bytesPrograms } from './bytes-programs.js';
@@ -146,7 +146,7 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.connect();
   for (const end of ['ROLLBACK', 'COMMIT']) {
     await client.query('BEGIN');
-    for (const r of [...(await pushInTransaction(client, 'q')), ...(await pushInTransaction(client, 'q', ...items))]) {
+    for (const r of [...(await regent.within(client).push('q')), ...(await regent.within(client).push('q', ...items))]) {
       print('pushed', r.status, r.partition, r.offset, r.messageId.length, r.transactionId.length);
     }
     await client.query(end);

@@ -1,6 +1,6 @@
 import type { Regent } from './client.js';
 import type { Caller } from './core/caller.js';
-import { sending } from './core/headers.js';
+import { throughMiddleware } from './core/headers.js';
 import { checkNumbers } from './core/numbers.js';
 import { hasStatus } from './core/retry.js';
 import type { Item } from './core/types.js';
@@ -37,7 +37,7 @@ export class Batcher<T> {
     let admit!: () => void;
     this.admitted = new Promise<void>((resolve) => (admit = resolve));
     try {
-      await sending(this.caller, [encoded], async () => {
+      await throughMiddleware(this.caller, [encoded], async () => {
         await previous;
         admit();
         await this.collector.push(encoded);

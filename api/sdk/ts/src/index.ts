@@ -14,7 +14,8 @@ export type { RegentOptions } from './core/caller.js';
 export { Regent, type EmbeddedRegent } from './client.js';
 export type { BatchHandler, ConsumeHandler, ConsumeOptions, Handler, WorkerOptions } from './worker/consumer.js';
 export type { Dsn, StartOptions } from './embedding/embed.js';
-export type { DebounceOptions, EnqueueOptions } from './tasks/enqueue.js';
+export type { DebounceOptions } from './tasks/enqueue.js';
+export type { EnqueueOptions } from './tasks/job-store.js';
 export type { TaskScheduleOptions } from './tasks/schedule.js';
 export { EnqueueFailed, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './tasks/enqueue-many.js';
 export { check, DeadLetter, LeaseLost, RegentError, RolledBack } from './core/errors.js';
@@ -24,7 +25,7 @@ export { HandlerTimeout, JobCanceled, Postpone, RetryAfter } from './core/outcom
 export type { OutputOptions } from './operations/output.js';
 export type { Cycle, CycleHandler } from './stream-run.js';
 export type { Group, Queue, RedriveOptions } from './operations/queue.js';
-export { pushInTransaction, type Pushed, type Queryable } from './sql/outbox.js';
+export type { Pushed } from './sql/outbox.js';
 export type { DeleteOptions, Entry, IncrementOptions, KV, PutOptions, WriteResult } from './operations/kv.js';
 export type { Schedules, SetScheduleOptions } from './operations/periodic.js';
 export type { HandleOptions, Worker } from './registry.js';

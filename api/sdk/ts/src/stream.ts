@@ -1,6 +1,6 @@
 import type { Caller } from './core/caller.js';
 import { RolledBack } from './core/errors.js';
-import { sending } from './core/headers.js';
+import { throughMiddleware } from './core/headers.js';
 import { checkNumbers, fromText } from './core/numbers.js';
 import { pop } from './core/pop.js';
 import type { SchemaOptions } from './core/schema.js';
@@ -10,9 +10,6 @@ import type { StreamCycleRequest, StreamPartition } from './gen/types.gen.js';
 import { Cycle, cycleCalls, type CycleHandler } from './stream-run.js';
 import { defaultName, requireFunction, type ConsumeOptions } from './worker/consumer.js';
 import { Worker } from './worker/worker.js';
-
-// Programs can import this name from dist/stream.js.
-export { Cycle };
 
 /** How a stream query is registered. */
 export interface StreamOptions {
@@ -101,7 +98,7 @@ export class Stream<T, S> {
   private async send(cycle: Cycle<T, S>, more: Partial<StreamCycleRequest>, onConflict?: () => Promise<void>): Promise<void> {
     const body = { ...cycle.body, query_id: await this.queryId(), consumer_group: this.group, ...more };
     const pushes = (body.push_items = body.push_items.map((item) => ({ ...item })));
-    await sending(this.caller, pushes, async () => {
+    await throughMiddleware(this.caller, pushes, async () => {
       const result = await this.caller.write((client) => commitStreamCycle({ client, body }));
       if (result.success) return cycle.committed(result.state_updated_at);
       if (result.state_changed) await onConflict?.();

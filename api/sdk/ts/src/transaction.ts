@@ -1,6 +1,6 @@
 import type { Caller } from './core/caller.js';
 import { RolledBack } from './core/errors.js';
-import { sending } from './core/headers.js';
+import { throughMiddleware } from './core/headers.js';
 import { pushItems } from './core/items.js';
 import { checkNumbers } from './core/numbers.js';
 import type { Item, Message } from './core/types.js';
@@ -76,7 +76,7 @@ export function commit(caller: Caller, { body }: Transaction): Promise<Transacti
   const messages = body.operations.flatMap((op) => acknowledged.get(op) ?? []);
   messages.forEach(requireOwnAckAllowed);
   const pushes = operations.flatMap((op) => (op.type === 'push' ? (op.items ?? [op]) : []));
-  return sending(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
+  return throughMiddleware(caller, [...pushes, ...timers.filter((timer) => timer.op !== 'cancel')], async () => {
     for (const message of messages) {
       await flushProgress(message);
       await requestReservation(caller, message);

@@ -3,7 +3,7 @@ import type { Client } from '../gen/client/index.js';
 import type { JobStore } from '../tasks/job-store.js';
 import { check, RegentError } from './errors.js';
 import type { MiddlewareOptions } from './middleware.js';
-import { Capabilities, rejectIgnoredHeaders } from './older-releases.js';
+import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
 import { warnOnce } from './warnings.js';
@@ -20,10 +20,15 @@ export interface RegentOptions extends MiddlewareOptions {
 
 type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>;
 
+/** What a client has found out about its server. A test that gives it another server replaces the object. */
+export class Checks {
+  readonly release = new ReleaseCheck();
+  /** No proxy decodes the slashes in paths. */
+  slashes = false;
+}
+
 /** Makes requests with a client's limits on attempts and on the time of each. */
 export class Caller {
-  /** What the client has found out about its server. A test that gives it another server replaces the object. */
-  readonly checks = new Capabilities();
   /** An embedded server sets this, which precedes the statements in the application's transaction. */
   ensureSchema?: (exists: () => Promise<boolean>) => Promise<void>;
   /** While a test captures the client's jobs, this returns the store of a task. */
@@ -37,11 +42,12 @@ export class Caller {
     readonly middleware: MiddlewareOptions = {},
     /** Interrupts every attempt. */
     private readonly signal?: AbortSignal,
+    readonly checks = new Checks(),
   ) {}
 
   /** Returns a caller for a loop that does its own retries, and that ends with the signal. */
   singleAttempts(signal: AbortSignal): Caller {
-    return new Caller(this.client, 1, this.timeoutMs, this.middleware, signal);
+    return new Caller(this.client, 1, this.timeoutMs, this.middleware, signal, this.checks);
   }
 
   /** Makes a request that is safe to repeat, and returns the body of its response. The server may wait for waitMs. */
@@ -58,25 +64,28 @@ export class Caller {
   /** Makes one attempt. */
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
-    rejectIgnoredHeaders(result.response);
     const warning = result.response?.headers.get('Regent-Warning');
     if (warning?.includes('belongs to a task')) warnOnce(warning);
     return check(result) as D;
   }
 
-  /** Throws if a proxy would change the meaning of a path with these names. */
-  async guardSlashes(path: Record<string, unknown> | undefined, signal: AbortSignal): Promise<void> {
-    if (this.checks.slashes || !dependsOnSlashes(path)) return;
-    await rejectDecodingProxy(this.client, signal);
-    this.checks.slashes = true;
+  /** Calls send, unless the server is too old or a proxy would change the meaning of a path with these names. */
+  async guarded<R extends { response?: Response }>(path: Record<string, unknown> | undefined, signal: AbortSignal, send: () => Promise<R>): Promise<R> {
+    const { checks, client } = this;
+    await checks.release.require(client, signal);
+    if (!checks.slashes && dependsOnSlashes(path)) {
+      await rejectDecodingProxy(client, signal);
+      checks.slashes = true;
+    }
+    const result = await send();
+    checks.release.note(result.response);
+    return result;
   }
 
   /** Returns the client for one attempt, whose requests end with the signal. */
   private limited(signal: AbortSignal): Client {
-    const limit = (method: 'get' | 'post' | 'put' | 'delete') => async (options: Parameters<Client['get']>[0]) => {
-      await this.guardSlashes(options.path, signal);
-      return this.client[method]({ ...options, signal });
-    };
+    const limit = (method: 'get' | 'post' | 'put' | 'delete') => (options: Parameters<Client['get']>[0]) =>
+      this.guarded<{ response?: Response }>(options.path, signal, () => this.client[method]({ ...options, signal }));
     return { ...this.client, get: limit('get'), post: limit('post'), put: limit('put'), delete: limit('delete') } as Client;
   }
 

@@ -1,5 +1,8 @@
 import { inspect, types } from 'node:util';
 
+/** The code of the error for a server or schema that is too old for this client. */
+export const UNSUPPORTED = 'unsupported';
+
 /** An error response from the server. */
 export class RegentError extends Error {
   constructor(
@@ -52,7 +55,7 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
   const failure = new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
-  // Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
+  // A mock lacks the header, and a proxy may remove it. Too large a request must shrink, whoever says so.
   const isRegents = response.headers.has('Regent-Release') || body.retryable !== undefined || String(body.code).startsWith('QN');
   if (!isRegents && response.status < 500 && ![408, 413, 429].includes(response.status)) proxyRefusals.add(failure);
   throw failure;

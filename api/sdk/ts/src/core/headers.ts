@@ -1,11 +1,7 @@
 import type { Caller } from './caller.js';
 import { chainPush } from './chain.js';
 import { toText } from './encoding.js';
-import { explainRefusedTime, rejectIgnoredHeaders, requireRecentHeaders, requireSupport } from './older-releases.js';
 import type { MessageHeaders, Priority } from './types.js';
-
-// Programs can import these names from dist/headers.js.
-export { rejectIgnoredHeaders, requireSupport, type MessageHeaders };
 
 /** Returns a copy that the caller cannot change, or undefined if there are no headers. */
 export function copyHeaders(headers?: MessageHeaders | null): MessageHeaders | undefined {
@@ -44,15 +40,6 @@ export interface Unsent {
   transactionId?: string | null;
   txn?: string | null;
   headers?: MessageHeaders;
-}
-
-/** Calls send inside the push middleware, unless the server would lose the headers of the messages. */
-export function sending<R>(caller: Caller, messages: Unsent[], send: () => Promise<R>): Promise<R> {
-  return throughMiddleware(caller, messages, async () => {
-    if (!caller.checks.headers && messages.some((m) => m.headers)) await requireSupport(caller, 'headers');
-    if (!caller.checks.priorities && messages.some((m) => m.headers)) await requireRecentHeaders(caller, messages);
-    return send().catch(explainRefusedTime);
-  });
 }
 
 /** Calls send inside the push middleware, after storing in the messages the headers that it has given them. */

@@ -37,7 +37,14 @@ export class JobCanceled extends Error {
   }
 }
 
+const MAX_INTEGER = 2 ** 31 - 1;
+
 /** Returns a delay within the range of retryAfterMs, which ends at 24 days. */
 export function delayMs(request: { delayMs: number }): number {
-  return Math.ceil(Math.min(Math.max(request.delayMs || 0, 0), 2 ** 31 - 1));
+  return Math.ceil(Math.min(Math.max(request.delayMs || 0, 0), MAX_INTEGER));
+}
+
+/** Returns the member of an ack for a delay of any length. */
+export function delayMember(request: { delayMs: number }): { retryAfterMs: number } | { retryAfterSeconds: number } {
+  return request.delayMs > MAX_INTEGER ? { retryAfterSeconds: Math.min(Math.ceil(request.delayMs / 1000), MAX_INTEGER) } : { retryAfterMs: delayMs(request) };
 }

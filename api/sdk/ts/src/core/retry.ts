@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { RegentError } from './errors.js';
+import { RegentError, UNSUPPORTED } from './errors.js';
 
 /** How long a worker waits for a response, in addition to a pop's wait. */
 export const RESPONSE_TIMEOUT_MS = 60_000;
@@ -18,9 +18,9 @@ export function transient(error: unknown): boolean {
   return !(error instanceof RegentError) || error.retryable || [408, 502, 504].includes(error.status);
 }
 
-/** Reports whether the request itself is wrong, so that waiting cannot help. */
+/** Reports whether the request itself is wrong or the server is too old, so that waiting cannot help. */
 export function rejected(error: unknown): boolean {
-  return error instanceof RegentError && !transient(error) && error.status < 500;
+  return error instanceof RegentError && !transient(error) && (error.status < 500 || error.code === UNSUPPORTED);
 }
 
 /** Reports whether an error is a response with one of the statuses. */

@@ -12,7 +12,7 @@ export function dependsOnSlashes(path: Record<string, unknown> = {}): boolean {
   return Object.entries(path).some(([name, value]) => (name === 'timerKey' ? NORMALIZED : /\//).test(String(value)));
 }
 
-/** Throws if a proxy decodes slashes. It returns if the server cannot tell, as in release 1. */
+/** Throws if a proxy decodes slashes. It returns if the request is refused, as it is for a key that may not read. */
 export async function rejectDecodingProxy(client: Client, signal: AbortSignal): Promise<void> {
   let probe: object | undefined;
   try {

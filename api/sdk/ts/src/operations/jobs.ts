@@ -1,6 +1,5 @@
 import type { Caller } from '../core/caller.js';
 import { toText } from '../core/encoding.js';
-import { explainMissingRoute, requireReference } from '../core/older-releases.js';
 import { cancelJob, getJob, retryJob } from '../gen/sdk.gen.js';
 import type { Job } from '../gen/types.gen.js';
 
@@ -30,6 +29,12 @@ export function reference(queue: string, partition: string | undefined, id: stri
   return Buffer.from([queue, partition ?? 'Default', id, position].join('\x1f')).toString('base64url');
 }
 
+/** Returns a reference, which the result of a push has unless it has failed. */
+function requireReference(text: string | undefined): string {
+  if (typeof text !== 'string' || text === '') throw new TypeError('reference must be the text that a push has returned');
+  return text;
+}
+
 /** Returns the queue that a reference names. */
 export function queueOf(text: string): string {
   return Buffer.from(requireReference(text), 'base64url').toString().split('\x1f')[0];
@@ -38,13 +43,9 @@ export function queueOf(text: string): string {
 /** Calls one of the routes that return a job. All are safe to repeat. */
 export async function callJob(caller: Caller, action: 'status' | 'explain' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
   const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };
-  try {
-    if (action === 'cancel') return await caller.read((client) => cancelJob({ client, ...request }));
-    if (action === 'retry') return await caller.read((client) => retryJob({ client, ...request }));
-    return await caller.read((client) => getJob({ client, ...request, query: { ...request.query, explain: action === 'explain' || undefined } }));
-  } catch (error) {
-    return explainMissingRoute(error, 'the status, cancellation and retry of jobs');
-  }
+  if (action === 'cancel') return caller.read((client) => cancelJob({ client, ...request }));
+  if (action === 'retry') return caller.read((client) => retryJob({ client, ...request }));
+  return caller.read((client) => getJob({ client, ...request, query: { ...request.query, explain: action === 'explain' || undefined } }));
 }
 
 /** Returns the query that calls a function for a job. The output is text, so that none differs from the JSON null. */

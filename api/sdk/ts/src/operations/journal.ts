@@ -1,7 +1,6 @@
 // What any program can do with the journal of a job: read it, and send a signal.
 import { inspect } from 'node:util';
 import type { Caller } from '../core/caller.js';
-import { explainMissingSteps } from '../core/older-releases.js';
 import { getJournal, signalJob } from '../gen/sdk.gen.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 
@@ -19,7 +18,7 @@ export async function readJournal(caller: Caller, reference: string): Promise<Jo
   const entries: JournalEntry[] = [];
   let after: string | undefined;
   do {
-    const page = await caller.read((client) => getJournal({ client, path: { reference }, query: { after } })).catch(explainMissingSteps);
+    const page = await caller.read((client) => getJournal({ client, path: { reference }, query: { after } }));
     entries.push(...page.entries);
     after = page.next;
   } while (after);
@@ -29,5 +28,5 @@ export async function readJournal(caller: Caller, reference: string): Promise<Jo
 /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
 export async function sendSignal(caller: Caller, reference: string, name: string, text: string): Promise<boolean> {
   const body = { name, value: JSON.parse(text) as unknown };
-  return (await caller.read((client) => signalJob({ client, path: { reference }, body })).catch(explainMissingSteps)).duplicate;
+  return (await caller.read((client) => signalJob({ client, path: { reference }, body }))).duplicate;
 }

@@ -1,7 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { checked } from '../core/encoding.js';
 import { checkNumbers } from '../core/numbers.js';
-import { explainMissingOutputs } from '../core/older-releases.js';
 import { rejected } from '../core/retry.js';
 import type { Message } from '../core/types.js';
 import { reserveOutput, setOutput } from '../gen/sdk.gen.js';
@@ -54,5 +53,5 @@ export function outputRequest(message: Message<unknown>, value: unknown, { ttlMs
 }
 
 export async function sendOutput(caller: Caller, body: OutputRequest): Promise<void> {
-  await caller.read((client) => setOutput({ client, body })).catch(explainMissingOutputs);
+  await caller.read((client) => setOutput({ client, body }));
 }

@@ -3,7 +3,6 @@ import { checked, requiredText, toText } from '../core/encoding.js';
 import { RegentError } from '../core/errors.js';
 import { withPriority } from '../core/headers.js';
 import { checkNumbers } from '../core/numbers.js';
-import { requireRecentHeaders } from '../core/older-releases.js';
 import type { Priority } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from '../gen/sdk.gen.js';
@@ -30,7 +29,6 @@ export class Schedules<T> {
   async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
     const body = scheduleRequest(cron, value, options);
     const path = this.path(requiredText('name', name));
-    await requireRecentHeaders(this.caller, [body]);
     const schedule = await this.caller.read((client) => setSchedule({ client, path, body }));
     schedule.warnings?.forEach(warnOnce);
     return schedule;

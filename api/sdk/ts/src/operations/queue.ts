@@ -2,7 +2,6 @@ import type { Caller } from '../core/caller.js';
 import {
   configureQueue, deadLetterMessage, getGroupControls, pauseQueue, redriveDeadLetters, resumeQueue, setGroupControls, summarizeDeadLetters,
 } from '../gen/sdk.gen.js';
-import { requireSupport } from '../core/older-releases.js';
 import { checkNumbers } from '../core/numbers.js';
 import type { ConfigureOptions, ConfigureResponse, GroupControls, GroupControlsRequest, QueuePause, RedriveResponse } from '../gen/types.gen.js';
 
@@ -56,7 +55,6 @@ export class Queue {
   /** Pushes again the selected dead letters that exist now, and returns the totals. */
   async redrive({ group, partition, id, error, onlyGroup }: RedriveOptions = {}): Promise<RedriveResponse> {
     const { caller, queue } = this;
-    if (onlyGroup) await requireSupport(caller, 'onlyGroup');
     // The database's time is the upper bound, so that a message that fails again is not redriven again.
     const { at } = await caller.read((client) => summarizeDeadLetters({ client, query: { queue } }));
     const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, onlyGroup: onlyGroup || undefined };

@@ -1,6 +1,6 @@
 // Concurrent pushes of single messages share requests. The Go client's operation_shared_push.go has the rules.
-import type { Caller } from '../core/caller.js';
-import { sending } from '../core/headers.js';
+import type { Caller, Checks } from '../core/caller.js';
+import { throughMiddleware } from '../core/headers.js';
 import { transient } from '../core/retry.js';
 import type { Item } from '../core/types.js';
 import type { PushResult, QueueDefinition } from '../gen/types.gen.js';
@@ -16,14 +16,14 @@ const MAX_SHARED_LENGTH = 64 << 10;
 export const plainFetches = new WeakSet<typeof fetch>([globalThis.fetch].filter(Boolean));
 
 /** The destinations with requests in flight. The key stands for a client's server, which a test can replace. */
-const active = new WeakMap<Caller['checks'], Map<string, Collector<PushResult | undefined>>>();
+const active = new WeakMap<Checks, Map<string, Collector<PushResult | undefined>>>();
 
 /** Pushes an application's messages through the middleware. definition is that of a task whose queue may not exist yet. */
 export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string, definition?: QueueDefinition): Promise<PushResult[]> {
   const encoded = encodeItems(queue, items, generateId);
   if (definition) encoded[0].definition = definition;
   const mayShare = items.length === 1 && (items[0].id ?? '') === '' && encoded[0].key === undefined;
-  return sending(caller, encoded, () => {
+  return throughMiddleware(caller, encoded, () => {
     if (!mayShare || itemLength(encoded[0]) > MAX_SHARED_LENGTH || mayUseContext(caller)) return pushEncoded(caller, encoded);
     let attempts = 0;
     return caller.retry(() => (attempts++ === 0 ? pushShared(caller, encoded[0]) : pushOnce(caller, encoded)));

@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util';
 import type { Caller } from '../core/caller.js';
 import { encodeValue, toText } from '../core/encoding.js';
-import { sending, withMessageKey } from '../core/headers.js';
+import { throughMiddleware, withMessageKey } from '../core/headers.js';
 import { members } from '../core/items.js';
 import { checkNumbers } from '../core/numbers.js';
 import type { MessageHeaders, Priority } from '../core/types.js';
@@ -69,7 +69,7 @@ export class Timers<T> {
   /** Pushes value after a delay or at a time. Replaces a pending timer with this key. */
   async schedule(key: string, value: T, options: TimerOptions): Promise<TimerResult> {
     const operation = scheduleOperation(this.queue, key, value, options);
-    return sending(this.caller, [operation], () => this.apply(operation));
+    return throughMiddleware(this.caller, [operation], () => this.apply(operation));
   }
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */

@@ -1,9 +1,8 @@
 import type { Caller } from '../core/caller.js';
 import { encodeValue, requiredText } from '../core/encoding.js';
-import { throughMiddleware, withMessageKey, type Unsent } from '../core/headers.js';
+import { throughMiddleware, withMessageKey } from '../core/headers.js';
 import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
-import { Capabilities, CURRENT_RELEASE, olderEnqueueCall, requireRecentSchema, requireSignals, schemaRelease, versionedCall } from '../core/older-releases.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
@@ -11,6 +10,7 @@ import { outputRequest, reservesOutput, type OutputOptions } from '../operations
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
 import { CAPTURED_LEASE, flushProgress, noteOwnAck, requireOwnAckAllowed } from '../worker/own-ack.js';
 import { adapt, type Adapter, type TransactionHandle } from './adapters.js';
+import { explainMissingSchema } from './missing-schema.js';
 import { pushOneCall, pushStatement, toRows, withReferences, type Pushed, type Statement } from './outbox.js';
 
 /** The result of DatabaseTransaction.schedule. */
@@ -27,12 +27,12 @@ export interface Scheduled {
 
 /** Is Regent.within for a process that needs no client, because it only sends messages in its own transactions. */
 export function within(handle: TransactionHandle, { pushMiddleware }: Pick<MiddlewareOptions, 'pushMiddleware'> = {}): DatabaseTransaction {
-  return new DatabaseTransaction({ middleware: { pushMiddleware }, checks: new Capabilities() }, handle);
+  return new DatabaseTransaction({ middleware: { pushMiddleware } }, handle);
 }
 
 /**
  * Sends messages in the application's transaction on Regent's database; see Regent.within. Its operations commit or
- * roll back with that transaction. Errors are the library's and are not retried.
+ * roll back with that transaction. Errors are the library's, except that for a missing schema, and are not retried.
  */
 export class DatabaseTransaction {
   private readonly adapter: Adapter;
@@ -40,7 +40,7 @@ export class DatabaseTransaction {
   private xid?: string;
 
   constructor(
-    private readonly caller: Pick<Caller, 'middleware' | 'checks' | 'ensureSchema'>,
+    private readonly caller: Pick<Caller, 'middleware' | 'ensureSchema'>,
     handle: TransactionHandle,
     /** The definition of the task for enqueueMany. */
     private readonly definition?: QueueDefinition,
@@ -53,7 +53,7 @@ export class DatabaseTransaction {
     const name = requiredText('queue', queue);
     const rows = toRows(name, items);
     const send = () => (rows.length === 1 ? this.pushOne(pushOneCall(rows[0])) : this.run<Pushed>(pushStatement(name, rows)));
-    return withReferences(name, await this.sending(rows, send));
+    return withReferences(name, await throughMiddleware(this.caller, rows, send));
   }
 
   private async pushOne({ call, values }: ReturnType<typeof pushOneCall>): Promise<Pushed[]> {
@@ -71,28 +71,16 @@ export class DatabaseTransaction {
       queue: requiredText('queue', queue), key: requiredText('key', key), payload: encodeValue(value), delay: options.delayMs,
       at, partition, txn: id, headers: withMessageKey(headers, options.messageKey),
     };
-    const [scheduled] = await this.sending([timer], () => {
-      const due = `coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond')`;
-      const common = `i.queue, i.payload::json, ${due}, i.key, coalesce(i.partition, 'Default'), i.txn`;
-      const call = versionedCall('schedule', common, timer.headers && 'i.headers');
-      return this.run<Scheduled>({
-        text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
-            to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
-          FROM json_to_record($1::text::json)
-              AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb),
-            queen.${call} AS t`,
-        argument: JSON.stringify(timer),
-      });
-    });
+    const [scheduled] = await throughMiddleware(this.caller, [timer], () => this.run<Scheduled>({
+      text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
+          to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
+        FROM json_to_record($1::text::json)
+            AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, txn text, headers jsonb),
+          queen.schedule_v2(i.queue, i.payload::json, coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond'),
+            i.key, coalesce(i.partition, 'Default'), i.txn, i.headers) AS t`,
+      argument: JSON.stringify(timer),
+    }));
     return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
-  }
-
-  /** Calls send inside the push middleware, unless the schema would ignore a header. */
-  private sending<R>(messages: Unsent[], send: () => Promise<R>): Promise<R> {
-    return throughMiddleware(this.caller, messages, async () => {
-      await requireRecentSchema(this.caller.checks, this, messages);
-      return send();
-    });
   }
 
   /**
@@ -100,23 +88,18 @@ export class DatabaseTransaction {
    * @internal
    */
   async enqueueMany(queue: string, payloads: string[], options: object[]): Promise<{ reference: string; duplicate: boolean }[]> {
-    const { caller: { checks }, definition } = this;
-    const release = await schemaRelease(checks, this);
-    try {
-      if (release === CURRENT_RELEASE && payloads.length === 1) {
-        return await this.guarded(`SELECT json_build_array(j)::text AS result
-          FROM queen.enqueue_v2($1::text, $2::text::json, nullif($3::text, '{}')::jsonb, $4::text::jsonb) AS j`,
-        [queue, payloads[0], JSON.stringify(options[0]), JSON.stringify(definition)]);
-      }
-      const call = release === CURRENT_RELEASE ? 'queen.enqueue_many_v2(i.queue, i.payloads::json[], i.options, i.definition)' : olderEnqueueCall(release, options);
-      return await this.run({
-        text: `SELECT j.* FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb), LATERAL ${call} AS j ORDER BY j.item`,
-        argument: JSON.stringify({ queue, payloads, options, definition }),
-      });
-    } catch (error) {
-      checks.currentSchema = false; // the database may have been restored, or be another one
-      throw error;
+    const { definition } = this;
+    if (payloads.length === 1) {
+      return this.guarded(`SELECT json_build_array(j)::text AS result
+        FROM queen.enqueue_v2($1::text, $2::text::json, nullif($3::text, '{}')::jsonb, $4::text::jsonb) AS j`,
+      [queue, payloads[0], JSON.stringify(options[0]), JSON.stringify(definition)]);
     }
+    return this.run({
+      text: `SELECT j.* FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
+          queen.enqueue_many_v2(i.queue, i.payloads::json[], i.options, i.definition) AS j
+        ORDER BY j.item`,
+      argument: JSON.stringify({ queue, payloads, options, definition }),
+    });
   }
 
   /**
@@ -137,22 +120,12 @@ export class DatabaseTransaction {
    * @internal
    */
   async signalJob(reference: string, name: string, value: string): Promise<boolean> {
-    await requireSignals(this);
     const [{ duplicate }] = await this.run<{ duplicate: boolean }>({
       text: `SELECT queen.signal_job_v1(i.reference, i.name, i.value::json) AS duplicate
         FROM json_to_record($1::text::json) AS i (reference text, name text, value text)`,
       argument: JSON.stringify({ reference, name, value }),
     });
     return duplicate;
-  }
-
-  /**
-   * Reports whether the schema has a function.
-   * @internal
-   */
-  async hasFunction(name: string): Promise<boolean> {
-    await this.ensureSchema();
-    return (await this.value(`SELECT (to_regproc('queen.${name}') IS NOT NULL)::text AS result`)) === 'true';
   }
 
   /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. It has no progress or expiry. */
@@ -224,7 +197,8 @@ export class DatabaseTransaction {
   private async guarded<R>(select: string, values: string[]): Promise<R> {
     await this.ensureSchema();
     if (this.xid === undefined || this.adapter.reusable) this.xid = await this.value('SELECT pg_current_xact_id()::text AS result');
-    const result = await this.value(`${select} WHERE pg_current_xact_id()::text = $${values.length + 1}::text`, ...values, this.xid ?? '');
+    const result = await this.value(`${select} WHERE pg_current_xact_id()::text = $${values.length + 1}::text`, ...values, this.xid ?? '')
+      .catch(explainMissingSchema);
     if (result === undefined) throw new Error(`the transaction has ended or has not begun: pass ${this.adapter.expected}, and await each call before it ends`);
     return JSON.parse(result) as R;
   }

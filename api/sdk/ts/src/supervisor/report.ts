@@ -1,14 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, utimesSync } from 'node:fs';
 import type { Caller } from '../core/caller.js';
-import { check, RegentError } from '../core/errors.js';
-import { warningsOfRefusedReport } from '../core/older-releases.js';
+import { check, messageOf } from '../core/errors.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
 import type { WorkerReport } from '../gen/types.gen.js';
 import { defaultName } from '../worker/consumer.js';
 import type { Share } from '../worker/slots.js';
-import { HOOK_SUFFIX } from '../worker/task-failure.js';
 
 /** How often a worker with tasks reports itself. The server lists it for four times as long. */
 const REPORT_INTERVAL_MS = 15_000;
@@ -37,10 +35,8 @@ export async function report(caller: Caller, describe: () => Omit<WorkerReport, 
       return response?.warnings;
     };
     // The removal could overtake an interrupted report, which would then list the worker again.
-    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended, lingerMs: REMOVAL_MS }, send).catch((error: unknown) => {
-      if (!(error instanceof RegentError && rejected(error))) return undefined;
-      return warningsOfRefusedReport(error, describe().tasks.some(({ queue }) => queue.endsWith(HOOK_SUFFIX)));
-    });
+    const warnings = await bounded({ timeoutMs: REPORT_INTERVAL_MS, signal: ended, lingerMs: REMOVAL_MS }, send)
+      .catch((error: unknown) => (rejected(error) ? [`it cannot report itself: ${messageOf(error)}`] : undefined));
     for (const warning of warnings ?? []) if (!logged.includes(warning)) warn('worker has a warning', warning);
     logged = warnings ?? logged;
   } while (await awaitReport(() => Object.keys(priorities).length > 0 || reasons() !== reported, ended));

@@ -169,11 +169,8 @@ export class Supervisor {
     const { caller, stopping } = this;
     for (let attempt = 1, outage = new ProxyOutage(); !stopping.signal.aborted; attempt++) {
       try {
-        const response = await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, async (signal) => {
-          await caller.guardSlashes(path, signal);
-          return setSchedule({ client: caller.client, path, body, signal });
-        });
-        const schedule = check(response);
+        const send = (signal: AbortSignal) => caller.guarded(path, signal, () => setSchedule({ client: caller.client, path, body, signal }));
+        const schedule = check(await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, send));
         this.hasReachedServer = true;
         return schedule?.warnings?.forEach((warning) => this.warn(`schedule has a warning (${what})`, warning));
       } catch (error) {

@@ -1,6 +1,5 @@
-import type { Caller } from '../core/caller.js';
+import type { Caller, Checks } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
-import { CURRENT_RELEASE, enqueueOnOlderServer, schemaRelease } from '../core/older-releases.js';
 import { enqueueJobs } from '../gen/sdk.gen.js';
 import type { EnqueueRequest, Job, JournalEntry, QueueDefinition } from '../gen/types.gen.js';
 import { callJob } from '../operations/jobs.js';
@@ -11,15 +10,15 @@ import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import { QueueCreator } from './definition.js';
 import { groupedId, jobId } from './job-id.js';
-import type { EncodedJob, JobAction, JournalStore, StoredJob } from './job-store.js';
+import type { EncodedJob, JobAction, JobStore, StoredJob } from './job-store.js';
 
 /** How long wait expects the commit of a job's transaction. No other session can tell an open one from a rollback. */
 const COMMIT_MS = 10_000;
 
 /** Stores the jobs of one task through the server or in the application's transaction. */
-export class DatabaseStore implements JournalStore {
+export class DatabaseStore implements JobStore {
   /** The key stands for the server, which a test can replace. */
-  private readonly creators = new WeakMap<Caller['checks'], QueueCreator>();
+  private readonly creators = new WeakMap<Checks, QueueCreator>();
 
   constructor(
     private readonly caller: Caller,
@@ -47,8 +46,7 @@ export class DatabaseStore implements JournalStore {
     const response = await throughMiddleware(caller, messages, () => {
       const texts = members().map((each, i) => `${JSON.stringify(each).slice(0, -1)},"payload":${payloads[i]}}`);
       const text = `{"queue":${JSON.stringify(queue)},"jobs":[${texts.join(',')}]}`;
-      return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }))
-        .catch((error: unknown) => enqueueOnOlderServer(error, caller, queue, payloads, members()));
+      return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }));
     });
     return response.jobs.map((row, i) => ({
       ...row,
@@ -58,8 +56,8 @@ export class DatabaseStore implements JournalStore {
     }));
   }
 
-  async needsLargeChunks({ options: { within } }: EncodedJob): Promise<boolean> {
-    return within !== undefined && (await schemaRelease(this.caller.checks, new DatabaseTransaction(this.caller, within))) === CURRENT_RELEASE;
+  needsLargeChunks({ options }: EncodedJob): boolean {
+    return options.within !== undefined;
   }
 
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Job> {

@@ -1,5 +1,4 @@
 import type { Caller } from '../core/caller.js';
-import { hasJobSafeguards, sendDefinition } from '../core/older-releases.js';
 import { transient } from '../core/retry.js';
 import { ensureJobQueue } from '../gen/sdk.gen.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
@@ -34,13 +33,13 @@ export class QueueCreator {
 
   private async request(forPush: boolean): Promise<boolean> {
     let isOutage = false;
-    const attempt = (caller: Caller, body: QueueDefinition) =>
+    const attempt = (caller: Caller) =>
       caller.once(async (client) => {
-        const result = await ensureJobQueue({ client, path: { queue: this.queue }, body });
-        isOutage = forPush && result.response?.status === 503 && hasJobSafeguards(result.response);
+        const result = await ensureJobQueue({ client, path: { queue: this.queue }, body: this.definition });
+        isOutage = forPush && result.response?.status === 503;
         return result;
       });
-    const send = (caller: Caller) => sendDefinition(this.definition, (body) => caller.retry(() => attempt(caller, body), (error) => !isOutage && transient(error)));
+    const send = (caller: Caller) => caller.retry(() => attempt(caller), (error) => !isOutage && transient(error));
     try {
       await send(this.succeededOnce ? this.caller.singleAttempts(AbortSignal.timeout(REPEAT_TIMEOUT_MS)) : this.caller);
       this.succeededOnce = true;

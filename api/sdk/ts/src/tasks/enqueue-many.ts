@@ -101,7 +101,7 @@ export async function enqueueMany<T, R>(
       });
       const size = sizeOf(job);
       const { unique, uniqueKey, transactionId, partition } = job.members;
-      if (unique || uniqueKey || transactionId || partition) keyedLimit ??= (await store.needsLargeChunks?.(job)) ? LARGE_CHUNK : CHUNK;
+      if (unique || uniqueKey || transactionId || partition) keyedLimit ??= store.needsLargeChunks?.(job) ? LARGE_CHUNK : CHUNK;
       const limit = keyedLimit ?? CHUNK;
       if (chunk.length > 0 && bytes + size > limit.bytes) await send();
       bytes += size;

@@ -12,8 +12,6 @@ import type { EncodedJob, EnqueueOptions, JobStore, StoredJob } from './job-stor
 import { checkKey, checkPriority, expiry, jobKeys, requireKnown, type TaskSettings } from './options.js';
 import { encodeTaskValue, NO_PAYLOAD, type OnConversion } from './values.js';
 
-export type { EnqueueOptions };
-
 /** The options of Task.debounce, which needs delayMs or at. */
 export type DebounceOptions = Omit<EnqueueOptions, 'id'>;
 

@@ -48,14 +48,10 @@ export type JobAction = 'status' | 'explain' | 'cancel' | 'retry';
 export interface JobStore {
   /** Stores all jobs or none. They all have the same option within. isSingle means that they are not from enqueueMany. */
   store(jobs: EncodedJob[], isSingle?: boolean): Promise<StoredJob[]>;
-  /** Reports whether the locks of a chunk with this job outlast its call, and a call can have 100,000 jobs. */
-  needsLargeChunks?(job: EncodedJob): Promise<boolean>;
+  /** Reports whether the locks of a chunk with this job outlast its call. */
+  needsLargeChunks?(job: EncodedJob): boolean;
   /** TaskJob.wait passes the signal that ends it, and makes its own retries. */
   call(action: JobAction, reference: string, waiting?: AbortSignal): Promise<Partial<Job> & Pick<Job, 'state'>>;
-}
-
-/** Every store of this package has these too. They are apart, because JobStore is a released type. */
-export interface JournalStore extends JobStore {
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;

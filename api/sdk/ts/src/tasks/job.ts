@@ -5,7 +5,7 @@ import type { Job, JournalEntry } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
-import type { EnqueueOptions, JobAction, JobStore, JournalStore } from './job-store.js';
+import type { EnqueueOptions, JobAction, JobStore } from './job-store.js';
 import { requireKnown } from './options.js';
 import { encodeEntryValue } from './values.js';
 
@@ -131,12 +131,12 @@ export class TaskJob<R> {
    */
   async sendSignal(name: string, value?: unknown, options: Pick<EnqueueOptions, 'within'> = {}): Promise<{ duplicate: boolean }> {
     requireKnown('sendSignal', options, ['within']);
-    return { duplicate: await (this.#store as JournalStore).signal(this.reference, entryName(name), encodeEntryValue(value, 'value'), options.within) };
+    return { duplicate: await this.#store.signal(this.reference, entryName(name), encodeEntryValue(value, 'value'), options.within) };
   }
 
   /** Returns the job's steps, waits, signals and spawns, in the order in which they were created. */
   journal(): Promise<JournalEntry[]> {
-    return (this.#store as JournalStore).journal(this.reference);
+    return this.#store.journal(this.reference);
   }
 
   /**

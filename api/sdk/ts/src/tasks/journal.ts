@@ -1,5 +1,4 @@
 import type { Caller } from '../core/caller.js';
-import { explainMissingSteps } from '../core/older-releases.js';
 import { awaitEntry, listChildren, openJournal, recordResult, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
 import type { AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, SpawnRequest, SpawnResponse } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
@@ -60,12 +59,12 @@ export class DatabaseJournal implements Journal {
   }
 
   open(step?: string): Promise<OpenJournalResponse> {
-    return this.caller.read((client) => openJournal({ client, body: { ...this.lease, step } })).catch(explainMissingSteps);
+    return this.caller.read((client) => openJournal({ client, body: { ...this.lease, step } }));
   }
 
   record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse> {
     const body = { ...this.lease, name, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
-    return this.caller.read((client) => recordResult({ client, body })).catch(explainMissingSteps);
+    return this.caller.read((client) => recordResult({ client, body }));
   }
 
   within(handle: unknown): (name: string, text: string) => Promise<boolean> {
@@ -74,22 +73,22 @@ export class DatabaseJournal implements Journal {
   }
 
   wait(key: WaitKey, limit: WaitLimit): Promise<AwaitResponse> {
-    return this.caller.read((client) => awaitEntry({ client, body: { ...this.lease, ...key, ...limit } })).catch(explainMissingSteps);
+    return this.caller.read((client) => awaitEntry({ client, body: { ...this.lease, ...key, ...limit } }));
   }
 
   reopen(key: WaitKey): Promise<unknown> {
     const body = { ...this.lease, ...key, kind: key.kind as 'signal_wait' | 'child_wait' };
-    return this.caller.read((client) => reopenEntry({ client, body })).catch(explainMissingSteps);
+    return this.caller.read((client) => reopenEntry({ client, body }));
   }
 
   async spawn({ queue, database }: ChildTask, { jobs, ...chunk }: Chunk): Promise<SpawnResponse> {
     await database.ensureQueue();
     const children = jobs.map(({ text, members }) => ({ ...members, payload: JSON.parse(text) as unknown }));
     const body: SpawnRequest = { ...this.lease, ...chunk, queue, jobs: children };
-    return this.caller.read((client) => spawnJobs({ client, body })).catch(explainMissingSteps);
+    return this.caller.read((client) => spawnJobs({ client, body }));
   }
 
   children(name: string, after?: string): Promise<ChildPage> {
-    return this.caller.read((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } })).catch(explainMissingSteps);
+    return this.caller.read((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } }));
   }
 }

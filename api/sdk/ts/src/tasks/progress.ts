@@ -72,7 +72,7 @@ export class Progress {
         this.timer ??= setTimeout(() => void this.flush(), RETRY_MS);
       }
       // After a conflict, the handler has committed its own ack, or else the worker's ack is going to report the lost lease.
-      if (!hasStatus(error, 409) && !worker.server.lacksProgress) this.warn(worker.server.explainRefusedProgress(error));
+      if (!hasStatus(error, 409)) this.warn(error);
     }
   }
 

@@ -1,6 +1,5 @@
 import type { Caller } from '../core/caller.js';
 import { requiredText } from '../core/encoding.js';
-import { explainMissingQueries } from '../core/older-releases.js';
 import { cancelJobs, countMatchingJobs, queryJobs, redriveJobs, retryJobs } from '../gen/sdk.gen.js';
 import type { JobQuery, JobSelection, JobStep, StoredJob, StoredJobPage } from '../gen/types.gen.js';
 import { DatabaseStore } from './database-store.js';
@@ -134,7 +133,7 @@ function pages({ caller }: Scope, query: JobQuery): AsyncGenerator<StoredJobPage
 async function* responses<D extends { next?: string }>(send: (after?: string) => Promise<D>): AsyncGenerator<D> {
   let after: string | undefined;
   do {
-    const response = await send(after).catch(explainMissingQueries);
+    const response = await send(after);
     yield response;
     after = response.next;
   } while (after);

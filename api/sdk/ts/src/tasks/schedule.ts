@@ -3,7 +3,8 @@ import { requiredText } from '../core/encoding.js';
 import { warnOnce } from '../core/warnings.js';
 import { setSchedule } from '../gen/sdk.gen.js';
 import type { PeriodicSchedule, ScheduleRequest } from '../gen/types.gen.js';
-import type { EnqueueOptions, Enqueuer } from './enqueue.js';
+import type { Enqueuer } from './enqueue.js';
+import type { EnqueueOptions } from './job-store.js';
 import { requireKnown } from './options.js';
 
 /** The options of Task.setSchedule. Those that enqueue also has apply to each job. */

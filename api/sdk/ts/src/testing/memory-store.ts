@@ -7,7 +7,7 @@ import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
 import { warnOnce } from '../core/warnings.js';
 import type { Job, JournalEntry } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
-import type { EncodedJob, JobAction, JournalStore, StoredJob } from '../tasks/job-store.js';
+import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
 import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
@@ -145,7 +145,7 @@ export class MemoryJob {
 }
 
 /** Holds and runs the captured jobs of one task. */
-export class MemoryStore implements JournalStore {
+export class MemoryStore implements JobStore {
   private readonly registration: TaskRegistration;
   private readonly byReference = new Map<string, MemoryJob>();
   /** By partition, and id or debounce key. */

@@ -1,6 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import type { Caller } from '../core/caller.js';
-import { Capabilities } from '../core/older-releases.js';
+import { Checks, type Caller } from '../core/caller.js';
 import type { Config } from '../gen/client/index.js';
 import type { Regent } from '../index.js';
 
@@ -23,7 +22,7 @@ export function divert(regent: Regent, config: Config, { ensureSchema, captured 
   const caller = regent['caller'];
   const previous = { ensureSchema: caller.ensureSchema, captured: caller.captured, checks: caller.checks };
   const previousConfig = regent.client.getConfig();
-  Object.assign(caller, { ensureSchema, captured, checks: new Capabilities() });
+  Object.assign(caller, { ensureSchema, captured, checks: new Checks() });
   connect(regent, config);
   let restored = false;
   const restore = () => {

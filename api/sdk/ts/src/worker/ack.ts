@@ -103,8 +103,8 @@ export class Acker {
   progress(lease: Lease): Promise<void> | undefined {
     lease.completed++;
     lease.call = 'idle';
-    if ((lease.distinct && lease.redelivered) || (lease.outputs?.size ?? 0) >= (this.worker.server.awaitsOutputs ? MAX_LINGERING : 1)) {
-      // The next message may have crashed the previous consumer, or the outputs cannot wait.
+    if ((lease.distinct && lease.redelivered) || (lease.outputs?.size ?? 0) >= MAX_LINGERING) {
+      // The next message may have crashed the previous consumer, or the outputs fill a request.
       this.submit(lease);
       return new Promise((resolve) => (lease.answered = resolve));
     }
@@ -205,7 +205,7 @@ function unsentAcks(lease: Lease, isTask: boolean): [AckOutputItem[], Lease['ack
   const { sent, completed, ending, outputs } = lease;
   // If a handler's own ack has ended the lease of a task, the server still awaits the results.
   if (lease.hold === 'dropped' && !isTask) return [[], 'settled'];
-  const lastIsEnough = lease.separate && lease.distinct && !ending;
+  const lastIsEnough = lease.distinct && !ending;
   const items: AckOutputItem[] = [];
   let hasOutputs = false;
   for (let i = sent; i < completed; i++) {

@@ -1,6 +1,5 @@
 import { setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
-import { ServerFeatures } from '../core/older-releases.js';
 import { retryDelayMs, sleep } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
@@ -17,7 +16,6 @@ export class WorkerBase {
   /** Aborted when the grace period is over. */
   readonly canceled = new AbortController();
   readonly client: Client;
-  readonly server = new ServerFeatures();
   /** Whether there is neither a timeout nor handler middleware. */
   readonly plain: boolean;
   /** The plain calls of single messages reuse their controllers, because a new signal costs more than the rest of a call. */

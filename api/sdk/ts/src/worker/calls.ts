@@ -10,9 +10,6 @@ import { requireFunction, type BatchHandler, type ConsumeHandler } from './consu
 import type { Span } from './lease.js';
 import { withTimeout } from './timeout.js';
 
-// Programs can import these names from dist/calls.js.
-export type { Delivered, Span };
-
 /** What a call needs of its worker. */
 export interface CallingWorker extends WorkerBase {
   readonly abandoner: Abandoner;

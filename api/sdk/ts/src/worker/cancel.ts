@@ -12,7 +12,7 @@ const INTERVAL_MS = 2000;
 const AGE_MS = 1500;
 /** Limits a request, so that a lost one does not delay the next for long. */
 const TIMEOUT_MS = 3000;
-/** How long it does not ask after a server has rejected the request. */
+/** How long it does not ask after the request has been rejected. */
 const PAUSE_MS = 60_000;
 /** The server's limit for one request. */
 const MAX_RANGES = 10_000;
@@ -22,7 +22,7 @@ export async function watchCancellations(worker: WorkerBase, dispatcher: Dispatc
   let hasRoute = false; // so a proxy's refusal is an outage
   while (await sleep(INTERVAL_MS, finished)) {
     const before = performance.now() - AGE_MS;
-    const held = [...dispatcher.running.values()].filter((lease) => lease.governed && lease.granted <= before);
+    const held = [...dispatcher.running.values()].filter((lease) => lease.granted <= before);
     try {
       for (; held.length > 0; hasRoute = true) await readCancellations(worker, held.splice(0, MAX_RANGES), finished);
     } catch (error) {

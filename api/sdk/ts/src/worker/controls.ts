@@ -62,7 +62,7 @@ export class Controls {
    */
   permit(lease: Lease, i: number): boolean | undefined {
     const oldest = performance.now() - HOLD_MS;
-    if (!lease.governed || lease.granted > oldest) return true;
+    if (lease.granted > oldest) return true;
     if (this.readAt <= oldest) return undefined;
     const { paused, rateLimit, partitionRate } = this.limits;
     return !paused && lease.granted > this.changedAt && (i === 0 || (!this.failed && !rateLimit && !partitionRate));

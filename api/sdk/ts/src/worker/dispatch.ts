@@ -78,8 +78,6 @@ export class Dispatcher {
       }
       // Even if the response is older than HOLD_MS, the controls may still permit the lease.
       if (this.free > 0 && !running) this.start(lease);
-      // If this lease waited, another message's crash could dead-letter it.
-      else if (lease.counts && this.free === 0) this.release(lease);
       // The pop was sent before this worker released the leases that it could not start, and may have brought them back.
       // Another worker may have a free slot.
       else if (lease.unordered && this.room === 0 && !this.pace.measured) this.release(lease);
@@ -126,12 +124,12 @@ export class Dispatcher {
   }
 
   /**
-   * Takes back a lease from the runner. A lease that counts or has the turn keeps its slot until it has ended, because
+   * Takes back a lease from the runner. A lease that has the turn keeps its slot until it has ended, because
    * otherwise a crash in the next handler could dead-letter its finished work.
    */
   finish(lease: Lease): void {
     this.running.delete(lease.lane);
-    this.move(lease, lease.state === 'running' && (lease.counts || lease.hasTurn) ? 'finishing' : 'finished');
+    this.move(lease, lease.state === 'running' && lease.hasTurn ? 'finishing' : 'finished');
     this.hooks.submit(lease);
     this.dispatch();
   }

@@ -1,6 +1,5 @@
 import { DeadLetter, errorText, stackText } from '../core/errors.js';
-import { delayMembers } from '../core/older-releases.js';
-import { delayMs, HandlerTimeout, Postpone, RetryAfter } from '../core/outcome.js';
+import { delayMember, delayMs, HandlerTimeout, Postpone, RetryAfter } from '../core/outcome.js';
 import type { AckItem } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import type { Span } from './lease.js';
@@ -28,7 +27,7 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, 
   // The server drops a canceled message. Any other is postponed for no time, which counts no attempt but keeps its token.
   if (lease.hasCanceled(start, end)) return lease.canceled?.[start] ? {} : { unstarted: true, retryAfterMs: 0 };
   if (error instanceof Repeat) return {};
-  if (error instanceof Postpone) return { unstarted: true, ...delayMembers(error) };
+  if (error instanceof Postpone) return { unstarted: true, ...delayMember(error) };
   if (worker.canceled.signal.aborted && lease.call !== 'abandoned' && lease.call !== 'outlived') {
     worker.report('handler canceled', error, m, { attempt });
     return {};
@@ -52,7 +51,7 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, 
   // The stack of a timeout would show only the worker.
   const failed = { status: 'failed', error: errorText(error), stack: error instanceof HandlerTimeout ? undefined : stackText(error) };
   if (isFinal) return { ...failed, status: 'dlq' };
-  if (error instanceof RetryAfter) return { ...failed, ...delayMembers(error) };
+  if (error instanceof RetryAfter) return { ...failed, ...delayMember(error) };
   return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs, attempt) };
 }
 

@@ -1,6 +1,5 @@
 import { check } from '../core/errors.js';
 import { pop } from '../core/pop.js';
-import { hasJobSafeguards } from '../core/older-releases.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
 import { Signal } from '../core/waiting.js';
 import type { PopResponse } from '../gen/types.gen.js';
@@ -33,12 +32,7 @@ const IDLE_LEASES = 2;
 /** Pops as many leases as the worker can start soon. */
 export class Fetcher {
   private readonly wake = new Signal();
-  private inFlight = 0;
-  /**
-   * The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of its
-   * own, and nothing is leased ahead.
-   */
-  private onePerPop = false;
+  private inFlight = false;
   // A pop asks for the lower of these numbers of messages per lease; see fitBatch.
   private permitted: number;
   private timely: number;
@@ -55,15 +49,14 @@ export class Fetcher {
   async run(): Promise<void> {
     const { signal } = this.worker.stopping;
     signal.addEventListener('abort', () => this.wake.send());
-    const pops = new Set<Promise<unknown>>();
+    let latest: Promise<void> | undefined;
     for (; await gate.awaitOpen(signal); await this.wake.wait()) {
-      for (let leases = this.plan(); leases > 0; leases = this.plan()) {
-        this.inFlight++;
-        const pop: Promise<unknown> = this.fetch(leases, leases > this.dispatcher.free).then(() => pops.delete(pop));
-        pops.add(pop);
-      }
+      const leases = this.plan();
+      if (leases === 0) continue;
+      this.inFlight = true;
+      latest = this.fetch(leases, leases > this.dispatcher.free);
     }
-    await Promise.all(pops);
+    await latest;
   }
 
   /** Wakes the loop if it can pop now. */
@@ -92,9 +85,7 @@ export class Fetcher {
   /** Returns the number of leases for the next pop, which is 0 if there should be none yet. */
   private plan(): number {
     const { free, waiting, count, pace, late } = this.dispatcher;
-    if (count.finishing + count.finished >= MAX_UNACKNOWLEDGED || late.size > 0) return 0;
-    if (this.onePerPop) return this.inFlight < free ? 1 : 0;
-    if (this.inFlight > 0) return 0;
+    if (this.inFlight || count.finishing + count.finished >= MAX_UNACKNOWLEDGED || late.size > 0) return 0;
     const ahead = Math.min(pace.ahead, this.controls.share);
     if (this.worker.share) return this.planShared(this.worker.share, ahead);
     // While a slot is free, any waiting lease waits for its lane.
@@ -117,9 +108,9 @@ export class Fetcher {
   private async fetch(count: number, ahead: boolean): Promise<void> {
     const { controls, dispatcher } = this;
     const { options, stopping, share, idleTasks } = this.worker;
-    if (!this.onePerPop && dispatcher.pace.ahead > 0 && controls.shareOutdated) {
+    if (dispatcher.pace.ahead > 0 && controls.shareOutdated) {
       await controls.refresh();
-      this.inFlight--;
+      this.inFlight = false;
       return this.reconsider(); // the planned pop is out of date
     }
     const started = performance.now();
@@ -132,7 +123,6 @@ export class Fetcher {
       if (!stopping.signal.aborted) this.worker.fail(error);
     }
     if (leases.length > 0) {
-      this.onePerPop = !leases[0].separate;
       idleTasks?.markBusy(this.worker);
     } else if (!brief) {
       // A paused server responds immediately.
@@ -141,7 +131,7 @@ export class Fetcher {
       dispatcher.pace.reset(); // the measurements are no longer recent
     }
     if (share) this.updateShare(share, leases, count);
-    this.inFlight--;
+    this.inFlight = false;
     dispatcher.add(leases);
     share?.slots.markRead(share.task);
   }
@@ -170,40 +160,32 @@ export class Fetcher {
     const progress = () => (count.finishing + count.finished > 0 ? NaN : count.ended);
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping.signal, lingerMs: POP_LINGER_MS, progress };
     let sent!: Instant;
-    let mayBeEncrypted = false;
-    const response = await this.worker.retry(stopping.signal, () =>
-      bounded(limits, async (signal) => {
-        await caller.guardSlashes({ queue }, signal);
-        sent = new Instant();
-        const result = await pop({ client, path: { queue }, query, signal });
-        mayBeEncrypted = !hasJobSafeguards(result.response);
-        return check(result);
-      }),
-    );
+    const send = (signal: AbortSignal) => caller.guarded({ queue }, signal, () => {
+      sent = new Instant();
+      return pop({ client, path: { queue }, query, signal });
+    });
+    const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send)));
     const popped: Partial<PopResponse> = response ?? {};
     if (conflation && !popped.conflation && (popped.messages?.length || popped.conflationConflict)) {
       // The dispatcher releases the leases of a worker that is stopping.
       const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
       this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
     }
-    const received = this.split(popped, ahead, sent);
-    for (const lease of received) lease.mayBeEncrypted = mayBeEncrypted;
-    return received;
+    return this.split(popped, sent);
   }
 
   /** Divides a response into its leases, and reports the messages that they skip. */
-  private split(popped: Partial<PopResponse>, ahead: boolean, sent: Instant): Lease[] {
-    const { messages = [], separateLeases, skipped: skippedInAll } = popped;
+  private split(popped: Partial<PopResponse>, sent: Instant): Lease[] {
+    const { messages = [] } = popped;
     const leases: Lease[] = [];
     for (let start = 0, end = 0; start < messages.length; start = end) {
       const first = messages[start];
       while (end < messages.length && messages[end].leaseId === first.leaseId && messages[end].partitionId === first.partitionId) end++;
-      const skipped = separateLeases ? first.skipped : skippedInAll;
-      if (skipped) {
-        const text = `retention deleted ${skipped} unread messages of partition ${JSON.stringify(first.partition)}`;
+      if (first.skipped) {
+        const text = `retention deleted ${first.skipped} unread messages of partition ${JSON.stringify(first.partition)}`;
         this.worker.report('messages skipped', new Error(text));
       }
-      leases.push(new Lease(messages.slice(start, end), popped, ahead, sent));
+      leases.push(new Lease(messages.slice(start, end), popped, sent));
     }
     return leases;
   }

@@ -1,4 +1,3 @@
-import { LeaseTerms } from '../core/older-releases.js';
 import type { AckItem, AckOutputItem, PoppedMessage, PopResponse } from '../gen/types.gen.js';
 import type { Instant } from './lease-age.js';
 
@@ -26,7 +25,7 @@ export interface Span {
  * One popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
  * Times are those of performance.now.
  */
-export class Lease extends LeaseTerms {
+export class Lease {
   readonly id: string;
   readonly partition: string;
   /** An ack affects only its own message, except for a completion by offset. */
@@ -47,6 +46,8 @@ export class Lease extends LeaseTerms {
   readonly redelivered: boolean;
   /** What the server asks for: singly or alone. */
   readonly handling?: string;
+  /** The earliest time at which the server can have sent the lease. */
+  readonly granted: number;
   readonly received = performance.now();
   /** Set once a handler has reported progress. */
   flushProgress?: () => Promise<void>;
@@ -97,11 +98,9 @@ export class Lease extends LeaseTerms {
   constructor(
     readonly messages: PoppedMessage[],
     popped: Partial<PopResponse>,
-    ahead: boolean,
     /** When its pop was sent. */
     sent: Instant,
   ) {
-    super(popped, ahead, sent.monotonic);
     this.id = messages[0].leaseId;
     this.partition = messages[0].partitionId;
     this.unordered = messages[0].unordered ?? false;
@@ -110,7 +109,9 @@ export class Lease extends LeaseTerms {
     this.distinct = messages.length === 1 || new Set(messages.map((m) => m.transactionId)).size === messages.length;
     this.redelivered = messages[0].deliveryAttempt > 1;
     this.handling = messages[0].handling;
-    this.renewed = sent.plus(this.leasedAfterMs);
+    // The response may have been under way for long, for example while a handler blocked the event loop.
+    this.granted = sent.monotonic + (popped.waitedMs ?? 0);
+    this.renewed = sent.plus(popped.leasedAfterMs ?? 0);
   }
 
   /** Whether no further handler will run. */
@@ -163,7 +164,7 @@ export class Lease extends LeaseTerms {
   /** Returns an ack for message i. The offset identifies the message even if its id occurs twice in the batch. */
   ack(i: number, status: string): AckItem {
     const { transactionId, partitionId, leaseId, offset } = this.messages[i];
-    return { transactionId, partitionId, leaseId, status, offset: this.separate ? offset : undefined };
+    return { transactionId, partitionId, leaseId, status, offset };
   }
 
   /**

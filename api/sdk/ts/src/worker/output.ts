@@ -33,9 +33,7 @@ export async function postAcks(worker: WorkerBase, items: AckOutputItem[], canSp
   const outputs = items.filter((item) => item.output !== undefined || item.outputError);
   if (outputs.length > 0) {
     try {
-      const results = check(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
-      worker.server.awaitsOutputs = true;
-      return results;
+      return check(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
     } catch (error) {
       if (!isRefusal(error) || (canSplit && hasStatus(error, 413))) throw error;
     }

@@ -1,5 +1,4 @@
 import { check, LeaseLost } from '../core/errors.js';
-import { extendEach, lacksRoute } from '../core/older-releases.js';
 import { bounded, sleep } from '../core/retry.js';
 import { extendLeases } from '../gen/sdk.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
@@ -24,8 +23,8 @@ interface State {
 
 const STATES: State[] = [false, true].flatMap((alone) => [{ alone, timedOut: false }, { alone, timedOut: true }]);
 
-function stateOf({ hasTurn, timedOut, governed }: Lease): State {
-  return STATES.find((state) => state.alone === hasTurn && state.timedOut === (timedOut && governed))!;
+function stateOf({ hasTurn, timedOut }: Lease): State {
+  return STATES.find((state) => state.alone === hasTurn && state.timedOut === timedOut)!;
 }
 
 /** The result of an attempt to extend one lease. If it has an error, the outcome is unknown. */
@@ -35,7 +34,7 @@ interface Extension {
   error?: unknown;
 }
 
-/** Extends the running leases together. It never extends one that is waiting; see LeaseTerms.counts. */
+/** Extends the running leases together. It never extends one that is waiting. */
 export class Renewer {
   private checked = performance.now();
   /** The latest gap between two checks that was long enough for a lease to expire, and when it ended. */
@@ -74,7 +73,7 @@ export class Renewer {
   }
 
   private hasNews(lease: Lease): boolean {
-    return stateOf(lease).timedOut !== lease.reportedTimeout || (lease.governed && this.worker.stopping.signal.aborted && !lease.reportedStop);
+    return lease.timedOut !== lease.reportedTimeout || (this.worker.stopping.signal.aborted && !lease.reportedStop);
   }
 
   /**
@@ -83,7 +82,6 @@ export class Renewer {
    */
   async confirm(lease: Lease, signal = this.worker.stopping.signal): Promise<boolean> {
     const { worker } = this;
-    lease.noteExtension();
     try {
       do {
         const { success, locked } = await worker.retry(signal, async () => {
@@ -131,10 +129,7 @@ export class Renewer {
   }
 
   private async renew(leases: Lease[], state: State, finished: AbortSignal): Promise<void> {
-    for (const lease of leases) {
-      lease.renewing = true;
-      lease.noteExtension();
-    }
+    for (const lease of leases) lease.renewing = true;
     const sent = new Instant();
     const stopping = this.worker.stopping.signal.aborted;
     const results = await this.extend(leases, state, finished);
@@ -161,18 +156,14 @@ export class Renewer {
       unstarted: unstarted.some(Boolean) ? unstarted : undefined,
       stopping: this.worker.stopping.signal.aborted || undefined,
     };
+    const limits = { timeoutMs: Math.max(options.leaseSeconds / 4, 1) * 1000, signal: until };
     try {
-      const results = check(await bounded(this.limits(until), (signal) => extendLeases({ client, body, signal })))?.results;
+      const results = check(await bounded(limits, (signal) => extendLeases({ client, body, signal })))?.results;
       if (results?.length !== leases.length) throw new Error(`the response does not have results for ${leases.length} leases`);
       for (const [i, lease] of leases.entries()) lease.offered ||= unstarted[i] > 0 && results[i].success;
       return results;
     } catch (error) {
-      if (lacksRoute(error)) return extendEach(client, body.leaseIds, body.seconds, this.limits(until));
       return leases.map(() => ({ error }));
     }
-  }
-
-  private limits(signal: AbortSignal): { timeoutMs: number; signal: AbortSignal } {
-    return { timeoutMs: Math.max(this.worker.options.leaseSeconds / 4, 1) * 1000, signal };
   }
 }

@@ -1,5 +1,4 @@
 import { AsyncResource } from 'node:async_hooks';
-import { isEnvelope } from '../core/older-releases.js';
 import { TimeSlice } from '../core/waiting.js';
 import type { AckItem } from '../gen/types.gen.js';
 import type { Acker } from './ack.js';
@@ -15,7 +14,6 @@ import { runningLeases } from './own-ack.js';
 import { ROTATION_MS } from './pace.js';
 import type { Renewer } from './renew.js';
 import { attemptContext, currentSignal } from './scope.js';
-import { withhold } from './task-failure.js';
 
 /** The delay of a suspect that cannot start, because another one is running. */
 const ALONE_RETRY_MS = 5000;
@@ -63,8 +61,7 @@ export class Runner {
     const { messages } = lease;
     const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
     if (refusal) return refusal;
-    const mustConfirm = lease.hasTurn || (lease.isBlamedOnlyIfExtended && lease.redelivered);
-    if (mustConfirm && !(await renewer.confirm(lease))) return lease.release(0);
+    if (lease.hasTurn && !(await renewer.confirm(lease))) return lease.release(0);
 
     const size = lease.callSize(calls.batches);
     const active = () => !worker.stopping.signal.aborted && lease.hold !== 'dropped';
@@ -72,7 +69,6 @@ export class Runner {
       const answered = start > 0 ? acker.progress(lease) : undefined;
       if (answered) await answered;
       if (!active() || (start > 0 && this.mustGiveWay(lease))) return lease.release(start);
-      if (worker.isTask && lease.mayBeEncrypted && isEnvelope(messages[start].data)) return withhold(worker, lease, start);
       // A failure ends its lease, so only the first message can have failed before.
       const span: Span = { lease, start, end: start + size, attempt: start === 0 ? messages[0].deliveryAttempt : 1 };
       const context = this.context.runInAsyncScope(() => attemptContext(worker.queue, span));
@@ -112,7 +108,7 @@ export class Runner {
    * cannot prevent that for the first lease, or if the handler has become slower.
    */
   private mustGiveWay(lease: Lease): boolean {
-    return this.worker.options.rotates && lease.governed && performance.now() - lease.firstCall >= ROTATION_MS;
+    return this.worker.options.rotates && performance.now() - lease.firstCall >= ROTATION_MS;
   }
 
   /** Waits until a lease can run alone. Returns the acks that release it if it cannot. */

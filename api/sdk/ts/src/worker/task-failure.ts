@@ -4,9 +4,8 @@ import { bounded, hasStatus, rejected, RESPONSE_TIMEOUT_MS } from '../core/retry
 import { isUndecodable, parse, type StandardSchema } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
 import { ensureJobQueue, refuseJob } from '../gen/sdk.gen.js';
-import type { AckItem, PoppedMessage } from '../gen/types.gen.js';
+import type { PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
-import type { Lease } from './lease.js';
 import { sendOptional } from './proxy.js';
 
 /** Makes the name of the task to which the server reports the dead letters of another. */
@@ -14,8 +13,6 @@ export const HOOK_SUFFIX = '.on_failure';
 const REFUSAL_TIMEOUT_MS = 5000;
 /** The delay of a job that the worker does not understand, if the server cannot be asked. */
 const REFUSAL_RETRY_MS = 1000;
-/** The text by which the database recognizes a job that waits for its key. */
-const WITHHELD_ERROR = "the payload cannot be decrypted, because a worker's server lacks its encryption key";
 
 /** A job that has become a dead letter; see TaskOptions.onFailure. */
 export interface Failure<T> {
@@ -66,33 +63,15 @@ export function hookHandler<T>(onFailure: (failure: Failure<T>, message: Deliver
 export async function createHookQueue(worker: WorkerBase): Promise<void> {
   const { caller, client, stopping } = worker;
   const path = { queue: worker.queue + HOOK_SUFFIX };
-  const create = async (signal: AbortSignal) => {
-    await caller.guardSlashes(path, signal);
-    return check(await ensureJobQueue({ client, path, body: {}, signal }));
-  };
+  const create = async (signal: AbortSignal) => check(await caller.guarded(path, signal, () => ensureJobQueue({ client, path, body: {}, signal })));
   await worker.retry(stopping.signal, () => bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, create));
 }
 
-/** Returns the milliseconds for which a job waits for a newer worker after an error, or 0 if it fails. */
-export async function refusalDelayMs(worker: WorkerBase, m: PoppedMessage, error: unknown): Promise<number> {
-  return worker.rolloutMs && isUndecodable(error) ? refuse(worker, m, errorText(error), worker.rolloutMs) : 0;
-}
-
-/** The workers that have logged WITHHELD_ERROR. */
-const lackKey = new WeakSet<WorkerBase>();
-
-/** Returns the acks with which a job that is still encrypted waits for a server with its key, however long that takes. */
-export async function withhold(worker: WorkerBase, lease: Lease, i: number): Promise<AckItem[]> {
-  if (!lackKey.has(worker)) worker.log('jobs are waiting', {}, WITHHELD_ERROR);
-  lackKey.add(worker);
-  const defaultRetryAfterMs = (await refuse(worker, lease.messages[i], WITHHELD_ERROR, Infinity)) || REFUSAL_RETRY_MS;
-  return lease.endAt({ ...lease.ack(i, 'retry'), unstarted: true, defaultRetryAfterMs }, i, i + 1);
-}
-
-/** Tells the server why a job does not run, and returns what refusalDelayMs does. */
-async function refuse({ client, canceled }: WorkerBase, m: PoppedMessage, error: string, rolloutMs: number): Promise<number> {
+/** Tells the server if a job is not understood. Returns the milliseconds for which it waits for a newer worker, or 0 if it fails. */
+export async function refusalDelayMs({ client, canceled, rolloutMs }: WorkerBase, m: PoppedMessage, error: unknown): Promise<number> {
+  if (!rolloutMs || !isUndecodable(error)) return 0;
   const { partitionId, offset = 0, leaseId, consumerGroup } = m;
-  const body = { partitionId, offset, leaseId, consumerGroup, error, rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
+  const body = { partitionId, offset, leaseId, consumerGroup, error: errorText(error), rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
   try {
     const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
     const send = (signal: AbortSignal) => sendOptional(client, signal, async () => check(await refuseJob({ client, body, signal })));

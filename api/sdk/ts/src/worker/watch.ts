@@ -28,7 +28,7 @@ export function warnOfSlowHandlers(worker: WorkerBase, running: Iterable<Lease>)
  * start, so a renewal offers their tokens to other partitions.
  */
 export function overdue(worker: WorkerBase, lease: Lease): number {
-  const { governed, offered, watch, completed, messages } = lease;
-  if (!governed || offered || watch?.index !== completed || performance.now() - watch.since < HOLD_MS) return 0;
+  const { offered, watch, completed, messages } = lease;
+  if (offered || watch?.index !== completed || performance.now() - watch.since < HOLD_MS) return 0;
   return Math.max(messages.length - completed - lease.callSize(worker.batches), 0);
 }
