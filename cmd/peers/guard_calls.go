@@ -70,7 +70,7 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 			return err
 		}},
 		{conn, count, "ordered", "p", payload, func(tx pgx.Tx, value json.RawMessage) error {
-			_, err := regent.PushPgx(ctx, tx, "ordered", regent.Item[json.RawMessage]{Value: value, Partition: "p"})
+			_, err := regent.WithinPgx(nil, tx).Push(ctx, "ordered", regent.Item[any]{Value: value, Partition: "p"})
 			return err
 		}},
 	}

@@ -24,13 +24,3 @@ func Long(t testing.TB) {
 		t.Skip("long test: run make test-long")
 	}
 }
-
-// Slow skips the test under the flag -short.
-//
-// Deprecated: "make test" does not pass that flag. Write the comment //test:slow above the test.
-func Slow(t testing.TB) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("slow test")
-	}
-}

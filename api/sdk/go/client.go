@@ -33,10 +33,7 @@ type Client struct {
 
 // checks records what a client has found out about its server.
 type checks struct {
-	headers    atomic.Bool // it stores headers
-	priorities atomic.Bool // it applies priorities
-	slashes    atomic.Bool // no proxy decodes the slashes in paths
-	schema     schemaCheck
+	slashes atomic.Bool // no proxy decodes the slashes in paths
 
 	definitions sync.Map // the time.Time at which the definition of each task's queue was last sent, by name
 }
@@ -87,7 +84,8 @@ func WithTimeout(d time.Duration) Option {
 }
 
 // New returns a client for the server at url, such as http://localhost:6632. It does not
-// connect.
+// connect. Before its first request, the client reads the server's release from /livez. While the
+// server is older than the client, each call fails with an *Error whose Code is CodeUnsupported.
 func New(url string, options ...Option) (*Client, error) {
 	s := settings{options: []rest.ClientOption{rest.WithHTTPClient(&http.Client{Transport: defaultTransport{}})}}
 	for _, option := range options {
@@ -98,6 +96,8 @@ func New(url string, options ...Option) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	plain := generated.ClientInterface.(*rest.Client)
+	plain.Client = &releaseGuard{server: plain.Server, next: plain.Client}
 	c.ClientWithResponses = generated
 	c.shared = newSharedPushes(c)
 	if c.isCaptured() {
@@ -126,7 +126,7 @@ type Error struct {
 
 	after        time.Duration
 	proxyRefusal bool
-	release      int // of the server; see releaseOf
+	isRegents    bool // it is not the response of a proxy
 }
 
 func (e *Error) Error() string { return fmt.Sprintf("%s (%d %s)", e.Text, e.Status, e.Code) }
@@ -152,9 +152,9 @@ func Check(r *http.Response, body []byte) error {
 		retryable = *response.Retryable
 	}
 	err := &Error{Status: r.StatusCode, Code: response.Code, Text: cmp.Or(response.Detail, response.Error), Retryable: retryable, after: time.Duration(seconds) * time.Second}
-	// Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
-	isRegents := r.Header.Get("Regent-Release") != "" || response.Retryable != nil || strings.HasPrefix(response.Code, "QN")
-	err.proxyRefusal = !isRegents && rejected(err) && r.StatusCode != http.StatusRequestEntityTooLarge
-	err.release = releaseOf(r)
+	// The error of a mock, or one whose header a proxy has removed, is recognized by its body.
+	err.isRegents = r.Header.Get(releaseHeader) != "" || response.Retryable != nil || strings.HasPrefix(response.Code, "QN")
+	// Too large a request must shrink, whoever says so.
+	err.proxyRefusal = !err.isRegents && rejected(err) && r.StatusCode != http.StatusRequestEntityTooLarge
 	return err
 }

@@ -91,7 +91,7 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 		return nil, err
 	}
 	warnOfSkippedRules(r)
-	return body.Bytes(), ignoredHeaders(r)
+	return body.Bytes(), nil
 }
 
 // postOne is post for a batch of one operation.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
 	"sync/atomic"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -57,25 +56,8 @@ func chain[A any, M ~func(context.Context, A, func(context.Context) error) error
 	return layers[0](ctx, argument, func(ctx context.Context) error { return chain(ctx, layers[1:], argument, last) })
 }
 
-// sending calls send inside the push middleware, unless the server would lose the headers of the messages.
+// sending calls send inside the push middleware, after giving the messages the headers that it has set.
 func (c *Client) sending(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
-	return c.throughMiddleware(ctx, messages, func(ctx context.Context) error {
-		if slices.ContainsFunc(messages, func(m outgoing) bool { return *m.headers != nil }) {
-			if err := c.requireHeaders(ctx); err != nil {
-				return err
-			}
-		}
-		for _, m := range messages {
-			if err := c.requirePriorities(ctx, *m.headers); err != nil {
-				return err
-			}
-		}
-		return explainRefusedTime(send(ctx))
-	})
-}
-
-// throughMiddleware calls send inside the push middleware, after giving the messages the headers that it has set.
-func (c *Client) throughMiddleware(ctx context.Context, messages []outgoing, send func(context.Context) error) error {
 	if c == nil || c.middleware == nil || len(c.middleware.push) == 0 || len(messages) == 0 {
 		return send(ctx)
 	}

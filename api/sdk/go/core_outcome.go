@@ -4,7 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
+
+	"regent.local/regent/api/sdk/go/rest"
 )
 
 // ErrTimeout is the error of a handler that has run for longer than Consumer.Timeout, and the cause of its context.
@@ -24,6 +27,14 @@ func (e *delayError) Error() string {
 }
 
 func (e *delayError) Unwrap() error { return e.cause }
+
+// apply gives an ack the delay. Beyond 24 days, where the milliseconds end, the seconds replace them.
+func (e *delayError) apply(ack *rest.AckItem) {
+	ack.RetryAfterMs = new(int32(min(max(e.delay.Milliseconds(), 0), math.MaxInt32)))
+	if e.delay.Milliseconds() > math.MaxInt32 {
+		ack.RetryAfterSeconds = new(int32(min(wholeSeconds(e.delay), math.MaxInt32)))
+	}
+}
 
 // RetryAfter returns an error for a handler to return. The attempt fails with err, and the message is redelivered
 // after delay instead of the usual back-off.

@@ -31,12 +31,12 @@ func (c *Client) guardSlashes(ctx context.Context, r *http.Request) error {
 	// Once decoded, this list of timers becomes a lookup of one.
 	ctx = context.WithValue(ctx, handWritten{}, nil)
 	probe, err := receive[map[string]any](c.ListTimers(ctx, "a/b", &rest.ListTimersParams{Limit: new(int64(1))}))
-	if err != nil && transient(err) {
+	if err != nil && transient(err) || isOlderServer(err) {
 		return err
 	}
 	if _, decoded := probe["found"]; decoded {
 		return &Error{Status: http.StatusBadRequest, Code: "proxy", Text: "a name contains /, and a proxy decodes %2F in paths; make it pass them unchanged"}
 	}
-	c.checks.slashes.Store(true) // also if the server cannot tell, as in release 1
+	c.checks.slashes.Store(true) // also if the server refuses the request, as it does for a key that may not read timers
 	return nil
 }

@@ -56,14 +56,14 @@ func ExampleConsume() {
 	// Output: order 17 of customer-4
 }
 
-func ExamplePushPgx() {
+func ExampleWithinPgx() {
 	server := startExampleServer()
 	defer server.Close()
 	ctx := context.Background()
 
 	err := pgx.BeginFunc(ctx, server.Pool, func(tx pgx.Tx) error {
 		// The application's own statements go here.
-		pushed, err := regent.PushPgx(ctx, tx, "orders", regent.Item[int]{Value: 17, Partition: "customer-4"})
+		pushed, err := regent.WithinPgx(nil, tx).Push(ctx, "orders", regent.Item[any]{Value: 17, Partition: "customer-4"})
 		if err != nil {
 			return err
 		}

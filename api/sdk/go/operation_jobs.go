@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strings"
 
@@ -46,10 +47,9 @@ func (c *Client) RetryJob(ctx context.Context, reference, group string) (rest.Jo
 
 func (c *Client) job(ctx context.Context, reference string, send func(context.Context) (*http.Response, error)) (rest.Job, error) {
 	if reference == "" {
-		return rest.Job{}, errNoReference
+		return rest.Job{}, errors.New("the reference is empty")
 	}
-	job, err := call[rest.Job](ctx, c, transient, send)
-	return job, explainMissingRoute(err, "the status, cancellation and retry of jobs")
+	return call[rest.Job](ctx, c, transient, send)
 }
 
 // jobStatement calls the function whose name replaces FUNCTION.

@@ -1,9 +1,7 @@
 package regent_test
 
 import (
-	"io"
 	"net/http"
-	"strings"
 	"testing"
 	"time"
 
@@ -51,23 +49,4 @@ func TestJobs(t *testing.T) {
 	require.Equal(t, []int32{2, 3, 4}, []int32{*limited.PartitionConcurrency, limited.PartitionRate.Messages, limited.PartitionRate.PerSeconds})
 	free := must(group.SetControls(ctx, regent.NoPartitionConcurrency(), regent.NoPartitionRate()))
 	require.True(t, free.PartitionConcurrency == nil && free.PartitionRate == nil)
-}
-
-func TestJobsOnAnOlderServer(t *testing.T) {
-	t.Parallel()
-	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-		switch {
-		case r.URL.Path != "/api/v1/push":
-			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
-		case strings.Contains(string(must(io.ReadAll(r.Body))), "{}"):
-			http.Error(w, `{"error":"queue is required"}`, http.StatusBadRequest)
-		default:
-			http.Error(w, `{"error":"headers must be an object"}`, http.StatusBadRequest)
-		}
-		return true
-	})
-	_, err := c.CancelJob(t.Context(), regent.JobReference("q", "", "a"), "")
-	require.ErrorContains(t, err, "upgrade")
-	_, err = regent.Push(t.Context(), c, "q", regent.Item[int]{Priority: regent.PriorityHigh})
-	require.ErrorContains(t, err, "support priorities")
 }

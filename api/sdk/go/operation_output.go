@@ -22,7 +22,7 @@ func SetOutput(ctx context.Context, c *Client, m rest.PoppedMessage, value any, 
 	}
 	noteOutput(&m, request.Output)
 	_, err = post[any](ctx, c, transient, c.SetOutputWithBody, request)
-	return explainMissingOutputs(err)
+	return err
 }
 
 // SetOutput is like the function SetOutput, but commits with the transaction. Call it before Ack, which ends the lease.

@@ -78,9 +78,6 @@ func (s *Schedules) set(ctx context.Context, schedule Schedule) (rest.PeriodicSc
 }
 
 func (s *Schedules) put(ctx context.Context, name string, body rest.ScheduleRequest) (rest.PeriodicSchedule, error) {
-	if err := s.client.requirePriorities(ctx, body.Headers); err != nil {
-		return rest.PeriodicSchedule{}, err
-	}
 	return s.repeat(ctx, func(ctx context.Context) (*http.Response, error) {
 		return s.client.SetSchedule(ctx, s.queue, name, body)
 	})

@@ -12,11 +12,11 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// lateResponse is a transport that answers with this body after a second.
+// lateResponse is a transport that answers with this body after a second. It answers the check of the release at once.
 type lateResponse string
 
 func (body lateResponse) RoundTrip(r *http.Request) (*http.Response, error) {
-	if !sleep(r.Context(), time.Second) {
+	if r.URL.Path != "/livez" && !sleep(r.Context(), time.Second) {
 		return nil, r.Context().Err()
 	}
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(string(body)))}, nil

@@ -60,12 +60,7 @@ func (q *Queue) Redrive(ctx context.Context, o RedriveOptions) (total rest.Redri
 	c := q.client
 	body := rest.DeadLetterBatchRequest{
 		Queue: &q.name, ConsumerGroup: optional(o.Group), Partition: optional(o.Partition), TransactionID: optional(o.ID), Error: optional(o.Error),
-	}
-	if o.OnlyGroup {
-		body.OnlyGroup = &o.OnlyGroup
-		if err := c.requireSupport(ctx, "onlyGroup"); err != nil {
-			return total, err
-		}
+		OnlyGroup: optional(o.OnlyGroup),
 	}
 	// The database's time is the upper bound, so that a message that fails again is not redriven again.
 	summary, err := call[struct{ At time.Time }](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {

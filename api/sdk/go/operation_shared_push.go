@@ -68,7 +68,11 @@ func (c *Client) pushShared(ctx context.Context, items []rest.PushItem) ([]rest.
 // trace from its context.
 func (c *Client) mayUseContext(ctx context.Context) bool {
 	generated := c.shared.generated
-	client, _ := generated.Client.(*http.Client)
+	guard, ok := generated.Client.(*releaseGuard)
+	if !ok {
+		return true
+	}
+	client, _ := guard.next.(*http.Client)
 	if client == nil || c.ClientInterface != generated || len(generated.RequestEditors) != c.shared.editors || httptrace.ContextClientTrace(ctx) != nil {
 		return true
 	}

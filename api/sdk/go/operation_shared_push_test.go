@@ -63,6 +63,9 @@ func TestAnApplicationsTransportSeesTheContextOfEachPush(t *testing.T) {
 	all, transport := make(chan struct{}), &http.Transport{}
 	t.Cleanup(transport.CloseIdleConnections)
 	c, err := regent.New(startServer(t, dbtest.Reused(t), nil), regent.WithHTTPClient(&http.Client{Transport: transportFunc(func(r *http.Request) (*http.Response, error) {
+		if r.URL.Path == "/livez" {
+			return transport.RoundTrip(r)
+		}
 		caller := r.Context().Value(callerKey{})
 		seen.Store(caller, true)
 		if requests.Add(1) == callers {

@@ -16,6 +16,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
+// startServer starts a server whose requests first go to intercept, except for the client's check of its release.
 func startServer(t testing.TB, database *dbtest.Database, intercept func(http.ResponseWriter, *http.Request) (handled bool)) (url string) {
 	t.Helper()
 	cfg := api.DefaultConfig()
@@ -26,7 +27,7 @@ func startServer(t testing.TB, database *dbtest.Database, intercept func(http.Re
 	require.NoError(t, err)
 	server.Start(context.Background())
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if intercept == nil || !intercept(w, r) {
+		if intercept == nil || r.URL.Path == "/livez" || !intercept(w, r) {
 			server.Handler().ServeHTTP(w, r)
 		}
 	}))

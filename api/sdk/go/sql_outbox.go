@@ -6,23 +6,22 @@ import (
 	"database/sql"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"slices"
 	"strconv"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// pushHeadersStatement takes and returns JSON text, because database/sql has no array types.
-const pushHeadersStatement = `
+// pushManyStatement takes and returns JSON text, because database/sql has no array types.
+const pushManyStatement = `
 SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),
      queen.push_many_v2($1, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS pushed`
 
-// The statements for one message need no arrays, which saves PostgreSQL a fifth of its work.
-const (
-	pushOneFrom             = `SELECT status, message_id::text, transaction_id, partition, "offset" FROM queen.`
-	pushOneStatement        = pushOneFrom + `push_v1($1, $2::text::json, $3, $4, $5)`
-	pushOneHeadersStatement = pushOneFrom + `push_v2($1, $2::text::json, $3, $4, $5, $6::text::jsonb)`
-)
+// pushOneStatement needs no arrays, which saves PostgreSQL a fifth of its work.
+const pushOneStatement = `
+SELECT status, message_id::text, transaction_id, partition, "offset" FROM queen.push_v2($1, $2::text::json, $3, $4, $5, $6::text::jsonb)`
 
 // Pushed is the result for one item that is pushed in a database transaction.
 type Pushed struct {
@@ -56,27 +55,6 @@ type SQLTx interface {
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }
 
-// PushPgx pushes messages inside a pgx transaction on Regent's database. They commit or roll back
-// with it. It returns one result per item, or the driver's error, and does not retry.
-//
-// WithinPgx does the same through a client's middleware, and does not accept a pool.
-func PushPgx[T any, R Row](ctx context.Context, tx PgxTx[R], queue string, items ...Item[T]) ([]Pushed, error) {
-	return pushWith(ctx, tx.QueryRow, queue, items)
-}
-
-// PushSQL is PushPgx for a database/sql transaction.
-func PushSQL[T any](ctx context.Context, tx SQLTx, queue string, items ...Item[T]) ([]Pushed, error) {
-	return pushWith(ctx, tx.QueryRowContext, queue, items)
-}
-
-func pushWith[T any, R Row](ctx context.Context, query func(context.Context, string, ...any) R, queue string, items []Item[T]) ([]Pushed, error) {
-	encoded, err := encodeWithoutIDs(queue, items)
-	if err != nil {
-		return nil, err
-	}
-	return newQuerier(query).push(ctx, queue, encoded)
-}
-
 // A querier runs a statement that returns one row.
 type querier func(ctx context.Context, statement string, args ...any) Row
 
@@ -93,6 +71,26 @@ func sqlState(err error) string {
 	return coded.SQLState()
 }
 
+// lacksFunction reports whether a statement has failed for a missing schema or function.
+func lacksFunction(err error) bool { return sqlState(err) == "3F000" || sqlState(err) == "42883" }
+
+// explaining returns a querier whose errors say what to do about a missing schema or function.
+func (q querier) explaining() querier {
+	return func(ctx context.Context, statement string, args ...any) Row {
+		return explainedRow{q(ctx, statement, args...)}
+	}
+}
+
+type explainedRow struct{ Row }
+
+func (r explainedRow) Scan(dest ...any) error {
+	err := r.Row.Scan(dest...)
+	if lacksFunction(err) {
+		return fmt.Errorf("%w: %w", unsupported(`the schema of the database is missing or too old; install or upgrade it with "regent migrate up"`), err)
+	}
+	return err
+}
+
 // call runs a statement that takes a queue and JSON text, and decodes the JSON text that it returns.
 func (q querier) call(ctx context.Context, statement, queue string, argument, result any) error {
 	encoded, err := encodeJSON(argument)
@@ -107,13 +105,6 @@ func (q querier) call(ctx context.Context, statement, queue string, argument, re
 }
 
 func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) (pushed []Pushed, err error) {
-	feature := ""
-	for _, item := range items {
-		feature = cmp.Or(feature, recentFeature(item.Headers))
-	}
-	if err := q.requireFeature(ctx, feature); err != nil {
-		return nil, err
-	}
 	if len(items) == 1 {
 		pushed, err = q.pushOne(ctx, queue, items[0])
 	} else {
@@ -126,31 +117,27 @@ func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) 
 }
 
 func (q querier) pushOne(ctx context.Context, queue string, item rest.PushItem) ([]Pushed, error) {
-	statement := pushOneStatement
-	args := []any{queue, string(item.Payload), partitionOf(item), item.TransactionID, item.Key}
-	if item.Headers != nil {
-		statement, args = pushOneHeadersStatement, append(args, headersOf(item))
-	}
 	var p Pushed
-	if err := q(ctx, statement, args...).Scan(&p.Status, &p.MessageID, &p.TransactionID, &p.Partition, &p.Offset); err != nil {
+	row := q(ctx, pushOneStatement, queue, string(item.Payload), partitionOf(item), item.TransactionID, item.Key, headersOf(item))
+	if err := row.Scan(&p.Status, &p.MessageID, &p.TransactionID, &p.Partition, &p.Offset); err != nil {
 		return nil, err
 	}
 	return []Pushed{p}, nil
 }
 
 func (q querier) pushMany(ctx context.Context, queue string, items []rest.PushItem) (pushed []Pushed, err error) {
-	columns, statement := map[string][]*string{}, pushStatement
+	columns := map[string][]*string{}
 	for _, item := range items {
 		columns["payloads"] = append(columns["payloads"], new(string(item.Payload)))
 		columns["partitions"] = append(columns["partitions"], partitionOf(item))
 		columns["ids"] = append(columns["ids"], item.TransactionID)
 		columns["keys"] = append(columns["keys"], item.Key)
 		columns["headers"] = append(columns["headers"], headersOf(item))
-		if item.Headers != nil {
-			statement = pushHeadersStatement
-		}
 	}
-	err = q.call(ctx, statement, queue, columns, &pushed)
+	if !slices.ContainsFunc(items, func(item rest.PushItem) bool { return item.Headers != nil }) {
+		delete(columns, "headers") // which costs the database less
+	}
+	err = q.call(ctx, pushManyStatement, queue, columns, &pushed)
 	return pushed, err
 }
 

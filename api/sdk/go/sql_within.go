@@ -11,14 +11,12 @@ import (
 )
 
 const (
-	scheduleFrom = `
+	// In scheduleStatement, the delay counts from the call, because now() would be the start of the transaction.
+	scheduleStatement = `
 SELECT row_to_json(scheduled)::text
 FROM json_to_record($2::text::json) AS t (payload text, at timestamptz, seconds float8, key text, partition text, id text, headers jsonb),
-     queen.`
-	// The delay counts from the call, because now() would be the start of the transaction.
-	scheduleArguments = `$1, t.payload::json, coalesce(t.at, clock_timestamp() + make_interval(secs => t.seconds)),
-		t.key, coalesce(t.partition, 'Default'), t.id`
-	scheduleHeadersStatement = scheduleFrom + `schedule_v2(` + scheduleArguments + `, t.headers) AS scheduled`
+     queen.schedule_v2($1, t.payload::json, coalesce(t.at, clock_timestamp() + make_interval(secs => t.seconds)),
+         t.key, coalesce(t.partition, 'Default'), t.id, t.headers) AS scheduled`
 
 	cancelStatement = `SELECT status = 'cancelled' FROM queen.cancel_timer_v1($1, $2)`
 	// ackStatement also announces whether the job's output follows.
@@ -51,7 +49,7 @@ func WithinPgx[R Row](c *Client, tx PgxTransaction[R]) *DatabaseTransaction {
 	if c.isCaptured() {
 		return &DatabaseTransaction{c, capturedQuery}
 	}
-	return &DatabaseTransaction{c, newQuerier(tx.QueryRow)}
+	return &DatabaseTransaction{c, newQuerier(tx.QueryRow).explaining()}
 }
 
 // WithinSQL is [WithinPgx] for a database/sql transaction. For GORM, see package regentgorm.
@@ -59,7 +57,7 @@ func WithinSQL(c *Client, tx SQLTransaction) *DatabaseTransaction {
 	if c.isCaptured() {
 		return &DatabaseTransaction{c, capturedQuery}
 	}
-	return &DatabaseTransaction{c, newQuerier(tx.QueryRowContext)}
+	return &DatabaseTransaction{c, newQuerier(tx.QueryRowContext).explaining()}
 }
 
 // Push stores messages in one queue, in order, and returns one result per item.
@@ -68,7 +66,7 @@ func (t *DatabaseTransaction) Push(ctx context.Context, queue string, items ...I
 	if err != nil {
 		return nil, err
 	}
-	err = t.client.throughMiddleware(ctx, pushed(encoded), func(ctx context.Context) (err error) {
+	err = t.client.sending(ctx, pushed(encoded), func(ctx context.Context) (err error) {
 		results, err = t.query.push(ctx, queue, encoded)
 		return err
 	})
@@ -94,15 +92,8 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 		return result, err
 	}
 	partition, id, headers := optional(timer.Partition), optional(timer.ID), timer.headers()
-	err = t.client.throughMiddleware(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
-		if err := t.query.requireFeature(ctx, recentFeature(headers)); err != nil {
-			return err
-		}
-		statement := scheduleStatement
-		if headers != nil {
-			statement = scheduleHeadersStatement
-		}
-		return t.query.call(ctx, statement, queue, map[string]any{
+	err = t.client.sending(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
+		return t.query.call(ctx, scheduleStatement, queue, map[string]any{
 			"payload": string(payload), "at": at, "seconds": timer.Delay.Seconds(),
 			"key": timer.Key, "partition": partition, "id": id, "headers": headers,
 		}, &result)

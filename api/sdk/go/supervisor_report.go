@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -50,9 +49,7 @@ func (s *supervisor) report(ctx context.Context) {
 		cancel()
 		priorities = orZero(response.Priorities)
 		s.rankTasks(priorities)
-		if warnings, ok := warningsWithoutReports(err, body.Tasks); ok {
-			response.Warnings = warnings
-		} else if rejected(err) {
+		if rejected(err) {
 			response.Warnings = []string{"it cannot report itself: " + err.Error()}
 		} else if err != nil {
 			continue
@@ -100,8 +97,6 @@ func (s *supervisor) rankTasks(priorities map[string]string) {
 		}
 	}
 }
-
-func isHook(task rest.ReportedTask) bool { return strings.HasSuffix(task.Queue, hookSuffix) }
 
 // reportedTasks leaves out a task that waits for its definition, because the server would also wait for it before it responds.
 func (s *supervisor) reportedTasks() (tasks []rest.ReportedTask) {

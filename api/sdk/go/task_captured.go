@@ -61,7 +61,7 @@ func (c *Client) prepareCaptured(task any, logger *slog.Logger) (prepared []capt
 			w := newLoop(context.Background(), c, r)
 			defer w.stop()
 			defer w.cancel()
-			d := delivery{newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, false, time.Now()), 0, 1, int(m.DeliveryAttempt)}
+			d := delivery{newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, time.Now()), 0, 1, int(m.DeliveryAttempt)}
 			if err := w.handle(ctx, d); err != nil {
 				return w.failureAck(err, d), err
 			}

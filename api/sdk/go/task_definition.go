@@ -35,7 +35,7 @@ func (c *Client) ensureQueue(ctx context.Context, queue string, d *rest.QueueDef
 func (c *Client) ensureQueueForPush(ctx context.Context, queue string, d *rest.QueueDefinition) (*rest.QueueDefinition, error) {
 	isOutage := func(err error) bool {
 		response, ok := errors.AsType[*Error](err)
-		return ok && response.Status == http.StatusServiceUnavailable && response.release >= releaseWithJobSafeguards
+		return ok && response.Status == http.StatusServiceUnavailable && response.isRegents
 	}
 	err := c.ensureQueue(ctx, queue, d, func(err error) bool { return transient(err) && !isOutage(err) })
 	if isOutage(err) {
@@ -45,15 +45,20 @@ func (c *Client) ensureQueueForPush(ctx context.Context, queue string, d *rest.Q
 }
 
 func (c *Client) createQueue(ctx context.Context, queue string, d *rest.QueueDefinition, retryable func(error) bool) error {
-	_, err := sendDefinition[rest.EnsureJobQueueResponse](ctx, c, retryable, c.EnsureJobQueue, queue, *d)
+	_, err := call[rest.EnsureJobQueueResponse](ctx, c, retryable, func(ctx context.Context) (*http.Response, error) {
+		return c.EnsureJobQueue(ctx, queue, *d)
+	})
 	return err
 }
 
 // defineQueue creates the queue of a task for a worker that will report itself, or applies the definition in force.
 func (c *Client) defineQueue(ctx context.Context, queue string, d *rest.QueueDefinition) (warnings []string, err error) {
-	response, err := sendDefinition[rest.DefineJobQueueResponse](ctx, c, transient, c.DefineJobQueue, queue, *d, func(_ context.Context, r *http.Request) error {
+	reports := func(_ context.Context, r *http.Request) error {
 		r.URL.RawQuery = "reports=true"
 		return nil
+	}
+	response, err := call[rest.DefineJobQueueResponse](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {
+		return c.DefineJobQueue(ctx, queue, *d, reports)
 	})
 	return response.Warnings, err
 }

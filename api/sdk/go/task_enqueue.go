@@ -70,12 +70,11 @@ type newJob struct {
 	alone            bool // it does not come from EnqueueMany
 	generatedID      bool
 	definition       *rest.QueueDefinition
-	schema           *schemaCheck // that of its task
 }
 
-// isPlain reports whether a push or a timer would store the same job.
+// isPlain reports whether a push would store the same job.
 func (j newJob) isPlain() bool {
-	return j.alone && !j.uniquePayload && j.debounceKey == "" && j.UniqueKey == "" && j.Expires == 0 && j.ExpiresAt.IsZero()
+	return j.alone && !j.isDelayed() && !j.uniquePayload && j.debounceKey == "" && j.UniqueKey == "" && j.Expires == 0 && j.ExpiresAt.IsZero()
 }
 
 func (j newJob) item() Item[any] {
@@ -129,7 +128,7 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions, handled bool) (j n
 	}
 	warnOfMissingUnit(s.name, "Delay", o.Delay)
 	warnOfMissingUnit(s.name, "Expires", o.Expires)
-	j = newJob{EnqueueOptions: o, queue: s.name, headers: copyHeaders(&o.Headers), definition: &s.definition, schema: s.schema}
+	j = newJob{EnqueueOptions: o, queue: s.name, headers: copyHeaders(&o.Headers), definition: &s.definition}
 	if o.ExpiresAt.IsZero() {
 		j.Expires = cmp.Or(o.Expires, s.options.Expires)
 	}

@@ -1,7 +1,6 @@
 package regent
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,8 +19,6 @@ const (
 	refusalRetryMs = 1000
 	// hookSuffix makes the name of the task to which the server reports the dead letters of another.
 	hookSuffix = ".on_failure"
-	// withheldError is the text by which the database recognizes a job that waits for its key.
-	withheldError = "the payload cannot be decrypted, because a worker's server lacks its encryption key"
 )
 
 // Failure is a job that has become a dead letter; see TaskOptions.OnFailure.
@@ -87,36 +84,18 @@ func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
 	if reason == nil || w.rollout <= 0 {
 		return 0
 	}
-	return w.refuse(m, errorText(reason), int32(min(wholeSeconds(w.rollout), math.MaxInt32)))
-}
-
-// withhold returns the acks with which a job that is still encrypted waits for a server with its key, however long that takes.
-func (w *worker) withhold(l *lease, i int) []rest.AckItem {
-	if !w.server.lacksKey.Swap(true) {
-		w.Logger.Warn("regent: jobs are waiting", "error", withheldError)
-	}
-	delay := cmp.Or(w.refuse(&l.messages[i], withheldError, math.MaxInt32), refusalRetryMs)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	ack := l.newAck(i, "retry")
-	ack.Unstarted, ack.DefaultRetryAfterMs = new(true), &delay
-	return l.endAt(ack, i, i+1)
-}
-
-// refuse tells the server why a job does not run, and returns what refusalDelay does.
-func (w *worker) refuse(m *rest.PoppedMessage, reason string, rolloutSeconds int32) int32 {
 	ctx, cancel := context.WithTimeout(w.canceled, controlsTimeout)
 	defer cancel()
 	request := rest.RefusalRequest{
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
-		Error: reason, RolloutSeconds: rolloutSeconds,
+		Error: errorText(reason), RolloutSeconds: int32(min(wholeSeconds(w.rollout), math.MaxInt32)),
 	}
 	// Unlike in rest.RefusalResponse, the member can be missing, as it is in a proxy's own response.
 	type postponement struct {
 		Ms *int32 `json:"postponeMs"`
 	}
 	var response postponement
-	err := w.sendOptional(ctx, func() (err error) {
+	err = w.sendOptional(ctx, func() (err error) {
 		response, err = post[postponement](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
 		return err
 	})

@@ -18,7 +18,6 @@ import (
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
 	"regent.local/regent/api/sdk/go/rest"
-	"regent.local/regent/db/dbtest"
 )
 
 var errBusy = errors.New("busy")
@@ -280,43 +279,4 @@ func (f taskFixture) progress(t *testing.T) {
 	}
 	require.Equal(t, 1, strings.Count(log.String(), "progress cannot be stored"), log)
 	regent.SetProgress(ctx, "outside a handler")
-}
-
-func TestNewOptionsWithAnOlderServer(t *testing.T) {
-	t.Parallel()
-	ctx, log := t.Context(), new(lockedLog)
-	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-		switch r.Method + r.URL.Path {
-		case "POST/api/v1/jobs":
-			http.Error(w, `{"error":"Method Not Allowed"}`, http.StatusMethodNotAllowed)
-		case "POST/api/v1/progress":
-			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
-		default:
-			return false
-		}
-		return true
-	})
-	task := regent.NewTask("t", orderOptions{}, func(ctx context.Context, _ regent.Message[order]) error {
-		regent.SetProgress(ctx, 1)
-		return nil
-	})
-	for _, o := range []regent.EnqueueOptions{{UniqueKey: "k"}, {Expires: time.Hour}, {ExpiresAt: time.Now(), ID: "a", Delay: time.Hour}} {
-		_, err := task.EnqueueWith(ctx, c, order{}, o)
-		require.ErrorContains(t, err, "need a newer Regent server")
-	}
-	regenttest.RequireNotPushed(t, c, "t")
-	delayed := regent.EnqueueOptions{ID: "a", Delay: time.Hour}
-	require.Equal(t, rest.JobScheduled, must(must(task.EnqueueWith(ctx, c, order{}, delayed)).Status(ctx)).State)
-	startWorker(t, c, slog.New(slog.NewTextHandler(log, nil)), task)
-	for range 2 {
-		must(wait(t, must(task.Enqueue(ctx, c, order{}))))
-	}
-	require.Equal(t, 1, strings.Count(log.String(), "does not support progress"))
-
-	tx := must(dbtest.Reused(t).Pool.Begin(ctx))
-	defer tx.Rollback(ctx)
-	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_v2, queen.enqueue_many_v1`))
-	must(task.EnqueueWith(ctx, regent.WithinPgx(nil, tx), order{}, delayed))
-	_, err := task.EnqueueWith(ctx, regent.WithinPgx(nil, tx), order{}, regent.EnqueueOptions{UniqueKey: "k"})
-	require.ErrorContains(t, err, "regent migrate up")
 }

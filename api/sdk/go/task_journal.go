@@ -89,8 +89,6 @@ func (r *jobRun) request(ctx context.Context, do func(context.Context) error) er
 	switch err := do(ctx); {
 	case err == nil:
 		return nil
-	case lacksRoute(err):
-		return r.stop(errNoJournals)
 	case hasStatus(err, http.StatusConflict):
 		return r.stop(fmt.Errorf("%w: %w", ErrLeaseLost, err))
 	case hasStatus(err, http.StatusBadRequest) && !isProxyRefusal(err), hasStatus(err, http.StatusRequestEntityTooLarge):
@@ -131,7 +129,7 @@ func (j *Job[R]) Journal(ctx context.Context) (entries []rest.JournalEntry, _ er
 			return j.client.GetJournal(ctx, j.reference, params)
 		})
 		if err != nil {
-			return nil, explainMissingJournals(err)
+			return nil, err
 		}
 		entries = append(entries, page.Entries...)
 		if params.After = page.Next; page.Next == nil {

@@ -89,14 +89,13 @@ type taskSettings[P any] struct {
 	key         func(P) string
 	// Producers send definition. Workers send workerDefinition, which also has the schedule.
 	definition, workerDefinition rest.QueueDefinition
-	schema                       *schemaCheck
 }
 
 func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 	if name == "" || !utf8.ValidString(name) {
 		return s, errors.New("the name must be UTF-8 and not empty")
 	}
-	s = taskSettings[P]{name: name, group: queueMode, options: o, schema: new(schemaCheck)}
+	s = taskSettings[P]{name: name, group: queueMode, options: o}
 	warnOfMissingUnit(name, "Expires", o.Expires)
 	warnOfMissingUnit(name, "Timeout", o.Timeout)
 	warnOfMissingUnit(name, "Rollout", o.Rollout)

@@ -53,7 +53,7 @@ func (f taskFixture) ownAcks(t *testing.T) {
 	require.EqualValues(t, 5, pending.Load())
 }
 
-func TestAnOutputOutlastsTheTimeoutAndAnOlderServer(t *testing.T) {
+func TestAnOutputOutlastsTheTimeoutAndAProxysRefusal(t *testing.T) {
 	t.Parallel()
 	timeout := dbtest.Scaled(time.Second)
 	var acks, separate atomic.Int32
@@ -62,11 +62,11 @@ func TestAnOutputOutlastsTheTimeoutAndAnOlderServer(t *testing.T) {
 			separate.Add(1)
 			time.Sleep(timeout)
 		}
-		isOlder := strings.HasSuffix(r.URL.Path, "/ack/outputs") && acks.Add(1) == 2
-		if isOlder {
+		refuses := strings.HasSuffix(r.URL.Path, "/ack/outputs") && acks.Add(1) == 2
+		if refuses {
 			http.NotFound(w, r)
 		}
-		return isOlder
+		return refuses
 	})
 	task := regent.NewTaskWithOutput("t", orderOptions{Timeout: timeout, RetryLimit: new(0)}, double)
 	startWorker(t, c, quiet, task)

@@ -120,8 +120,6 @@ func (j *runningJob) sendProgress() {
 	})
 	switch {
 	case err == nil, hasStatus(err, http.StatusConflict): // the ack reports a lost lease
-	case lacksRoute(err):
-		j.worker.warnOfMissingProgress()
 	case transient(err):
 		j.warn(err)
 		j.keepProgress(value)

@@ -202,7 +202,7 @@ func (j *Jobs[P, R]) responses(ctx context.Context, route queryRoute, r filterRe
 		}
 		for {
 			response, err := post[jobResponse](ctx, j.client, transient, send, r)
-			if !yield(response, explainMissingQueries(err)) || response.Next == "" {
+			if !yield(response, err) || response.Next == "" {
 				return
 			}
 			r.After = response.Next

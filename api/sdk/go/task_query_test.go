@@ -3,10 +3,7 @@ package regent_test
 import (
 	"context"
 	"errors"
-	"net/http"
-	"net/http/httptest"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -97,21 +94,4 @@ func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, fu
 	require.Equal(t, `"text"`, found[1100].PayloadText)
 	require.Error(t, found[1100].PayloadError)
 	require.EqualValues(t, 1101, must(numbers.Jobs(c, regent.JobFilter{}).Cancel(ctx)).Changed)
-}
-
-func TestQueriesNameAnOlderServer(t *testing.T) {
-	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasSuffix(r.URL.Path, "cancel") {
-			http.Error(w, `{"error": "unknown field \"strict\""}`, http.StatusBadRequest)
-		} else {
-			http.Error(w, `{"error": "Method Not Allowed"}`, http.StatusMethodNotAllowed)
-		}
-	}))
-	defer server.Close()
-	jobs := must(regent.New(server.URL)).Jobs(regent.JobFilter{Key: "a"})
-	_, err := jobs.Count(t.Context())
-	require.ErrorContains(t, err, "upgrade it")
-	_, err = jobs.Cancel(t.Context())
-	require.ErrorContains(t, err, "upgrade it")
 }

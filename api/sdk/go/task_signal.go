@@ -35,9 +35,6 @@ func (t *DatabaseTransaction) SendSignal(ctx context.Context, reference, name st
 	if err == nil {
 		err = t.query(ctx, signalStatement, reference, name, string(text)).Scan(&duplicate)
 	}
-	if lacksFunction(err) {
-		err = fmt.Errorf("%w: %w", errOldSchema, err)
-	}
 	return duplicate, err
 }
 
@@ -50,7 +47,7 @@ func (c *Client) sendSignal(ctx context.Context, reference, name string, value a
 		return c.SignalJobWithBody(ctx, reference, contentType, body)
 	}
 	response, err := post[rest.SignalResponse](ctx, c, transient, route, map[string]any{"name": name, "value": text})
-	return response.Duplicate, explainMissingJournals(err)
+	return response.Duplicate, err
 }
 
 func encodeSignal(name string, value any) (json.RawMessage, error) {

@@ -154,7 +154,7 @@ func (s *spawn[P, R]) finish(err error) error {
 func (s *spawn[P, R]) send(isLast bool) error {
 	r, c := s.run, s.run.worker.client
 	defer func() { s.chunk, s.size, s.sent, s.sentAt = s.chunk[:0], 0, s.sent+len(s.chunk), time.Now() }()
-	return c.throughMiddleware(s.ctx, outgoingJobs(s.chunk), func(ctx context.Context) error {
+	return c.sending(s.ctx, outgoingJobs(s.chunk), func(ctx context.Context) error {
 		if c.isCaptured() {
 			return s.sendCaptured(isLast)
 		}

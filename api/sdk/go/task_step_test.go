@@ -585,7 +585,7 @@ func (f stepFixture) journalErrors(t *testing.T) {
 		code, want string
 		ran        []string
 	}{
-		{"open", 404, "no_such_route", "upgrade it", nil},
+		{"open", 500, "XX000", "a request to the job's journal has failed: refused", nil},
 		{"record", 500, "XX000", "a request to the job's journal has failed: refused", []string{"a", "a"}},
 		{"record", 409, "QN409", "lease lost", []string{"a", "a"}},
 		{"record", 400, "QN400", "refused", []string{"a"}},

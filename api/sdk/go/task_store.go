@@ -16,11 +16,11 @@ import (
 const commitTime = 10 * time.Second
 
 const (
-	enqueueStatement = `SELECT reference, duplicate, canceling FROM queen.enqueue_v2($1, $2::text::json, $3::text::jsonb, $4::text::jsonb)`
-	enqueueManyFrom  = `
+	enqueueStatement     = `SELECT reference, duplicate, canceling FROM queen.enqueue_v2($1, $2::text::json, $3::text::jsonb, $4::text::jsonb)`
+	enqueueManyStatement = `
 SELECT json_agg(j ORDER BY j.item)::text
-FROM json_to_record($2::text::json) AS i (payloads text[], options jsonb, definition jsonb), queen.`
-	enqueueManyStatement = enqueueManyFrom + `enqueue_many_v2($1, i.payloads::json[], i.options, i.definition) AS j`
+FROM json_to_record($2::text::json) AS i (payloads text[], options jsonb, definition jsonb),
+     queen.enqueue_many_v2($1, i.payloads::json[], i.options, i.definition) AS j`
 )
 
 // jobRequest is a job in a request. Without its payload, it is also the options of a job in SQL.
@@ -78,7 +78,7 @@ func jobRequests(jobs []newJob) []jobRequest {
 
 // sendJobs calls send inside the push middleware, which can change the jobs' headers. A captured client stores them instead.
 func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.Context) ([]jobHandle, error)) (handles []jobHandle, err error) {
-	err = c.throughMiddleware(ctx, outgoingJobs(jobs), func(ctx context.Context) (err error) {
+	err = c.sending(ctx, outgoingJobs(jobs), func(ctx context.Context) (err error) {
 		if err = ctx.Err(); err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.
 // enqueue gives every job an ID, so that a repeated request stores nothing twice.
 func (c *Client) enqueue(ctx context.Context, jobs []newJob) ([]jobHandle, error) {
 	send, generate := c.postJobs, newGroupedID
-	if jobs[0].isPlain() && !jobs[0].isDelayed() {
+	if jobs[0].isPlain() {
 		send = c.pushJob
 	} else if jobs[0].alone {
 		generate = newJobID
@@ -117,7 +117,7 @@ func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHand
 	}
 	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{"queue": jobs[0].queue, "jobs": jobRequests(jobs)})
 	if err != nil {
-		return c.enqueueOnOlderServer(ctx, jobs[0], err)
+		return nil, err
 	}
 	for i, result := range response.Jobs {
 		// A job that is a duplicate under its own generated ID was stored by a request whose response was lost.
@@ -151,7 +151,7 @@ func (c *Client) pushJob(ctx context.Context, jobs []newJob) ([]jobHandle, error
 // enqueue generates no IDs, because one would select a partition, which other transactions must then wait for.
 func (t *DatabaseTransaction) enqueue(ctx context.Context, jobs []newJob) ([]jobHandle, error) {
 	return t.client.sendJobs(ctx, jobs, func(ctx context.Context) (handles []jobHandle, _ error) {
-		results, err := t.enqueueInAnySchema(ctx, jobs)
+		results, err := t.query.enqueue(ctx, jobs)
 		for _, r := range results {
 			handles = append(handles, jobHandle{client: t.client, reference: r.Reference, duplicate: r.Duplicate, canceling: orZero(r.Canceling), unseenFor: commitTime})
 		}
@@ -162,7 +162,7 @@ func (t *DatabaseTransaction) enqueue(ctx context.Context, jobs []newJob) ([]job
 func (q querier) enqueue(ctx context.Context, jobs []newJob) ([]rest.EnqueuedJob, error) {
 	j := jobs[0]
 	if !j.alone {
-		return q.enqueueMany(ctx, enqueueManyStatement, jobs)
+		return q.enqueueMany(ctx, jobs)
 	}
 	options, err := json.Marshal(j.options())
 	if err != nil {
@@ -176,11 +176,11 @@ func (q querier) enqueue(ctx context.Context, jobs []newJob) ([]rest.EnqueuedJob
 	return []rest.EnqueuedJob{r}, err
 }
 
-func (q querier) enqueueMany(ctx context.Context, statement string, jobs []newJob) (results []rest.EnqueuedJob, err error) {
+func (q querier) enqueueMany(ctx context.Context, jobs []newJob) (results []rest.EnqueuedJob, err error) {
 	payloads, options := make([]string, len(jobs)), make([]jobRequest, len(jobs))
 	for i, j := range jobs {
 		payloads[i], options[i] = string(j.payload), j.options()
 	}
-	err = q.call(ctx, statement, jobs[0].queue, map[string]any{"payloads": payloads, "options": options, "definition": jobs[0].definition}, &results)
+	err = q.call(ctx, enqueueManyStatement, jobs[0].queue, map[string]any{"payloads": payloads, "options": options, "definition": jobs[0].definition}, &results)
 	return results, err
 }

@@ -147,16 +147,3 @@ func TestProducersAreWarned(t *testing.T) {
 	must(keyed.Enqueue(ctx, c, order{1, key}))
 	require.Contains(t, logged.String(), `the key "`+key+`" from PartitionBy names a partition that Regent itself chooses`)
 }
-
-func TestEnqueueWithTheSchemaBeforeJobRules(t *testing.T) {
-	t.Parallel()
-	ctx, task := t.Context(), regent.NewTask("t", orderOptions{Unique: true}, nil)
-	tx := must(dbtest.Reused(t).Pool.Begin(ctx))
-	defer tx.Rollback(ctx)
-	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_v2, queen.enqueue_many_v2`))
-	_, err := task.Debounce(ctx, regent.WithinPgx(nil, tx), "k", order{}, regent.EnqueueOptions{Delay: time.Hour})
-	require.ErrorContains(t, err, "regent migrate up")
-	for _, duplicate := range []bool{false, true} {
-		require.Equal(t, duplicate, must(task.Enqueue(ctx, regent.WithinPgx(nil, tx), order{})).Duplicate())
-	}
-}

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/regentserver"
@@ -444,41 +445,44 @@ func TestTasksDuringAnOutage(t *testing.T) {
 	require.False(t, poppedEarly.Load())
 }
 
-func TestTasksWithAnOlderServer(t *testing.T) {
+func TestAProducerSendsItsDefinitionOnce(t *testing.T) {
 	t.Parallel()
-	var old atomic.Bool
 	var posts atomic.Int32
-	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-		switch {
-		case !strings.HasSuffix(r.URL.Path, "/definition"):
-			return false
-		case old.Load():
-			http.Error(w, `{"error":"Not Found","code":"no_such_route"}`, http.StatusNotFound)
-		default:
+	c := serve(t, func(_ http.ResponseWriter, r *http.Request) bool {
+		if strings.HasSuffix(r.URL.Path, "/definition") {
 			posts.Add(1)
-			return false
 		}
-		return true
+		return false
 	})
 	task := regent.NewTaskWithOutput("t", orderOptions{}, double)
 	must(task.Enqueue(t.Context(), c, order{}))
 	must(task.Enqueue(t.Context(), c, order{}))
 	require.EqualValues(t, 1, posts.Load())
-
-	old.Store(true)
-	require.ErrorContains(t, regent.Work(t.Context(), c, task), "does not support tasks; upgrade it")
-	_, err := regent.NewTask("new", orderOptions{}, nil).Enqueue(t.Context(), c, order{})
-	require.ErrorContains(t, err, "does not support tasks; upgrade it")
 }
 
-func TestEnqueueWithAnOlderSchema(t *testing.T) {
+func TestAMissingSchemaOrFunctionAsksForAMigration(t *testing.T) {
 	t.Parallel()
-	ctx := t.Context()
-	tx := must(dbtest.Reused(t).Pool.Begin(ctx))
-	defer tx.Rollback(ctx)
-	must(tx.Exec(ctx, `DROP FUNCTION queen.enqueue_v2, queen.enqueue_many_v1, queen.reference_v1`))
-	_, err := regent.NewTask("t", orderOptions{}, nil).Enqueue(ctx, regent.WithinPgx(nil, tx), order{})
-	require.ErrorContains(t, err, "regent migrate up")
+	ctx, pool, task := t.Context(), dbtest.Reused(t).Pool, regent.NewTask("t", orderOptions{}, nil)
+	for _, removal := range []string{
+		`ALTER SCHEMA queen RENAME TO absent`,
+		`DROP FUNCTION queen.enqueue_v2, queen.push_v2, queen.schedule_v2, queen.signal_job_v1`,
+	} {
+		for name, call := range map[string]func(*regent.DatabaseTransaction) error{
+			"Enqueue": func(tx *regent.DatabaseTransaction) error { return errorOf(task.Enqueue(ctx, tx, order{})) },
+			"Push":    func(tx *regent.DatabaseTransaction) error { return errorOf(tx.Push(ctx, "q", regent.Item[any]{})) },
+			"Schedule": func(tx *regent.DatabaseTransaction) error {
+				return errorOf(tx.Schedule(ctx, "q", regent.Timer{Key: "k"}))
+			},
+			"SendSignal": func(tx *regent.DatabaseTransaction) error { return errorOf(tx.SendSignal(ctx, "r", "go", nil)) },
+		} {
+			err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+				must(tx.Exec(ctx, removal))
+				return call(regent.WithinPgx(nil, tx))
+			})
+			require.ErrorContains(t, err, "regent migrate up", name)
+			require.ErrorAs(t, err, new(*pgconn.PgError), name)
+		}
+	}
 }
 
 func TestAPushWithoutItsResultIsRepeated(t *testing.T) {

@@ -46,7 +46,6 @@ type worker struct {
 
 	runners sync.WaitGroup // except the goroutine that has called Consume
 
-	server           serverFeatures
 	hasReachedServer atomic.Bool
 
 	// mu guards the remaining fields and all leases. It is never held during a request or a call of the

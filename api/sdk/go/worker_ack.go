@@ -125,7 +125,7 @@ func (a *acker) progress(l *lease) bool {
 	defer a.mu.Unlock()
 	l.completed, l.call = l.completed+1, callIdle
 	switch {
-	case l.distinct && l.redelivered(), len(l.outputs) >= maxLingering, len(l.outputs) > 0 && !a.server.awaitsOutputs.Load():
+	case l.distinct && l.redelivered(), len(l.outputs) >= maxLingering:
 		// The next message may have crashed the previous consumer, or the outputs cannot wait.
 		answered := make(chan struct{})
 		l.answered = answered
@@ -178,7 +178,7 @@ func (a *acker) unsentAcks(l *lease) (items []outgoingAck, _ acksState) {
 	if l.hold == holdDropped && !a.isTask {
 		return nil, acksSettled
 	}
-	lastIsEnough := l.separate && l.distinct && l.ending == nil
+	lastIsEnough := l.distinct && l.ending == nil
 	for i := l.sent; i < l.completed; i++ {
 		if output := l.outputs[i]; output.exists() || !lastIsEnough || i == l.completed-1 {
 			items = append(items, outgoingAck{*l.newAck(i, "completed"), output})
@@ -299,13 +299,11 @@ func newAck(m *rest.PoppedMessage, status string) *rest.AckItem {
 	return &rest.AckItem{TransactionID: &m.TransactionID, PartitionID: new(m.PartitionID.String()), LeaseID: &m.LeaseID, Status: &status}
 }
 
-// newAck returns the item for a message of the lease. It has the offset if the server accepts that, because an id is
-// ambiguous when it occurs twice in a batch and a handler has acknowledged the first occurrence itself.
+// newAck returns the item for a message of the lease. It has the offset, because an id is ambiguous when it occurs twice
+// in a batch and a handler has acknowledged the first occurrence itself.
 func (l *lease) newAck(i int, status string) *rest.AckItem {
 	ack := newAck(&l.messages[i], status)
-	if l.separate {
-		ack.Offset = l.messages[i].Offset
-	}
+	ack.Offset = l.messages[i].Offset
 	return ack
 }
 

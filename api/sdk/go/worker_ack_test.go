@@ -33,7 +33,7 @@ func TestOnlyFrequentCompletionsThatNothingWaitsForLinger(t *testing.T) {
 			woken := func() bool { return isClosed(w.acker.wake) } // it takes the signal
 			// complete reports whether a completion is sent at once.
 			complete := func() bool {
-				l := newLease([]rest.PoppedMessage{{Unordered: new(true), DeliveryAttempt: 1}}, &rest.PopResponse{}, false, time.Now())
+				l := newLease([]rest.PoppedMessage{{Unordered: new(true), DeliveryAttempt: 1}}, &rest.PopResponse{}, time.Now())
 				l.state = leaseFinished
 				change(w, l)
 				w.acker.submit(l)
@@ -56,7 +56,7 @@ func TestCompletionsThatLingerAfterARequestAreSentToo(t *testing.T) {
 		for range 2 {
 			now := time.Now()
 			w.acker.completions = [...]time.Time{now, now, now}
-			l := newLease([]rest.PoppedMessage{{Unordered: new(true), DeliveryAttempt: 1}}, &rest.PopResponse{}, false, now)
+			l := newLease([]rest.PoppedMessage{{Unordered: new(true), DeliveryAttempt: 1}}, &rest.PopResponse{}, now)
 			l.state, l.completed = leaseFinished, 1
 			w.acker.submit(l)
 			require.False(t, isClosed(w.acker.wake))
@@ -75,9 +75,8 @@ func TestTheOutputsOfAnOrderedLeaseShareARequest(t *testing.T) {
 			defer w.stop()
 			defer w.cancel()
 			w.isTask = true
-			w.server.awaitsOutputs.Store(true)
 			messages := []rest.PoppedMessage{{TransactionID: "a"}, {TransactionID: "b"}, {TransactionID: "c"}}
-			l := newLease(messages, &rest.PopResponse{SeparateLeases: new(true)}, false, time.Now())
+			l := newLease(messages, &rest.PopResponse{}, time.Now())
 			for i := range 2 {
 				w.deliverOutput(delivery{l, i, i + 1, 1}, jobOutput{Value: []byte("1")}, false)
 				require.True(t, w.acker.progress(l)) // no ack is answered, so it must not wait for one

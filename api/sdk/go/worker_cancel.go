@@ -43,7 +43,7 @@ func (w *worker) watchCancellations(ctx context.Context) {
 		var held []*lease
 		w.mu.Lock()
 		for _, l := range w.dispatcher.running {
-			if l.governed && time.Since(l.granted) >= cancelAge {
+			if time.Since(l.granted) >= cancelAge {
 				held = append(held, l)
 			}
 		}

@@ -48,7 +48,7 @@ type controls struct {
 // Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection make
 // progress, and exceeds the limit by at most one call for each slot.
 func (c *controls) permit(l *lease, i int) bool {
-	if !l.governed || time.Since(l.granted) < holdTime {
+	if time.Since(l.granted) < holdTime {
 		return true
 	}
 	c.refresh(holdTime)

@@ -123,9 +123,6 @@ func (d *dispatcher) add(leases []*lease) {
 			d.release(l)
 		case d.free() > 0 && running == nil:
 			d.start(l) // even if the response is older than holdTime, since the controls may still permit it
-		case d.free() == 0 && l.counts:
-			// If this lease waited, another message's crash could dead-letter it.
-			d.release(l)
 		case d.room() == 0 && l.unordered && !d.pace.measured():
 			// The pop was sent before this worker released the leases that it could not start, and may have brought them
 			// back. Another worker may have a free slot.
@@ -226,11 +223,11 @@ func (d *dispatcher) release(l *lease) {
 	d.acker.submit(l)
 }
 
-// finish takes back a lease from its runner. A lease that counts or has the turn keeps its slot until it has ended,
-// because otherwise a crash in the next handler could dead-letter its finished work.
+// finish takes back a lease from its runner. A lease that has the turn keeps its slot until it has ended, because
+// otherwise a crash in the next handler could dead-letter its finished work.
 func (d *dispatcher) finish(l *lease) {
 	delete(d.running, l.lane)
-	if l.state == leaseRunning && (l.counts || l.hasTurn) {
+	if l.state == leaseRunning && l.hasTurn {
 		d.move(l, leaseFinishing)
 	} else {
 		d.move(l, leaseFinished)

@@ -34,9 +34,6 @@ type fetcher struct {
 	inFlight, requested int
 	// backlog means that the latest pop received all the leases that it asked for.
 	backlog bool
-	// onePerPop means that the latest messages came from a server that ignores the parameter leases.
-	// Each free slot then needs a pop of its own, and nothing is leased ahead.
-	onePerPop bool
 	// A pop asks for the lower of these numbers of messages per lease; see fitBatch.
 	permitted, timely int
 }
@@ -114,11 +111,9 @@ func (f *fetcher) plan() popSize {
 		return popSize{}
 	case f.share != nil && f.inFlight == 0:
 		return f.planShared(free, ahead)
-	case f.onePerPop && f.inFlight < free:
-		return popSize{leases: 1}
-	case f.inFlight == 1 && f.backlog && missing >= minOverlapping && !f.onePerPop && f.share == nil:
+	case f.inFlight == 1 && f.backlog && missing >= minOverlapping && f.share == nil:
 		return popSize{leases: missing, ahead: true, brief: true}
-	case f.onePerPop || f.inFlight > 0:
+	case f.inFlight > 0:
 		return popSize{}
 	case free > 0: // any waiting lease waits for its lane, not for a slot
 		leases := min(free+ahead, maxLeasesPerPop)
@@ -172,7 +167,7 @@ func (f *fetcher) fitBatch(l *lease) {
 // fetch makes one pop and passes its leases to the dispatcher.
 func (f *fetcher) fetch(ctx context.Context, size popSize) {
 	f.mu.Lock()
-	mayLeaseAhead := !f.onePerPop && f.dispatcher.pace.ahead > 0
+	mayLeaseAhead := f.dispatcher.pace.ahead > 0
 	f.mu.Unlock()
 	if mayLeaseAhead && f.controls.refresh(shareInterval) { // the planned pop is then out of date
 		f.mu.Lock()
@@ -185,15 +180,12 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		return
 	}
 	started := time.Now()
-	popped, sent, release, err := f.pop(ctx, size)
+	popped, sent, err := f.pop(ctx, size)
 	if err != nil && f.stopping.Err() == nil {
 		f.fail(err)
 	}
-	leases := f.split(&popped, size, sent)
-	for _, l := range leases {
-		l.mayBeEncrypted = release < releaseWithJobSafeguards
-	}
-	if f.Conflation && !orZero(popped.Conflation) && (len(leases) > 0 || orZero(popped.ConflationConflict)) {
+	leases := f.split(&popped, sent)
+	if f.Conflation && orZero(popped.ConflationConflict) {
 		// The dispatcher releases the leases of a worker that is stopping.
 		f.fail(fmt.Errorf("the option Conflation needs a new group, because group %q of queue %q was created without it", f.Group, f.queue))
 	}
@@ -214,9 +206,7 @@ func (f *fetcher) fetch(ctx context.Context, size popSize) {
 		f.updateShare(leases, size)
 		defer f.share.markRead(f.queue) // after the task has asked for its slots
 	}
-	if len(leases) > 0 {
-		f.onePerPop = !leases[0].separate
-	} else if !size.brief {
+	if len(leases) == 0 && !size.brief {
 		f.dispatcher.pace.reset() // the measurements are no longer recent
 	}
 	f.dispatcher.add(leases)
@@ -240,8 +230,8 @@ func (f *fetcher) updateShare(leases []*lease, size popSize) {
 	}
 }
 
-// pop also returns when it sent the request that was answered, and the release of the server.
-func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, sent time.Time, release int, err error) {
+// pop also returns when it sent the request that was answered.
+func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopResponse, sent time.Time, err error) {
 	params := f.popParams()
 	params.Leases, params.Batch, params.IsolateCrashes = &size.leases, &size.batch, new(true)
 	params.UnorderedBatch = new(1) // a job must not wait for another one in its lease
@@ -263,33 +253,26 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 		ctx, cancel := context.WithTimeout(context.WithValue(ctx, handWritten{}, true), f.Wait+responseTimeout)
 		defer cancel()
 		sent = time.Now()
-		response, err := f.client.PopQueue(ctx, f.queue, params)
-		if popped, err = receive[rest.PopResponse](response, err); err == nil {
-			release = releaseOf(response)
-		}
+		popped, err = receive[rest.PopResponse](f.client.PopQueue(ctx, f.queue, params))
 		return err
 	})
 	if err != nil {
-		return rest.PopResponse{}, sent, 0, err
+		return rest.PopResponse{}, sent, err
 	}
-	return popped, sent, release, nil
+	return popped, sent, nil
 }
 
 // split divides a response into its leases, and reports the messages that they skip.
-func (f *fetcher) split(popped *rest.PopResponse, size popSize, sent time.Time) (leases []*lease) {
+func (f *fetcher) split(popped *rest.PopResponse, sent time.Time) (leases []*lease) {
 	for messages := popped.Messages; len(messages) > 0; {
 		n := 1
-		for n < len(messages) && messages[n].LeaseID == messages[0].LeaseID && messages[n].PartitionID == messages[0].PartitionID {
+		for n < len(messages) && messages[n].LeaseID == messages[0].LeaseID {
 			n++
 		}
-		skipped := messages[0].Skipped
-		if !orZero(popped.SeparateLeases) {
-			skipped = popped.Skipped
-		}
-		if skipped != nil {
+		if skipped := messages[0].Skipped; skipped != nil {
 			f.report("messages skipped", fmt.Errorf("retention deleted %d unread messages of partition %q", *skipped, messages[0].Partition), nil)
 		}
-		leases = append(leases, newLease(messages[:n], popped, size.ahead, sent))
+		leases = append(leases, newLease(messages[:n], popped, sent))
 		messages = messages[n:]
 	}
 	return leases

@@ -66,7 +66,7 @@ func TestTheLeaseOfALateResponseIsReleasedHalfASecondAfterItsPop(t *testing.T) {
 		defer w.stop()
 		receive := func(age time.Duration) *lease {
 			messages := []rest.PoppedMessage{{PartitionID: uuid.New(), DeliveryAttempt: 1}}
-			l := newLease(messages, &rest.PopResponse{SeparateLeases: new(true), WaitedMs: new(int64(0))}, true, time.Now().Add(-age))
+			l := newLease(messages, &rest.PopResponse{}, time.Now().Add(-age))
 			w.mu.Lock()
 			defer w.mu.Unlock()
 			w.dispatcher.add([]*lease{l})

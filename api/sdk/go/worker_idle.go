@@ -23,7 +23,7 @@ const (
 // request has the tasks that are idle when it is sent, and is never interrupted for another. A task therefore keeps
 // popping until a request has it, and one that gets a job at least once in each wait never depends on a request.
 //
-// After any failure, as on a server without the route, the tasks pop again. Their pops report and retry the errors.
+// After any failure, the tasks pop again. Their pops report and retry the errors.
 type idleTasks struct {
 	stopping context.Context
 	client   *Client

@@ -1,8 +1,6 @@
 package regent_test
 
 import (
-	"context"
-	"encoding/json"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -20,15 +18,15 @@ import (
 func TestIdleTasksShareOneRequest(t *testing.T) {
 	t.Parallel()
 	var pops, waits, rejections atomic.Int32
-	var old atomic.Bool // the server is of an earlier release
+	var refusing atomic.Bool // a proxy does not pass all routes
 	c := must(regent.New(startServer(t, dbtest.Reused(t), func(w http.ResponseWriter, r *http.Request) bool {
 		switch path := r.URL.Path; {
-		case old.Load() && (path == "/api/v1/wait" || strings.HasPrefix(path, "/api/v1/workers/")):
+		case refusing.Load() && (path == "/api/v1/wait" || strings.HasPrefix(path, "/api/v1/workers/")):
 			if path == "/api/v1/wait" {
 				rejections.Add(1)
 			}
-			w.WriteHeader(http.StatusNotFound)
-			return json.NewEncoder(w).Encode(map[string]string{"code": "no_such_route"}) == nil
+			http.NotFound(w, r)
+			return true
 		case path == "/api/v1/wait":
 			waits.Add(1)
 		case strings.HasPrefix(path, "/api/v1/pop/"):
@@ -61,12 +59,11 @@ func TestIdleTasksShareOneRequest(t *testing.T) {
 	awaitQuiet()
 	stop()
 
-	old.Store(true)
+	refusing.Store(true)
 	log := new(lockedLog)
-	hooked := regent.NewTaskWithOutput("hooked", orderOptions{OnFailure: func(context.Context, regent.Failure[order]) error { return nil }}, double)
-	startWorker(t, c, slog.New(slog.NewTextHandler(log, nil)), last, hooked)
+	startWorker(t, c, slog.New(slog.NewTextHandler(log, nil)), last, tasks[0])
 	require.Eventually(t, func() bool {
-		return rejections.Load() > 0 && strings.Contains(log.String(), "too old to run OnFailure")
+		return rejections.Load() > 0 && strings.Contains(log.String(), "it cannot report itself")
 	}, 2*time.Minute, 10*time.Millisecond)
 	runJob(2)
 	require.EqualValues(t, 1, rejections.Load())

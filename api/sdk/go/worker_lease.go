@@ -11,12 +11,12 @@ import (
 
 // lease is one popped batch, which belongs to a single partition. An unordered lease has the messages of one call.
 type lease struct {
-	leaseTerms
 	id       string
 	lane     lane
 	messages []rest.PoppedMessage
-	// received is when the worker got it.
-	received time.Time
+	// granted is the earliest time at which the server can have sent it, and received is when the worker got it. The
+	// response may have been under way for long, for example while the process was stopped.
+	granted, received time.Time
 	// distinct is false if a transaction id occurs twice. The batch cannot then be acknowledged in
 	// parts, because a retried ack of the first occurrence would complete the second.
 	distinct bool
@@ -69,13 +69,12 @@ type lane struct {
 	offset    int64 // -1 for an ordered partition
 }
 
-// newLease returns the lease of some messages of a response, whose pop was sent at the given time. ahead means that the
-// pop had leaseAhead.
-func newLease(messages []rest.PoppedMessage, popped *rest.PopResponse, ahead bool, sent time.Time) *lease {
-	terms, began := termsOf(popped, ahead, sent)
+// newLease returns the lease of some messages of a response, whose pop was sent at the given time.
+func newLease(messages []rest.PoppedMessage, popped *rest.PopResponse, sent time.Time) *lease {
+	after := func(ms *int64) time.Time { return sent.Add(time.Duration(orZero(ms)) * time.Millisecond) }
 	l := &lease{
-		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, received: time.Now(), renewed: instantOf(began),
-		leaseTerms: terms, distinct: distinctIDs(messages),
+		id: messages[0].LeaseID, lane: lane{messages[0].PartitionID, -1}, messages: messages, distinct: distinctIDs(messages),
+		granted: after(popped.WaitedMs), received: time.Now(), renewed: instantOf(after(popped.LeasedAfterMs)),
 		unordered: orZero(messages[0].Unordered), conflated: orZero(popped.Conflation),
 	}
 	if l.unordered {

@@ -39,7 +39,7 @@ func TestAJobThatExpiresInTheWorkerIsReleased(t *testing.T) {
 			return nil
 		})})
 		m := rest.PoppedMessage{Data: []byte("1"), DeliveryAttempt: test.attempt, Headers: &Headers{expiresHeader: test.expiresAt}}
-		l := newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, false, time.Now())
+		l := newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, time.Now())
 		l.received = l.received.Add(-test.waited)
 		acks := w.handleAll(l, new(callContext))
 		w.cancel()

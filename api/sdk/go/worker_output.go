@@ -13,8 +13,7 @@ import (
 // The result of a task is sent with the ack that completes its job, and both commit together. In two cases it is stored
 // by a request of its own:
 //
-//   - The server or a proxy refuses the request for such acks. The outputs then precede a plain ack. This is
-//     decided for each request, because servers of several releases can share an address.
+//   - The request for such acks is refused, by a proxy or for its size. The outputs then precede a plain ack.
 //   - The handler has acknowledged the job in its own transaction. That ack has reserved the output, which follows it.
 
 // maxOutputBytes is the server's limit.
@@ -40,7 +39,6 @@ type outgoingAck struct {
 func (w *worker) deliverOutput(d delivery, output jobOutput, isReserved bool) {
 	if isReserved || w.client.isCaptured() && output.exists() {
 		ack := outgoingAck{*d.lease.newAck(d.from, "completed"), output}
-		ack.Offset = d.messages()[0].Offset
 		err := w.retryAck(func(ctx context.Context) error { return w.storeOutput(ctx, ack) })
 		switch {
 		case err == nil:
@@ -66,9 +64,6 @@ func (w *worker) postAcks(ctx context.Context, acks []outgoingAck, canSplit bool
 	if slices.ContainsFunc(acks, outgoingAck.exists) {
 		body := map[string]any{"consumerGroup": optional(w.Group), "acknowledgments": acks}
 		results, err := post[[]ackResult](ctx, w.client.once(), transient, w.client.AckWithOutputsWithBody, body)
-		if err == nil {
-			w.server.awaitsOutputs.Store(true)
-		}
 		if !isRefusal(err) || canSplit && hasStatus(err, http.StatusRequestEntityTooLarge) {
 			return results, err
 		}

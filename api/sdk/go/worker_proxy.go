@@ -57,7 +57,7 @@ func (o *proxyOutage) isFinal(err error, attempt int, hasReachedServer bool) boo
 	if isProxyRefusal(err) {
 		return !mayPass || attempt == 1 && !hasReachedServer
 	}
-	return rejected(err)
+	return rejected(err) || isOlderServer(err)
 }
 
 // sendOptional makes one attempt at a request that has a fallback. If a proxy refuses it, a request without acks shows

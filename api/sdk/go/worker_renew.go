@@ -18,7 +18,7 @@ const (
 	stopNotice = 200 * time.Millisecond
 )
 
-// renewer extends the running leases together. It never extends one that is waiting; see leaseTerms.counts.
+// renewer extends the running leases together. It never extends one that is waiting.
 type renewer struct{ *worker }
 
 // extension is what a renewal tells the server about its leases.
@@ -26,7 +26,7 @@ type extension struct{ alone, timedOut, stopping bool }
 
 // extension returns what a renewal would tell about a lease. The mutex must be held.
 func (r *renewer) extension(l *lease) extension {
-	return extension{l.hasTurn, l.call >= callTimedOut && l.governed, r.stopping.Err() != nil && l.governed}
+	return extension{l.hasTurn, l.call >= callTimedOut, r.stopping.Err() != nil}
 }
 
 // run checks twelve times per lease time, and at least every second, for leases that have used a quarter of it, so each
@@ -64,7 +64,6 @@ func (r *renewer) collect() map[extension][]*lease {
 		hasNews := state.timedOut != l.reported.timedOut || state.stopping != l.reported.stopping
 		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || hasNews || r.overdue(l) > 0) {
 			l.renewing = true
-			l.noteExtension()
 			due[state] = append(due[state], l)
 		}
 	}
@@ -99,7 +98,6 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 // process crashes. It reports whether the lease was still held.
 func (r *renewer) confirm(ctx context.Context, l *lease) bool {
 	r.mu.Lock()
-	l.noteExtension()
 	state := r.extension(l)
 	r.mu.Unlock()
 	for {
@@ -129,8 +127,7 @@ func (r *renewer) confirm(ctx context.Context, l *lease) bool {
 	}
 }
 
-// extend makes one attempt and returns a result for each lease. After an error, the results that
-// are unknown have no LeaseID.
+// extend makes one attempt and returns a result for each lease. After an error, the results have no LeaseID.
 func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) ([]rest.LeaseExtension, error) {
 	ctx, cancel := context.WithTimeout(ctx, max(r.Lease/4, time.Second))
 	defer cancel()
@@ -155,8 +152,6 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 	}
 	response, err := receive[rest.ExtendLeasesResponse](r.client.ExtendLeases(ctx, body))
 	switch {
-	case lacksSharedExtensions(err):
-		return r.extendEach(ctx, body)
 	case err == nil && len(response.Results) == len(leases):
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -71,23 +71,24 @@ func (w *worker) runLease(l *lease, calls *callContext) {
 // prepare does what must precede the first call of a lease that may have crashed a consumer. It returns the acks that
 // release the lease if it cannot start.
 func (w *worker) prepare(l *lease) []rest.AckItem {
-	if l.has("alone") {
-		m := &l.messages[0]
-		if !process.takeTurn(w.stopping, &l.pass, w.Lease) {
-			acks := l.release(0)
-			if w.stopping.Err() == nil {
-				w.Logger.Warn("regent: message may have crashed a consumer, and waits for another such message", "partition", m.Partition, "transactionId", m.TransactionID)
-				acks[0].DefaultRetryAfterMs = new(int32(aloneRetryMs))
-			}
-			return acks
-		}
-		w.mu.Lock()
-		l.hasTurn = true
-		w.mu.Unlock()
-		w.acker.wake.send() // a crash would lose the lingering acks
-		w.Logger.Warn("regent: message may have crashed a consumer, and runs alone", "partition", m.Partition, "transactionId", m.TransactionID)
+	if !l.has("alone") {
+		return nil
 	}
-	if (l.has("alone") || l.isBlamedOnlyIfExtended() && l.redelivered()) && !w.renewer.confirm(w.stopping, l) {
+	m := &l.messages[0]
+	if !process.takeTurn(w.stopping, &l.pass, w.Lease) {
+		acks := l.release(0)
+		if w.stopping.Err() == nil {
+			w.Logger.Warn("regent: message may have crashed a consumer, and waits for another such message", "partition", m.Partition, "transactionId", m.TransactionID)
+			acks[0].DefaultRetryAfterMs = new(int32(aloneRetryMs))
+		}
+		return acks
+	}
+	w.mu.Lock()
+	l.hasTurn = true
+	w.mu.Unlock()
+	w.acker.wake.send() // a crash would lose the lingering acks
+	w.Logger.Warn("regent: message may have crashed a consumer, and runs alone", "partition", m.Partition, "transactionId", m.TransactionID)
+	if !w.renewer.confirm(w.stopping, l) {
 		return l.release(0)
 	}
 	return nil
@@ -100,9 +101,6 @@ func (w *worker) handleAll(l *lease, calls *callContext) []rest.AckItem {
 	for i := 0; i < len(l.messages); i += size {
 		if i > 0 && (!w.acker.progress(l) || w.mustGiveWay(l)) {
 			return l.release(i)
-		}
-		if w.isTask && l.mayBeEncrypted && isEnvelope(l.messages[i].Data) {
-			return w.withhold(l, i)
 		}
 		if !w.mayStart(l, i) || w.stopping.Err() != nil || l.hasExpiredJob(i, i+size) || !w.enter(l, i, i+size, calls) {
 			return l.release(i)
@@ -126,7 +124,7 @@ func (w *worker) handleAll(l *lease, calls *callContext) []rest.AckItem {
 // mustGiveWay reports whether a lease has had its slot for so long that other partitions come before its next call. The
 // batch size cannot prevent that for the first lease, or if the handler has become slower.
 func (w *worker) mustGiveWay(l *lease) bool {
-	return w.rotates && l.governed && time.Since(l.firstCall) >= rotationTime
+	return w.rotates && time.Since(l.firstCall) >= rotationTime
 }
 
 // enter reports whether the gate and the cancellations let the call from message i to before end start.

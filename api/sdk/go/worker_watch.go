@@ -43,7 +43,7 @@ func (r *renewer) warnOfSlowHandlers() {
 // overdue returns the number of messages that wait behind a call that has outlasted holdTime. Under a rate limit they
 // will not start, so a renewal offers their tokens to other partitions. The mutex must be held.
 func (r *renewer) overdue(l *lease) int32 {
-	if !l.governed || l.offered || l.watch.since.IsZero() || l.watch.index != l.completed || time.Since(l.watch.since) < holdTime {
+	if l.offered || l.watch.since.IsZero() || l.watch.index != l.completed || time.Since(l.watch.since) < holdTime {
 		return 0
 	}
 	return int32(max(len(l.messages)-l.completed-r.callSize(l), 0))

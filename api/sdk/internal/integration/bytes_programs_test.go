@@ -51,7 +51,7 @@ func (p program) relayBytes() {
 		var tx regent.Transaction
 		tx.Push("transaction", item)
 		must(p.c.Commit(p, &tx))
-		must(regent.PushPgx(p, conn, "database", item))
+		check(p.pushInTransaction(conn, "database", item))
 		return second(regent.NewTimers(p.c, "timer").Schedule(p, regent.Timer{Key: m.ID.String(), Value: item.Value, Headers: item.Headers}))
 	}))
 }

@@ -34,7 +34,7 @@ func (p program) inputs() {
 		{Value: 1}, {Value: 2, ID: "0", Partition: "17"}, {Value: 3, ID: "caf\xe9"}, {Value: 4, Partition: "caf\xe9"},
 		{Value: 5, Headers: &regent.Headers{"a": "caf\xe9"}}, {Value: []float64{math.NaN()}},
 	} {
-		say(outcome(second(regent.Push(p, p.c, "q", item, item))), outcome(second(regent.PushPgx(p, conn, "sql", item, item))))
+		say(outcome(second(regent.Push(p, p.c, "q", item, item))), outcome(p.pushInTransaction(conn, "sql", item, item)))
 	}
 	kv, timers := regent.NewKV[any](p.c, "n"), regent.NewTimers(p.c, "later")
 	say(outcome(second(kv.Put(p, "caf\xe9", 1))), outcome(second(kv.Put(p, "k", math.Inf(1)))))

@@ -75,12 +75,16 @@ func (p program) headers() {
 	say(outcome(stream.Commit(p, cycle)))
 }
 
+func (p program) pushInTransaction(conn *pgx.Conn, queue string, items ...regent.Item[any]) error {
+	return pgx.BeginFunc(p, conn, func(tx pgx.Tx) error { return second(regent.WithinPgx(nil, tx).Push(p, queue, items...)) })
+}
+
 func (p program) outboxHeaders() {
 	conn := must(pgx.Connect(p, p.DSN))
 	defer conn.Close(p)
-	plain := regent.Item[job]{Value: job{Do: "headers"}, Headers: &regent.Headers{}}
-	say(outcome(second(regent.PushPgx(p, conn, "q", plain))))
-	say(outcome(second(regent.PushPgx(p, conn, "q", plain, regent.Item[job]{Value: plain.Value, Headers: &regent.Headers{"via": `outbox é"`}}))))
+	plain := regent.Item[any]{Value: job{Do: "headers"}, Headers: &regent.Headers{}}
+	say(outcome(p.pushInTransaction(conn, "q", plain)))
+	say(outcome(p.pushInTransaction(conn, "q", plain, regent.Item[any]{Value: plain.Value, Headers: &regent.Headers{"via": `outbox é"`}})))
 }
 
 func (p program) controls() {

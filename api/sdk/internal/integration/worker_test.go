@@ -253,7 +253,8 @@ func pushInTransactions(ctx context.Context, dsn string) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(show(regent.PushSQL[int](ctx, tx, "q")), show(regent.PushSQL(ctx, tx, "q", items...)), tx.Rollback()); err != nil {
+	within := regent.WithinSQL(nil, tx)
+	if err := errors.Join(show(within.Push(ctx, "q")), show(within.Push(ctx, "q", items...)), tx.Rollback()); err != nil {
 		return err
 	}
 	conn, err := pgx.Connect(ctx, dsn)
@@ -261,5 +262,5 @@ func pushInTransactions(ctx context.Context, dsn string) error {
 		return err
 	}
 	defer conn.Close(ctx)
-	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return show(regent.PushPgx(ctx, tx, "q", items...)) })
+	return pgx.BeginFunc(ctx, conn, func(tx pgx.Tx) error { return show(regent.WithinPgx(nil, tx).Push(ctx, "q", items...)) })
 }
