@@ -31,8 +31,8 @@ export async function types(regent: Regent, message: StepMessage<number>, plain:
   await task.spawn(plain, 'c', 1);
   // @ts-expect-error a child cannot be part of the application's transaction
   await task.spawn(message, 'c', 1, { within: undefined });
-  const plain: Task<number, { at: string }> = task;
-  return [outputs, output, plain];
+  const narrowed: Task<number, { at: string }> = task;
+  return [outputs, output, narrowed];
 }
 
 await describe('children', { concurrency: 4, timeout: 300_000 }, () => {

@@ -259,7 +259,7 @@ await test('push middleware sees the messages of within', async (t) => {
   await client.query('COMMIT');
   assert.deepEqual(seen, [{ queue, partition: 'p', id: 'a', headers: { own: '1' } }, { queue, partition: 'p', id: 'b', headers: {} }]);
   const headers: unknown[] = [];
-  await consumeUntil(queue, 2, (m) => void headers.push(m.headers));
+  await consumeUntil(queue, 3, (m) => void headers.push(m.headers));
   assert.deepEqual(headers, [{ own: '1', tenant: 'acme' }, { tenant: 'acme' }]);
 });
 

@@ -126,6 +126,13 @@ await test('the check counts toward the timeout of each caller', async () => {
   assert.deepEqual(paths, [LIVEZ, LIVEZ]);
 });
 
+await test('the check does not repeat the failed start of an embedded server', async () => {
+  let starts = 0;
+  const client = Regent.embed(() => Promise.reject(new Error(`start ${++starts}`)));
+  await assert.rejects(client.push('q', { value: 1 }), /cannot start.*start 1$/);
+  await client.close();
+});
+
 await test('a redirected client checks its other server', async () => {
   const [client, queue] = [new Regent(url), randomUUID()];
   await client.push(queue, { value: 1 });
