@@ -51,7 +51,7 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 	}
 	pool, err := pgxpool.ParseConfig(plain)
 	if err != nil {
-		if keyword := readDSN(dsn).blame(); keyword != nil {
+		if keyword := refusedParameter(plain); keyword != nil {
 			return nil, hidden{keyword.Error(), errors.Join(keyword, err)}
 		}
 		return nil, hidden{"it " + DSNHelp, err}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"net/url"
+	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -26,6 +28,8 @@ var (
 	sqlAlchemyScheme = regexp.MustCompile(`^postgres(ql)?\+\w+://`)
 	djangoScheme     = regexp.MustCompile(`^(postgis|pgsql|psql|timescale(gis)?)://`) // of dj-database-url and django-environ
 	anyScheme        = regexp.MustCompile(`^[\w+]+:`)
+	// libpqURL captures the query string. Unlike in package url, a password can contain ? and #, and hosts can be a list.
+	libpqURL = regexp.MustCompile(`(?s)^postgres(?:ql)?://(?:[^@/]*@)?[^?]*\??(.*)`)
 )
 
 // unwrap removes what files of secrets and variables leave around a connection string: quotes, and for a URL also white
@@ -108,20 +112,47 @@ func Translate(dsn string) (string, error) {
 	if strings.HasPrefix(dsn, "prisma://") || strings.HasPrefix(dsn, "prisma+postgres://") {
 		return "", &KeywordError{"the scheme prisma", "belongs to Prisma's proxy: use the database's direct postgres:// URL"}
 	}
-	parts := readDSN(dsn)
-	if !parts.isURL || parts.query == "" {
+	query := urlQuery(dsn)
+	if query == "" {
 		return dsn, nil
 	}
 	t := translation{from: from, tls: map[string]string{}}
 	var err error
-	for pair := range strings.SplitSeq(parts.query, "&") {
+	for pair := range strings.SplitSeq(query, "&") {
 		err = cmp.Or(err, t.add(pair))
 	}
 	if err = cmp.Or(err, t.addTLS()); err != nil {
 		return "", err
 	}
 	t.addHosts()
-	return strings.TrimSuffix(strings.TrimSuffix(dsn, parts.query)+strings.Join(t.pairs, "&"), "?"), nil
+	return strings.TrimSuffix(strings.TrimSuffix(dsn, query)+strings.Join(t.pairs, "&"), "?"), nil
+}
+
+// urlQuery returns the query string of a URL, or "" for keywords.
+func urlQuery(dsn string) string {
+	if match := libpqURL.FindStringSubmatch(dsn); match != nil {
+		return match[1]
+	}
+	return ""
+}
+
+// refusedParameter returns the parameter of a translated URL for which the driver has probably refused it, or nil.
+// The driver's own error cannot be shown, because it quotes values.
+func refusedParameter(dsn string) *KeywordError {
+	query, _ := url.ParseQuery(urlQuery(dsn)) // it skips what it cannot read
+	if query.Has("sslcert") && !query.Has("sslkey") && os.Getenv("PGSSLKEY") == "" {
+		return &KeywordError{"sslcert", "needs sslkey; if it is the certificate of the authority, as for Prisma, add sslaccept=strict"}
+	}
+	for _, name := range []string{"sslrootcert", "sslcert", "sslkey"} {
+		path := query.Get(name)
+		if _, err := os.Stat(path); err != nil && path != "" && path != "system" {
+			return &KeywordError{name, "names a file that cannot be found; a relative path begins at the working directory"}
+		}
+	}
+	if _, err := strconv.ParseUint(query.Get("connect_timeout"), 10, 31); err != nil && query.Has("connect_timeout") {
+		return &KeywordError{"connect_timeout", "must be a whole number of seconds"}
+	}
+	return nil
 }
 
 // translation collects the query string of a URL. Values stay percent-encoded.
