@@ -16,8 +16,8 @@ func newPushCmd() *cobra.Command {
 standard input. Messages of one partition keep their order. A queue that is
 unordered or has spreadPartitions distributes those for the default partition.
 
-The input may be gzipped, and UTF-8 or UTF-16. Its format is detected, or set
-with --format:
+The input is UTF-8, or UTF-16 with a byte order mark, and may be gzipped. Its
+format is detected, or set with --format:
 
   ndjson  one JSON value per line (also detected for an array on one line)
   json    JSON values that may span lines

@@ -42,7 +42,7 @@ type itemMaker struct {
 	foundHeaders           bool         // a record had a value at headersKey
 	idPrefix               string       // of the ids of lines when idKey is nil
 	format                 string       // of the input; empty for NDJSON
-	needsKey               bool         // a record without a key is invalid, as released scripts with --skip-bad expect
+	needsKey               bool         // a record without a key is invalid, so that --skip-bad skips it
 	foundKey               bool         // a record has the field at key
 	withoutKey             int64        // records without a value there
 }
@@ -70,8 +70,8 @@ func parsePath(flag, path string) (*jsonpath.Path, error) {
 
 // item returns the message of a record, or a *records.Error.
 func (m *itemMaker) item(l records.Record) (client.PushItem, error) {
-	if !utf8.Valid(l.Data) {
-		return client.PushItem{}, &records.Error{Line: l.Line, Reason: "not UTF-8; save the file as UTF-8 or UTF-16"}
+	if !utf8.Valid(l.Data) || bytes.IndexByte(l.Data, 0) >= 0 {
+		return client.PushItem{}, &records.Error{Line: l.Line, Reason: records.NotUTF8}
 	}
 	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data, Headers: m.headers}
 	if cmp.Or(m.partitionKey, m.idKey, m.key, m.headersKey, m.payloadKey) == nil {

@@ -15,7 +15,8 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-const notUTF8 = "not UTF-8; save the file as UTF-8 or UTF-16"
+// NotUTF8 is the reason for refusing text in another encoding.
+const NotUTF8 = "not UTF-8; save the file as UTF-8, or as UTF-16 with a byte order mark"
 
 // dataField matches numbers and dates, which are unlikely column names.
 var dataField = regexp.MustCompile(`^[-+]?\d[-\d.,:/TZ ]*$`)
@@ -76,7 +77,7 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 		name = strings.TrimSpace(name)
 		switch {
 		case !utf8.ValidString(name), strings.Contains(name, "\x00"):
-			return notUTF8
+			return NotUTF8
 		case strings.Count(name, "\r") > strings.Count(name, "\r\n"):
 			return fmt.Sprintf("column %.60q contains a CR; save the file with LF or CRLF line ends", name)
 		case name != "" && seen[name]:
@@ -155,7 +156,7 @@ func (c *csvReader) object(header, fields []string) (data []byte, err error) {
 		}
 		data, _ = jsontext.AppendQuote(append(data, separator), name) // validated by checkHeader
 		if data, err = jsontext.AppendQuote(append(data, ':'), fields[i]); err != nil {
-			return nil, errors.New(notUTF8)
+			return nil, errors.New(NotUTF8)
 		}
 		separator = ','
 	}

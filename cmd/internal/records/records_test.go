@@ -54,11 +54,9 @@ func TestFormatsInEveryEncoding(t *testing.T) {
 	for _, text := range texts {
 		variants := []string{text, "\ufeff" + text, strings.ReplaceAll(text, "\n", "\r\n")}
 		for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
-			for _, mark := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
-				wide, err := unicode.UTF16(order, mark).NewEncoder().String(text)
-				require.NoError(t, err)
-				variants = append(variants, wide)
-			}
+			wide, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String(text)
+			require.NoError(t, err)
+			variants = append(variants, wide)
 		}
 		for _, v := range variants {
 			require.Equal(t, a+" | "+b, readAll(iotest.OneByteReader(strings.NewReader(v)), Options{}), "%q", v)
@@ -98,7 +96,7 @@ func TestIrregularInput(t *testing.T) {
 		{csv, "a;b,c\n27\";2", `{"a":"27\"","b,c":"2"}`},
 		{csv, "a;\"b,c\"\n1;\"2,5\"", `{"a":"1","b,c":"2,5"}`},
 		{csv, "a,b\n1,\"27\" monitor\"\n2,\"x\"\n", `line 2: not CSV: field 2 continues after its closing quote on line 2; write a quote inside quotes as ""`},
-		{csv, "a,b\na,b\n1,\xe9", "line 2: repeats the header | line 3: not UTF-8; save the file as UTF-8 or UTF-16"},
+		{csv, "a,b\na,b\n1,\xe9", "line 2: repeats the header | line 3: " + NotUTF8},
 		{csv, "a,a\n1,2", `line 1: column "a" appears twice in the header`},
 		{csv, "a;b\r1;\"x\r\ny\rz\"\r\r2;3\r", `{"a":"1","b":"x\r\ny\rz"} | {"a":"2","b":"3"}`},
 		{csv, "\"a\nb\"\r1\r2\r\n3", `{"a\nb":"1"} | {"a\nb":"2"} | line 4: not CSV: this line has an LF, but the header ends with CR alone`},

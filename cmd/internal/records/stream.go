@@ -9,11 +9,12 @@ import (
 	"io"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 var bom = []byte("\ufeff")
 
-// decode decompresses gzip and converts UTF-16 to UTF-8. It reports whether it did either.
+// decode decompresses gzip and converts UTF-16 with a byte order mark to UTF-8. It reports whether it did either.
 func decode(in io.Reader) (text io.Reader, transcoded bool, err error) {
 	r := bufio.NewReader(in)
 	magic, err := r.Peek(2)
@@ -30,10 +31,9 @@ func decode(in io.Reader) (text io.Reader, transcoded bool, err error) {
 		return bytes.NewReader(magic), transcoded, nil
 	case err != nil:
 		return nil, false, err
-	case string(magic) == "\xff\xfe", magic[0] != 0 && magic[1] == 0:
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Reader(r), true, nil
-	case string(magic) == "\xfe\xff", magic[0] == 0 && magic[1] != 0:
-		return unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewDecoder().Reader(r), true, nil
+	case magic[0] >= 0xfe:
+		// These bytes never occur in UTF-8, which bypasses the decoder because that would hold back a short first line.
+		return transform.NewReader(r, unicode.BOMOverride(transform.Nop)), true, nil
 	}
 	return r, transcoded, nil
 }
