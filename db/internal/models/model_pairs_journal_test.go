@@ -142,6 +142,10 @@ func (r *pairsRun) suspend(p *progress, w *jobWait) {
 	journal.waits = append(journal.waits, w)
 	delay := min(r.await(p, w), pairsPostponement)
 	p.attempts, p.lastError = 0, "" // they count anew
+	if w.kind == "signal_wait" && r.chance(30) { // the checks find the job still running, and must look again
+		r.signal(p.job, w.name)
+		r.runChecks()
+	}
 	r.acknowledgeAs(p, "unstarted", new(int32(delay.Milliseconds())))
 	p.postponedUntil = r.now + delay
 }
@@ -324,16 +328,15 @@ func (r *modelRun) runDueChecks() {
 // parents know how their children have ended, and no job is postponed for a wait that is over.
 func (r *pairsRun) runChecks() {
 	if len(r.journals)+len(r.signals) == 0 {
+		r.quietAt = r.clock.Now()
 		return
 	}
-	if r.hasDelayedChecks { // their delay depends on how long the case has taken
-		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item = 0 AND timer_reference IS NULL`)
-	}
+	r.passCheckDelay()
 	if r.hasSoughtBack { // that can end a child without an outcome, which the next pop or a repeated check finds
 		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item > 0 AND isfinite(due_at)`)
 	}
 	r.runDueChecks()
-	r.hasDelayedChecks = slices.ContainsFunc(r.messages(), func(m *storedMessage) bool { return r.journals[m.job] != nil && r.isLeased(m.in(r.main)) })
+	r.noteCheckDelay()
 	for _, j := range r.jobs { // a parent precedes its children
 		for _, s := range r.journalOf(j).spawns {
 			for i, child := range s.children {
@@ -357,6 +360,24 @@ func (r *pairsRun) runChecks() {
 				p.postponedUntil = 0
 			}
 		}
+	}
+}
+
+// noteCheckDelay bounds when the check of a running job is repeated: after as long as it has been requested, but from 20 ms to
+// an hour.
+func (r *pairsRun) noteCheckDelay() {
+	if slices.ContainsFunc(r.messages(), func(m *storedMessage) bool { return r.journals[m.job] != nil && r.isLeased(m.in(r.main)) }) {
+		r.checkDelay = min(max(r.clock.Now().Sub(r.quietAt), 20*time.Millisecond), time.Hour)
+	} else {
+		r.quietAt, r.checkDelay = r.clock.Now(), 0
+	}
+}
+
+// passCheckDelay lets that time pass for the checks of jobs alone. A check with a longer delay does not become due, and so
+// its job is found still waiting.
+func (r *pairsRun) passCheckDelay() {
+	if r.checkDelay > 0 {
+		r.exec(`UPDATE queen.job_checks SET due_at = due_at - $1::interval WHERE item = 0 AND timer_reference IS NULL`, r.checkDelay)
 	}
 }
 

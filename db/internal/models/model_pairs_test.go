@@ -101,13 +101,15 @@ type pairsRun struct {
 	hooks                              int // the jobs for on_failure
 	journals                           map[*enqueued]*jobJournal
 	signals                            []sentSignal
-	hasDelayedChecks                   bool // the last checks have found a job with a journal running, and will look again
+	quietAt                            time.Time     // when checks last found no job with a journal running
+	checkDelay                         time.Duration // the longest delay that the latest checks may have chosen, if they found one running
 }
 
 func (r *pairsRun) run(c pairCase) {
 	for _, i := range c.options {
 		pairOptions[i].set(&r.code)
 	}
+	r.quietAt = r.clock.Now()
 	r.createTask()
 	r.request("on")
 	for _, i := range c.events {

@@ -145,13 +145,14 @@ var leaseScenarios = []scenario{
 	{name: "finished leases are bounded while acks stall", run: func(f *fixture) {
 		resumePop := f.startAhead(workerConfig{})
 		resumeAcks, before := f.hold(func(r *request) bool { return r.Acknowledgments != nil }), f.pushed
-		f.spread(4000, "ok") // more than a worker may have finished, 1,000, and leased ahead, 2,000
+		const finished, ahead = 1000, 2000 // the most leases that a worker may hold of each kind
+		f.spread(finished+ahead+1000, "ok")
 		resumePop()
 		f.await(before+2, "run ")
 		for runs := 0; runs != len(f.lines("run")); time.Sleep(dbtest.Scaled(time.Second)) {
 			runs = len(f.lines("run"))
 		}
-		require.Less(f, f.leases(), 4000)
+		require.LessOrEqual(f, f.leases(), finished+ahead)
 		resumeAcks()
 		f.awaitDone(f.pushed)
 	}},

@@ -61,10 +61,11 @@ const skipTime = `
 	SELECT queen._end_backoff(partition_id, consumer_group, committed + 1, retry_at) FROM queen.log_consumers WHERE retry_at > now()`
 
 // loseLeaseOnce defines a function for the hidden code of a handler. Its first call expires all leases, as if the worker
-// had stalled, so the job is delivered again while that handler goes on.
+// had stalled, so the job is delivered again while that handler goes on. An expired lease can still record a step until
+// a pop takes it. With taken, it belongs to another worker at once, so the running step is certain to be repeated.
 var loseLeaseOnce = `
 	CREATE SEQUENCE lease_losses;
-	CREATE FUNCTION lose_lease_once() RETURNS void LANGUAGE plpgsql SET lock_timeout = '20ms' AS $$
+	CREATE FUNCTION lose_lease_once(taken boolean DEFAULT false) RETURNS void LANGUAGE plpgsql SET lock_timeout = '20ms' AS $$
 	BEGIN
 		IF nextval('lease_losses') > 1 THEN
 			RETURN;
@@ -72,6 +73,7 @@ var loseLeaseOnce = `
 		LOOP
 			BEGIN
 				EXECUTE $sql$` + leaseExpiry("true") + `$sql$;
+				UPDATE queen.log_open_messages SET lease_id = gen_random_uuid() WHERE taken AND lease_id IS NOT NULL;
 				RETURN;
 			EXCEPTION WHEN lock_not_available OR deadlock_detected THEN -- starts again, as fixture.update does
 			END;
