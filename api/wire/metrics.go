@@ -32,7 +32,7 @@ type MemoryMetrics struct {
 	ArrayBuffers int64 `json:"arrayBuffers" doc:"Always 0."`
 }
 
-// ProcessorShares exists for compatibility. CPU usage is stored in queen.system_metrics.
+// ProcessorShares exists because Queen MQ's response has it. CPU usage is stored in queen.system_metrics.
 type ProcessorShares struct {
 	User   float64 `json:"user" doc:"Always 0."`
 	System float64 `json:"system" doc:"Always 0."`

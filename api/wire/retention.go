@@ -11,8 +11,8 @@ type RetentionPreview struct {
 	Partitions  []RetentionCut     `json:"partitions" doc:"At most 1000 of the ranges that would be deleted, by partition."`
 	Complete    bool               `json:"complete" doc:"False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete."`
 
-	Compaction  *RetentionCompaction  `json:"compaction,omitempty" doc:"What compaction would delete, in addition to the totals. Absent before 0.8.0."`
-	DeadLetters *RetentionDeadLetters `json:"deadLetters,omitempty" doc:"What deadLetterRetentionSeconds would delete. Absent before 0.8.0."`
+	Compaction  *RetentionCompaction  `json:"compaction,omitempty" doc:"What compaction would delete, in addition to the totals."`
+	DeadLetters *RetentionDeadLetters `json:"deadLetters,omitempty" doc:"What deadLetterRetentionSeconds would delete."`
 }
 
 // RetentionCompaction is what compaction would delete.

@@ -44,6 +44,8 @@ var (
 	dsnName = regexp.MustCompile(`^[\pL\pN._-]+$`)
 	// dsnInside matches a URL or credentials where a name is expected.
 	dsnInside = regexp.MustCompile(`(?s)://|:.*@`)
+	// dsnTarget matches a URL, or a keyword that says where to connect.
+	dsnTarget = regexp.MustCompile(`^postgres(ql)?://|(^|\s)(host|port|user|password|dbname|database|service|passfile)\s*=`)
 	// dsnEmpty matches an empty name, as an unset variable leaves it. The driver would connect to its default instead.
 	dsnEmpty = regexp.MustCompile(`(?:^|[\s?&])(host|port|user|dbname|database|service)\s*=\s*(?:''|&|$)`)
 	// dsnEmptyHost matches a URL that has a port without a host, or a colon without a port.
@@ -75,7 +77,10 @@ func CheckDSN(from, dsn string) error {
 	case dsnEmptyHost.MatchString(plain) && !strings.Contains(plain, "host="):
 		return fmt.Errorf("%s names an empty host or port", from)
 	}
-	return checkSettings(from, config)
+	if err := checkSettings(from, config); err != nil || dsnTarget.MatchString(plain) {
+		return err
+	}
+	return fmt.Errorf("%s %s", from, DSNHelp)
 }
 
 // hasValidNames reports whether no host, user or database can be a part of a password. Errors of connections print them.

@@ -6,9 +6,8 @@ import (
 )
 
 // IsLong reports whether long tests are enabled. "make test-long" enables them by setting REGENT_TEST_LONG.
-// REGENT_MODEL_LONG is a synonym.
 func IsLong() bool {
-	return os.Getenv("REGENT_TEST_LONG") != "" || os.Getenv("REGENT_MODEL_LONG") != "" || IsExploring()
+	return os.Getenv("REGENT_TEST_LONG") != "" || IsExploring()
 }
 
 // IsExploring reports whether tests should draw new seeds and run at full size. "make explore" asks for that by setting

@@ -9,8 +9,8 @@ import (
 
 // The plaintext of an envelope ends with a mark of its tenant: markPrefix, then the first 64 bits of
 // the SHA-256 of the tenant id as spaces (0) and tabs (1). GCM authenticates the mark with the
-// payload. It is JSON whitespace rather than associated data so that readers that do not know it,
-// such as older servers during an upgrade, still decrypt the same JSON value.
+// payload. It is JSON whitespace rather than associated data, so that a program which decrypts an envelope
+// itself gets the same JSON value without knowing the mark.
 const (
 	markPrefix = "\t \t\t \t\t\t"
 	markLen    = len(markPrefix) + 64

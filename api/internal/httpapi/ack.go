@@ -41,7 +41,6 @@ func (h *ackHandler) register(api *router) {
 	op.Responses = map[string]*huma.Response{"200": result["200"]}
 	route(api, auth.ReadWrite, op, h.ackBatch)
 
-	// Outputs have a route of their own, because an older server would ignore them as members of the one above.
 	completion := maps.Clone(item)
 	completion["offset"], completion["output"] = 1090, map[string]any{"invoice": 4711}
 	op.OperationID, op.Path, op.Summary = "ack-with-outputs", "/api/v1/ack/outputs", "Acknowledge messages and store their outputs"

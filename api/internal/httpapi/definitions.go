@@ -28,7 +28,7 @@ type definitionInput struct {
 
 type defineInput struct {
 	Queue string `path:"queue" doc:"Name of the queue, percent-encoded." example:"emails"`
-	// A declared parameter would change the released signature of the generated Go method.
+	// A declared parameter would change the signature of the generated Go method, which applications call.
 	Reports bool `query:"reports" hidden:"true"`
 	Body    wire.QueueDefinition
 	RawBody []byte

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// releaseHeader tells clients which features the server has. Unlike Config.Version, no build or application changes it.
+// releaseHeader lets a client refuse a server that is older than itself. Unlike Config.Version, no build or application changes it.
 const releaseHeader = "Regent-Release"
 
 // NameRelease adds the number of the release to every response of next.

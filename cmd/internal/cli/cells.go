@@ -11,7 +11,7 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// unknown stands in a table for a value that has not been counted, does not apply, or that an older server lacks.
+// unknown stands in a table for a value that has not been counted or does not apply.
 const unknown = "-"
 
 func number(n *int64) string {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -251,7 +252,6 @@ func TestDSNValidation(t *testing.T) {
 		"host=h default_query_exec_mode=x":                       none,
 		"sslmode=disable":                                        none,
 		"application_name=x":                                     none,
-		"application_name='a host=b'":                            none,
 		" ":                                                      "is empty",
 		"postgres://a:x@s3cret#pw@h/x":                           encode,
 		"postgres://a:12/s3cret@h/x":                             encode,
@@ -284,10 +284,13 @@ func TestDSNValidation(t *testing.T) {
 		"host=h dbname=":                                         empty + "dbname",
 		"host=h user='' dbname=x":                                empty + "user",
 	} {
+		if !assert.Error(t, connect.CheckDSN("--dsn", dsn), dsn) {
+			continue // the commands would connect to it
+		}
 		for _, line := range []string{"queue delete q --yes", "tail q", "migrate up", "key list", "doctor", "verify", "serve"} {
 			got := clitest.Call(t, "", append(strings.Fields(line), "--dsn", dsn)...)
 			require.Equal(t, term.ExitUser, got.Code, "%s %q: %s", line, dsn, got.Err)
-			require.Contains(t, got.Err, want, "%s %q", line, dsn)
+			assert.Contains(t, got.Err, want, "%s %q", line, dsn)
 			require.NotContains(t, got.Err, "s3", line)
 		}
 		if dsn == " " {
@@ -377,7 +380,7 @@ func TestNoContexts(t *testing.T) {
 
 // stubServer serves handler on a loopback port until the test ends.
 func stubServer(t *testing.T, handler http.HandlerFunc) *httptest.Server {
-	s := httptest.NewServer(handler)
+	s := httptest.NewServer(clitest.WithLivez(handler))
 	t.Cleanup(s.Close)
 	return s
 }

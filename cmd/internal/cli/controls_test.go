@@ -2,8 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -174,19 +172,4 @@ func TestManifestCreatesAFeedAndItsTarget(t *testing.T) {
 		require.Contains(s.t, s.run(0, "queue export Q"), s.name+"-topic")
 		require.Contains(s.t, s.run(1, "queue delete --yes", s.name+"-topic"), "is the feedQueue of")
 	})
-}
-
-// During an upgrade, a load balancer can send the check for support and the push to different servers.
-func TestPushReportsHeadersThatAServerIgnored(t *testing.T) {
-	t.Parallel()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/api/v1/push" {
-			w.WriteHeader(http.StatusMethodNotAllowed)
-			return
-		}
-		w.Header().Set("Regent-Warning", `unknown member "headers"`)
-		fmt.Fprint(w, `[{"status": "queued"}]`)
-	}))
-	defer server.Close()
-	require.Contains(t, session{t, []string{"--url", server.URL}, "q"}.pipe(1, "1\n", "push Q --header a=b"), "stored these messages without them")
 }

@@ -10,7 +10,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
-	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -172,94 +172,6 @@ func TestTallyFailsForKeptDeadLetters(t *testing.T) {
 	require.Equal(t, "1 moved, 1 gone, 1 failed, 1 busy", sum.String())
 }
 
-// dlqServer serves dead letters and blocks replays until released.
-type dlqServer struct {
-	mu      sync.Mutex
-	letters []client.DeadLetter
-	running map[string]int // by partition
-	most    int            // replays at a time
-	moved   []string
-	failing string          // the id that is answered 500
-	arrived chan struct{}   // a replay has come
-	may     <-chan struct{} // closed: replays are answered
-}
-
-// newDLQServer creates n dead letters, oldest first, assigned to partitions in pairs.
-func newDLQServer(n, partitions int, may <-chan struct{}) *dlqServer {
-	p := &dlqServer{running: map[string]int{}, arrived: make(chan struct{}, n), may: may}
-	for i := range n {
-		part := fmt.Sprint("p", i/2%partitions)
-		p.letters = append(p.letters, client.DeadLetter{ID: fmt.Sprintf("id-%03d", i), PartitionID: part, Partition: part, Queue: "q", TransactionID: fmt.Sprint("t", i)})
-	}
-	return p
-}
-
-func (p *dlqServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/api/v1/dlq/redrive" { // as a server that does not know the member details
-		w.WriteHeader(http.StatusBadRequest)
-		return
-	}
-	id, isReplay := strings.CutSuffix(strings.TrimPrefix(r.URL.Path, "/api/v1/dlq/"), "/replay")
-	if !isReplay {
-		newest := slices.Clone(p.letters)
-		slices.Reverse(newest)
-		_ = json.NewEncoder(w).Encode(map[string]any{"messages": newest})
-		return
-	}
-	at := slices.IndexFunc(p.letters, func(l client.DeadLetter) bool { return l.ID == id })
-	part := p.letters[at].PartitionID
-	p.begin(part)
-	p.arrived <- struct{}{}
-	<-p.may
-	defer p.end(part)
-	if id == p.failing {
-		w.WriteHeader(http.StatusInternalServerError)
-		return
-	}
-	p.mu.Lock()
-	p.moved = append(p.moved, id)
-	p.mu.Unlock()
-	fmt.Fprintf(w, `{"success":true,"result":"moved","dlqId":%q,"replayedAs":{"offset":%d}}`, id, at)
-}
-
-func (p *dlqServer) begin(part string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.running[part]++
-	all := 0
-	for _, n := range p.running {
-		all += n
-	}
-	p.most = max(p.most, all)
-	if p.running[part] > 1 {
-		p.most = 1000 // two of one partition: their order is lost
-	}
-}
-
-func (p *dlqServer) end(part string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.running[part]--
-}
-
-// redrive runs a redrive against p and returns the reported IDs.
-func (p *dlqServer) redrive(ctx context.Context, t *testing.T) (reported []string, err error) {
-	t.Helper()
-	c, err := client.NewHTTP(stubServer(t, p.ServeHTTP).URL, "", client.Retrier{})
-	require.NoError(t, err)
-	defer c.Close()
-	err = c.Redrive(ctx, client.DeadLetterFilter{}, client.RedriveOptions{Step: redriveStep}, func(done []client.ReplayResult, of int) error {
-		require.Equal(t, len(p.letters), of)
-		for _, o := range done {
-			require.Equal(t, "moved", o.Result)
-			require.Equal(t, "t"+strings.TrimLeft(o.DlqID[3:len(o.DlqID)-1], "0")+o.DlqID[len(o.DlqID)-1:], o.TransactionID)
-			reported = append(reported, o.DlqID)
-		}
-		return nil
-	})
-	return reported, err
-}
-
 // A redrive reports its first step before it has asked for any other dead letter.
 func TestRedriveOverHTTPStartsAtOnce(t *testing.T) {
 	t.Parallel()
@@ -276,80 +188,37 @@ func TestRedriveOverHTTPStartsAtOnce(t *testing.T) {
 	require.ErrorIs(t, err, enough)
 }
 
-// With an older server, partitions are replayed concurrently, each in order, and results are reported in failure order.
-func TestRedriveOverHTTPIsConcurrent(t *testing.T) {
-	t.Parallel()
-	may := make(chan struct{})
-	p := newDLQServer(250, client.RedriveInFlight+4, may)
-	go func() { // respond only once the concurrency limit is reached
-		for range client.RedriveInFlight {
-			<-p.arrived
+// redriveSteps serves steps of one dead letter each, without end. It calls second before it answers the second step.
+func redriveSteps(t *testing.T, second func(http.ResponseWriter)) []string {
+	var steps atomic.Int32
+	server := stubServer(t, func(w http.ResponseWriter, r *http.Request) {
+		step := steps.Add(1)
+		if step == 2 {
+			second(w)
 		}
-		close(may)
-	}()
-	reported, err := p.redrive(t.Context(), t)
-	require.NoError(t, err)
-	require.Len(t, reported, 250)
-	require.True(t, slices.IsSorted(reported), "%v", reported)
-	require.Equal(t, client.RedriveInFlight, p.most)
-	require.Len(t, p.moved, 250)
-	moved := map[string]string{}
-	for _, id := range p.moved {
-		part := p.letters[slices.IndexFunc(p.letters, func(l client.DeadLetter) bool { return l.ID == id })].Partition
-		require.Greater(t, id, moved[part], "the order of %s", part)
-		moved[part] = id
-	}
+		fmt.Fprintf(w, `{"results":[{"dlqId":"id-%d","result":"moved"}],"next":"more"}`, step)
+	})
+	return []string{"dlq", "redrive", "q", "--yes", "-o", "ndjson", "--url", server.URL}
 }
 
 func TestStoppedRedriveReportsMoves(t *testing.T) {
 	t.Parallel()
-	open := make(chan struct{})
-	close(open)
-	failed := newDLQServer(250, 12, open)
-	failed.failing = "id-130"
-	reported, err := failed.redrive(t.Context(), t)
-	require.Equal(t, term.ExitServer, term.ExitCode(err))
-	require.ErrorContains(t, err, "replay id-130: ")
-	slices.Sort(failed.moved)
-	require.Equal(t, failed.moved, reported)
-	require.NotContains(t, reported, "id-131", "the next of its partition")
-
-	may := make(chan struct{})
-	p := newDLQServer(250, 12, may)
-	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		for range client.RedriveInFlight {
-			<-p.arrived
-		}
-		cancel()
-		close(may)
-	}()
-	reported, err = p.redrive(ctx, t)
-	require.ErrorIs(t, err, context.Canceled)
-	slices.Sort(p.moved)
-	require.Equal(t, p.moved, reported)
-	require.Len(t, reported, client.RedriveInFlight)
+	got := clitest.Call(t, "", redriveSteps(t, func(w http.ResponseWriter) { w.WriteHeader(http.StatusInternalServerError) })...)
+	require.Equal(t, term.ExitServer, got.Code)
+	require.Len(t, replayResults(t, got.Out), 1)
+	require.Contains(t, got.Err, "1 moved")
 }
 
 // An interrupted redrive reports its progress; a waiting pop exits cleanly.
 func TestInterruptsOfRedriveAndPop(t *testing.T) {
 	t.Parallel()
 	signal := errors.New("interrupt signal received")
-	may := make(chan struct{})
-	p := newDLQServer(250, 12, may)
 	ctx, interrupt := context.WithCancelCause(t.Context())
-	go func() {
-		for range client.RedriveInFlight {
-			<-p.arrived
-		}
-		interrupt(signal)
-		close(may)
-	}()
 	var out, errOut bytes.Buffer
-	code := Run(ctx, []string{"dlq", "redrive", "q", "--yes", "-o", "ndjson", "--url", stubServer(t, p.ServeHTTP).URL}, nil, &out, &errOut)
+	code := Run(ctx, redriveSteps(t, func(http.ResponseWriter) { interrupt(signal) }), nil, &out, &errOut)
 	require.Equal(t, term.ExitUser, code)
-	require.Len(t, replayResults(t, out.String()), client.RedriveInFlight)
-	require.True(t, strings.HasSuffix(errOut.String(), "8 moved\nregent: redrive stopped: interrupted; run the command again to continue\n"), errOut.String())
+	require.Len(t, replayResults(t, out.String()), 2)
+	require.True(t, strings.HasSuffix(errOut.String(), "2 moved\nregent: redrive stopped: interrupted; run the command again to continue\n"), errOut.String())
 
 	arrived := make(chan struct{})
 	waiting := stubServer(t, func(_ http.ResponseWriter, r *http.Request) {

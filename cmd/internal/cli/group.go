@@ -173,7 +173,7 @@ func (d groupDetail) addControls(cmd *cobra.Command, c client.Client, group stri
 			continue
 		}
 		on.Controls, err = readControls(cmd, c, client.GroupOnQueue{Group: group, Queue: queue})
-		if err != nil && !errors.Is(err, client.ErrOldServer) {
+		if err != nil {
 			return err
 		}
 		d[queue] = on
@@ -447,17 +447,13 @@ func readSeekTarget(cmd *cobra.Command, s *client.SeekTarget, to string, offset 
 	return err
 }
 
-// previewSeek writes the effects of a seek to standard error. If the caller's role or an older server allows no
-// preview, it only checks that the partitions exist.
+// previewSeek writes the effects of a seek to standard error. If the caller's role allows no preview,
+// it only checks that the partitions exist.
 func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error {
 	s.DryRun = true
 	text, err := c.Seek(cmd.Context(), s)
-	var status *client.StatusError
-	switch isStatus := errors.As(err, &status); {
-	case term.IsDenied(err), isStatus && status.Status == http.StatusForbidden:
-		return seekable(cmd.Context(), c, s, nil)
-	case isStatus && status.Status == http.StatusNotFound:
-		return seekable(cmd.Context(), c, s, err)
+	if status, ok := errors.AsType[*client.StatusError](err); term.IsDenied(err) || ok && status.Status == http.StatusForbidden {
+		return seekable(cmd.Context(), c, s)
 	}
 	var response struct{ Preview wire.SeekPreview }
 	if err == nil {
@@ -473,8 +469,8 @@ func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error
 	return err
 }
 
-// seekable returns the error that the seek would return, or ifUnlisted if the queue has too many partitions to tell.
-func seekable(ctx context.Context, c client.Client, s client.SeekTarget, ifUnlisted error) error {
+// seekable returns the error that the seek would return, or nil if the queue has too many partitions to tell.
+func seekable(ctx context.Context, c client.Client, s client.SeekTarget) error {
 	text, err := c.Queue(ctx, s.Queue, client.ManyPartitions)
 	var q queueInfo
 	var parts []partitionInfo
@@ -485,7 +481,7 @@ func seekable(ctx context.Context, c client.Client, s client.SeekTarget, ifUnlis
 	case err != nil && !errors.Is(err, client.ErrNoQueue):
 		return err
 	case q.PartitionCount > len(parts):
-		return ifUnlisted
+		return nil
 	case s.Partition != "" && !slices.ContainsFunc(parts, func(p partitionInfo) bool { return p.Name == s.Partition }):
 		return fmt.Errorf("seek %q: Partition not found", s.Group)
 	case len(parts) == 0:
@@ -520,7 +516,7 @@ func describeChange(text json.RawMessage, verb, group, queue string) string {
 		return string(text)
 	}
 	summary := fmt.Sprintf("%sd group %s%s: %s", verb, group, onQueue(queue), term.Count(n, "partition"))
-	var seek struct{ Skipped *int64 } // an older server does not count them
+	var seek struct{ Skipped *int64 } // absent after a deletion
 	if json.Unmarshal(text, &seek) == nil && seek.Skipped != nil {
 		summary += ", " + term.Count(*seek.Skipped, "message") + " skipped"
 	}

@@ -157,7 +157,7 @@ func readUnfinished(cmd *cobra.Command, c client.Client, g client.GroupOnQueue, 
 }
 
 func readGroupOnQueue(cmd *cobra.Command, c client.Client, g client.GroupOnQueue) (groupOnQueue, error) {
-	// This explains a missing queue, and a server that would report no errors because it is too old.
+	// This explains a missing queue.
 	if _, err := c.Controls(cmd.Context(), g); err != nil {
 		return groupOnQueue{}, fmt.Errorf("read %s: %w", g, err)
 	}

@@ -114,8 +114,6 @@ func locateJob(ctx context.Context, c client.Client, access jobAccess, id, queue
 			}
 		}
 		return "", errors.New(strings.Join(lines, "\n"))
-	case found.Partial && (len(found.References) == 0 || access == changesJob): // release 7 cannot search on
-		return "", errors.New("there are too many partitions to search all; give --queue, --partition and --id")
 	case len(found.References) == 0:
 		return "", term.NothingToDo("no job has this id or reference; retention may have deleted it")
 	}
@@ -140,7 +138,7 @@ func searchID(ctx context.Context, c client.Client, access jobAccess, id, queue 
 				all.References = append(all.References, reference)
 			}
 		}
-		all.Partial, all.Next = page.Partial, page.Next
+		all.Next = page.Next
 		if all.Next == "" || len(all.References) > 1 || len(all.References) == 1 && access == readsJob {
 			return all, nil
 		}

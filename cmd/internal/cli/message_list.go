@@ -72,12 +72,8 @@ the key.`,
 func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r client.BrowseRequest) error {
 	r.Preview = format.Resolve(cmd.OutOrStdout(), "json") == "table"
 	messages, err := c.Messages(cmd.Context(), r)
-	switch {
-	case err != nil:
-	case len(messages) == 0:
+	if err == nil && len(messages) == 0 {
 		err = missingQueueOrGroup(cmd, c, r)
-	case messages[0].State == "" && r.Group+r.State != "":
-		err = errors.New("the server is too old for --group and --state")
 	}
 	if err != nil {
 		return err
@@ -126,8 +122,7 @@ func missingQueueOrGroup(cmd *cobra.Command, c client.Client, r client.BrowseReq
 // browsedTable names the group if the states are those of one group and not of the whole queue.
 func browsedTable(messages []client.BrowsedMessage, r client.BrowseRequest) term.Table {
 	var heading, group []string
-	// An older server reports only the status.
-	byStatus := r.Status != "" || len(messages) > 0 && messages[0].State == ""
+	byStatus := r.Status != ""
 	if byStatus || r.Group != "" {
 		heading, group = []string{"GROUP"}, []string{cmp.Or(r.Group, "__QUEUE_MODE__")}
 	}

@@ -129,8 +129,8 @@ func TestDoctorComparesVersions(t *testing.T) {
 	t.Parallel()
 	for want, st := range map[string]migrate.Status{
 		"":                                  {Release: 1, FunctionsCurrent: true, State: "current"},
-		"note functions release 9":          {Release: 9, State: "ahead", Compatible: true},
-		"warning functions release 9":       {Release: 9, State: "ahead"},
+		"note functions release 99":         {Release: 99, State: "ahead", Compatible: true},
+		"warning functions release 99":      {Release: 99, State: "ahead"},
 		"error functions schema queen up":   {Release: 1, Pending: []int64{7}, State: "behind"},
 		"error functions release 1 UPDATE;": {Release: 1, Extension: true, State: "behind"},
 	} {

@@ -79,12 +79,12 @@ func TestPushWarnsIfItSkipsEveryRecord(t *testing.T) {
 	t.Parallel()
 	args := []string{"push", "all-skipped", "--skip-bad", "--dsn", clitest.Shared(t).DSN(t)}
 	got := clitest.Call(t, "one\n\ntwo\n", args...)
-	require.Equal(t, 0, got.Code, "released scripts expect it")
+	require.Equal(t, 0, got.Code)
 	require.Contains(t, got.Err, "warning: every record of standard input was skipped, so nothing was stored")
 	require.NotContains(t, clitest.Call(t, "one\n2\n", args...).Err, "warning")
 }
 
-// Released scripts use --skip-bad to keep such records out of a compacted queue, where they would stay forever.
+// With --skip-bad, a script keeps such records out of a compacted queue, where they would stay forever.
 func TestPushSkipsRecordsWithoutAKey(t *testing.T) {
 	t.Parallel()
 	for queue, input := range map[string]string{

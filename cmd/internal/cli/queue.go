@@ -153,7 +153,6 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 	if len(q.Partitions) > 0 {
 		err = client.Decode(q.Partitions, &parts)
 	}
-	q.PartitionCount = max(q.PartitionCount, len(parts)) // older servers do not send it
 	return q, parts, err
 }
 
@@ -205,8 +204,7 @@ value (--mode merge) or are reset (--mode replace). The value null resets one
 option.
 
 --dry-run shows what a change would delete. Without --yes, a terminal is asked
-first. A script needs --yes if retention would delete more messages, and gets a
-warning about compaction and dead letters.`,
+first, and a script is refused.`,
 		Example: `  regent queue configure orders --lease-time 30s --set retentionEnabled=true
   regent queue configure orders --mode replace --retention 7d --retention-enabled`,
 		Args: cobra.ExactArgs(1),

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"regent.local/regent/api"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -31,7 +31,7 @@ type applied struct {
 	Changes   []optionChange   `json:"changes"`
 	Schedules []scheduleChange `json:"schedules,omitempty"`
 	// What the next sweep would delete under the manifest's options; in a dry run only.
-	Retention *api.RetentionPreview `json:"retention,omitempty"`
+	Retention *wire.RetentionPreview `json:"retention,omitempty"`
 	loss      loss
 	warnings  []string
 	from      manifestQueue
@@ -81,8 +81,7 @@ one. If an update fails, earlier ones remain and the error lists their queues;
 run the command again to continue.
 
 --dry-run shows what a change would delete. Without --yes, a terminal is asked
-first. A script needs --yes if retention would delete more messages, and gets a
-warning about compaction and dead letters.
+first, and a script is refused.
 
 Exits with code 4 if every queue already matches the manifest.`,
 		Example: `  regent queue apply -f queues.yaml --dry-run
@@ -159,7 +158,7 @@ type configured struct {
 	Namespace string                     `json:"namespace"`
 	Task      string                     `json:"task"`
 	Options   map[string]json.RawMessage `json:"options"`
-	Retention *api.RetentionPreview      `json:"retention"`
+	Retention *wire.RetentionPreview     `json:"retention"`
 	Warnings  []string                   `json:"warnings"`
 }
 

@@ -73,17 +73,6 @@ func hasDefinition(s wire.PeriodicSchedule, d wire.ScheduleRequest) bool {
 		json.Compact(&payload, s.Payload) == nil && bytes.Equal(payload.Bytes(), d.Payload)
 }
 
-// checkScheduleLoss returns an error if the plan deletes a schedule.
-func (a applied) checkScheduleLoss() error {
-	for _, change := range a.Schedules {
-		if change.Result == "deleted" {
-			return fmt.Errorf("schedule %q of queue %q is not in the manifest and would be deleted: use --yes to confirm; nothing was changed",
-				change.Name, a.Queue)
-		}
-	}
-	return nil
-}
-
 // applySchedules makes the planned changes.
 func (a applied) applySchedules(cmd *cobra.Command, c client.Client) (err error) {
 	for _, change := range a.Schedules {

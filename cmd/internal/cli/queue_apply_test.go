@@ -178,7 +178,7 @@ func TestQueueApply(t *testing.T) {
 		}
 		sizes := "queue: qb\noptions: {retentionEnabled: true, retentionMessages: 1}"
 		got = apply(term.ExitUser, sizes)
-		require.Contains(t, got.Err, "would then delete 1 message more of queue")
+		require.Contains(t, got.Err, "this change deletes 1 message by retention")
 		require.Contains(t, apply(0, sizes, "--dry-run").Out, "the next sweep would delete 1 message (1 unread, ")
 		require.Equal(t, `300 3  ""`, options(b))
 		apply(0, sizes, "--yes")

@@ -1,14 +1,13 @@
 package cli
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"regent.local/regent/api"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/term"
 )
 
@@ -19,7 +18,7 @@ type loss struct {
 	isUnknown                          bool  // only the preview of the change is incomplete
 }
 
-func lossBetween(before, after api.RetentionPreview) loss {
+func lossBetween(before, after wire.RetentionPreview) loss {
 	from, to := orZero(before.Compaction), orZero(after.Compaction)
 	compaction := max(to.Messages-from.Messages, 0)
 	return loss{
@@ -60,32 +59,25 @@ func (a applied) deletions() (phrases []string) {
 	return phrases
 }
 
-// confirmDeletions asks a terminal before a plan deletes anything. A script needs --yes only for retention and schedules.
-// For the rest it gets a warning, because scripts for earlier releases make such changes without the flag.
+// confirmDeletions asks a terminal before a plan deletes anything, and refuses the plan of a script.
 func confirmDeletions(cmd *cobra.Command, plan []applied) error {
-	var refusal error
-	var warnings []string
+	var losses []string
 	for _, a := range plan {
 		if phrases := a.deletions(); a.Result != "unchanged" && len(phrases) > 0 {
-			refusal = cmp.Or(refusal, a.checkRetentionLoss(), a.checkScheduleLoss())
-			warnings = append(warnings, fmt.Sprintf("regent: warning: queue %q: this change deletes %s\n", a.Queue, strings.Join(phrases, ", ")))
+			losses = append(losses, fmt.Sprintf("queue %q: this change deletes %s", a.Queue, strings.Join(phrases, ", ")))
 		}
 	}
-	if len(warnings) == 0 || refusal != nil && !term.CanAsk(cmd) {
-		return refusal
+	if len(losses) == 0 {
+		return nil
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), strings.Join(warnings, ""))
-	if term.CanAsk(cmd) && !term.Confirm(cmd, "There is no undo. Continue?") {
+	if !term.CanAsk(cmd) {
+		return fmt.Errorf("%s; --dry-run shows the details, use --yes to confirm; nothing was changed", strings.Join(losses, "; "))
+	}
+	for _, loss := range losses {
+		fmt.Fprintln(cmd.ErrOrStderr(), "regent: warning:", loss)
+	}
+	if !term.Confirm(cmd, "There is no undo. Continue?") {
 		return errors.New("nothing was changed; use --yes to confirm")
 	}
 	return nil
-}
-
-// checkRetentionLoss returns an error if the change makes retention delete more messages.
-func (a applied) checkRetentionLoss() error {
-	if a.loss.retention <= 0 {
-		return nil
-	}
-	return fmt.Errorf("the next sweep would then delete %s more of queue %q: --dry-run shows which, use --yes to confirm; nothing was changed",
-		term.Count(a.loss.retention, "message"), a.Queue)
 }

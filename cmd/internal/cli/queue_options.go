@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"regent.local/regent/api"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/input"
@@ -94,7 +94,7 @@ func (o optionFlag) value(text string) (json.RawMessage, error) {
 		return json.RawMessage(strconv.FormatBool(b)), err
 	}
 	if policy, ok := input.Match(text, "delete", "compact", "compact,delete", "delete,compact"); ok && o.option == "cleanupPolicy" {
-		text = strings.Replace(policy, "delete,compact", "compact,delete", 1) // servers before 0.8.0 take only this order
+		text = strings.Replace(policy, "delete,compact", "compact,delete", 1) // the spelling that the queue reports
 	}
 	return client.JSONText(text), nil
 }
@@ -141,7 +141,7 @@ func (o optionFlag) apiValue(text string) (json.RawMessage, error) {
 // findOption returns the option with an API name in any spelling that input.Match accepts.
 func findOption(name string) (optionFlag, error) {
 	var names []string
-	for field := range reflect.TypeFor[api.ConfigureOptions]().Fields() {
+	for field := range reflect.TypeFor[wire.ConfigureOptions]().Fields() {
 		known, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		if _, ok := input.Match(name, known); ok {
 			return optionFlag{option: known, kind: kindOfOption(known, field.Type.Elem().Kind())}, nil

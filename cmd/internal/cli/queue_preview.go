@@ -7,7 +7,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
-	"regent.local/regent/api"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -32,7 +32,7 @@ func newQueuePreviewCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var p api.RetentionPreview
+			var p wire.RetentionPreview
 			if err := json.Unmarshal(text, &p); err != nil {
 				return fmt.Errorf("preview %q: %w", args[0], err)
 			}
@@ -47,7 +47,7 @@ func newQueuePreviewCmd() *cobra.Command {
 // dryRunTable returns the heading of a configure dry run.
 func dryRunTable(queue string, text json.RawMessage) term.Table {
 	t := term.Lines("nothing was changed; queue " + queue + " would be:")
-	var response struct{ Retention *api.RetentionPreview }
+	var response struct{ Retention *wire.RetentionPreview }
 	if json.Unmarshal(text, &response) == nil && response.Retention != nil {
 		t = previewTable(*response.Retention)
 		t.Rows = append(t.Rows, []string{""}, []string{"nothing was changed; queue " + queue + " would be:"})
@@ -56,7 +56,7 @@ func dryRunTable(queue string, text json.RawMessage) term.Table {
 }
 
 // previewLines returns a sentence for each way in which messages or dead letters would be deleted.
-func previewLines(p api.RetentionPreview) (lines []string) {
+func previewLines(p wire.RetentionPreview) (lines []string) {
 	if p.Totals.Messages > 0 {
 		lines = append(lines, fmt.Sprintf("the next sweep would delete %s (%s unread, %s) in %s from queue %s", term.Count(p.Totals.Messages, "message"),
 			humanize.Comma(p.Totals.Unread), term.FormatSize(p.Totals.Bytes), term.Count(p.Totals.Segments, "segment"), p.Queue))
@@ -72,17 +72,14 @@ func previewLines(p api.RetentionPreview) (lines []string) {
 	if d := orZero(p.DeadLetters); d.Messages > 0 {
 		lines = append(lines, fmt.Sprintf("the next sweep would delete %s (%s) from queue %s", term.Count(d.Messages, "dead letter"), term.FormatSize(d.Bytes), p.Queue))
 	}
-	switch {
-	case p.Compaction == nil:
-		lines = append(lines, "the preview of queue "+p.Queue+" omits compaction and dead letters, because the server is older than 0.8.0")
-	case !p.Complete:
+	if !p.Complete {
 		lines = append(lines, "the preview of queue "+p.Queue+" is incomplete: more may be deleted")
 	}
 	return lines
 }
 
 // previewTable returns a summary and one row per range that retention would delete.
-func previewTable(p api.RetentionPreview) term.Table {
+func previewTable(p wire.RetentionPreview) term.Table {
 	lines := previewLines(p)
 	if p.Hashes.Rows > 0 {
 		lines = append(lines, fmt.Sprintf("the next sweep would forget %s of old transaction ids of queue %s", term.Count(p.Hashes.Rows, "row"), p.Queue))

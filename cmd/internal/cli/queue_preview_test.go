@@ -53,7 +53,7 @@ func TestQueueRetentionPreview(t *testing.T) {
 			require.Equal(t, "3", cliRows(t, backend, "PARTITIONS", "queue", "show", queue)[0]["messages"])
 			got = clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--retention-enabled", "--set", "retentionMessages=1")...)
 			require.Equal(t, term.ExitUser, got.Code)
-			require.Contains(t, got.Err, "would then delete 2 messages more of queue")
+			require.Contains(t, got.Err, "this change deletes 2 messages by retention")
 			require.NotContains(t, clitest.Call(t, "", clitest.With(backend, "queue", "show", queue, "-o", "json")...).Out, "retentionMessages", "nothing was changed")
 			require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--retention-enabled", "--set", "retentionMessages=3")...).Code, "which deletes nothing")
 			require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "configure", queue, "--set", "retentionMessages=1", "--yes")...).Code)
@@ -99,12 +99,20 @@ func TestPreviewsKnowCompactionAndDeadLetters(t *testing.T) {
 			manifest := clitest.WriteFile(t, "queue: "+queue+"\noptions: {cleanupPolicy: compact, deadLetterRetentionSeconds: 1d}")
 			require.Contains(t, run("queue", "apply", "-f", manifest, "--dry-run").Out, compaction)
 
-			// Scripts have made these changes without --yes.
-			require.Contains(t, run("queue", "configure", queue, "--cleanup-policy", "compact", "--min-compaction-lag", "1h").Err,
-				"this change deletes 19 messages by a later compaction\n")
+			refused := func(loss string, args ...string) {
+				got := clitest.Call(t, "", clitest.With(backend, args...)...)
+				require.Equal(t, term.ExitUser, got.Code)
+				require.Contains(t, got.Err, "this change deletes "+loss+"; --dry-run shows the details, use --yes")
+			}
+			later := []string{"queue", "configure", queue, "--cleanup-policy", "compact", "--min-compaction-lag", "1h"}
+			refused("19 messages by a later compaction", later...)
+			refused("1 dead letter", "queue", "configure", queue, "--dead-letter-retention", "1d")
+			refused("19 messages by compaction, 1 dead letter", "queue", "apply", "-f", manifest)
+			require.Contains(t, run("queue", "retention-preview", queue).Out, "would delete nothing")
+
+			run(append(later, "--yes")...)
 			require.Contains(t, run("queue", "retention-preview", queue).Out, "compaction would later delete 19 messages")
 			require.Empty(t, run("queue", "configure", queue, "--lease-time", "1m").Err, "a change that deletes nothing more")
-			require.Contains(t, run("queue", "apply", "-f", manifest).Err, "this change deletes 19 messages by compaction, 1 dead letter\n")
 		})
 	}
 }

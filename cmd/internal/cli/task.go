@@ -60,9 +60,6 @@ func taskTable(tasks []wire.TaskStats) term.Table {
 	slices.SortStableFunc(tasks, func(a, b wire.TaskStats) int { return cmp.Compare(b.Health.AffectedJobs, a.Health.AffectedJobs) })
 	table := term.Table{Header: []string{"TASK", "HEALTH", "WORKERS", "PENDING", "RUNNING", "RETRYING", "POSTPONED", "DEAD LETTERS", "DELAY", "COMPLETED", "FAILURES", "DROPPED"}}
 	for _, t := range tasks {
-		if t.Health.State == "" { // an older server does not tell the states apart
-			t.Unfinished, t.Health.DelaySeconds = wire.UnfinishedJobs{Pending: t.Pending, Running: t.Running, Approximate: true}, t.LagSeconds
-		}
 		table.Rows = append(table.Rows, slices.Concat([]string{t.Queue, groupStateCell(t.Health.State), humanize.Comma(t.Workers)}, unfinishedCells(t.Unfinished),
 			[]string{humanize.Comma(t.DeadLetters), durationCell(&t.Health.DelaySeconds)}, outcomeCells(t.Recent), []string{humanize.Comma(dropped(t.Recent))}))
 		for _, f := range t.Functions {

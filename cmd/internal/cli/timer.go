@@ -55,11 +55,7 @@ replaces a pending timer with the same --key.`,
 			return err
 		}
 		return format.Print(cmd, result, func() term.Table {
-			line := fmt.Sprintf("%s timer %q for %s", result.Status, result.TimerKey, result.DeliverAt)
-			if result.Reference != "" { // an earlier server returns none
-				line += "; reference " + result.Reference
-			}
-			return term.Lines(line)
+			return term.Lines(fmt.Sprintf("%s timer %q for %s; reference %s", result.Status, result.TimerKey, result.DeliverAt, result.Reference))
 		})
 	})
 }

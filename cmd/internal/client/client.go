@@ -48,8 +48,7 @@ type Client interface {
 	Groups(ctx context.Context) (json.RawMessage, error)
 	// Group returns a group's cursors by queue; beyond ManyPartitions, at most that many with pending messages.
 	Group(ctx context.Context, name string) (json.RawMessage, error)
-	// Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue. An older server
-	// lists those of all groups.
+	// Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue.
 	Lagging(ctx context.Context, group string) (json.RawMessage, error)
 	Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error)
 	// DeleteGroup deletes a group from one queue, or from all if queue is empty.
@@ -72,8 +71,8 @@ type Client interface {
 	DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error)
 	// Replay moves one dead letter.
 	Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error)
-	// Redrive replays all matching dead letters, oldest first. It calls each after at most o.Step of
-	// them, with the expected total, or 0 if unknown.
+	// Redrive replays all matching dead letters, oldest first. It calls each for each part of the results, with the
+	// expected total, or 0 if unknown.
 	Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error
 	Close()
 }

@@ -40,8 +40,7 @@ func (c *HTTP) control(ctx context.Context, policy RetryPolicy, names []string, 
 	if err := CheckPathNames(names...); err != nil {
 		return nil, err
 	}
-	body, err := c.Call(ctx, policy, send)
-	return body, explainMissingRoute(err, "this command")
+	return c.Call(ctx, policy, send)
 }
 
 // Controls implements Client.

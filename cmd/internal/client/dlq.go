@@ -73,16 +73,11 @@ func (o ReplayResult) explained() ReplayResult {
 
 // movable returns the dry-run result. The list cannot distinguish a lost payload from null.
 func (l DeadLetter) movable() ReplayResult {
-	o := ReplayResult{DlqID: l.ID, Result: "movable"}.of(l)
+	o := ReplayResult{DlqID: l.ID, Result: "movable", Queue: l.Queue, Partition: l.Partition, ConsumerGroup: l.ConsumerGroup,
+		TransactionID: l.TransactionID, FailedAt: l.FailedAt}
 	if string(l.Data) == "null" {
 		o.Error = "the payload is null or lost; if lost, the dead letter will be kept"
 	}
-	return o
-}
-
-// of copies the fields that only the list returns.
-func (o ReplayResult) of(l DeadLetter) ReplayResult {
-	o.Queue, o.Partition, o.ConsumerGroup, o.TransactionID, o.FailedAt = l.Queue, l.Partition, l.ConsumerGroup, l.TransactionID, l.FailedAt
 	return o
 }
 

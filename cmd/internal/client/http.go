@@ -3,12 +3,12 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/url"
-	"sync/atomic"
 	"time"
 
 	regent "regent.local/regent/api/sdk/go"
@@ -32,10 +32,6 @@ type HTTP struct {
 	base  *url.URL
 	http  *http.Client
 	retry Retrier
-	// recent is set once the server is known to act on priorities and message keys.
-	recent atomic.Bool
-	// current is set once the server is known to support headers and onlyGroup.
-	current atomic.Bool
 }
 
 // NewHTTP returns a client for the API at base. It sends no request.
@@ -82,6 +78,9 @@ func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]by
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := send(ctx)
+	if refusal, ok := errors.AsType[*regent.Error](err); ok { // the server is older than this program
+		return nil, term.WithCode(term.ExitServer, errors.New(refusal.Text))
+	}
 	if err != nil {
 		return nil, c.wrapNetworkError(err)
 	}

@@ -14,9 +14,6 @@ func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckRes
 	for i, it := range items {
 		request.Acknowledgments[i] = rest.AckItem{TransactionID: &it.TransactionID, PartitionID: &it.PartitionID,
 			Status: &it.Status, LeaseID: Optional(it.LeaseID), Error: it.Error, RetryAfterMs: it.RetryAfterMs}
-		if it.Status == "unstarted" { // an older server would take that status as a failure
-			request.Acknowledgments[i].Status, request.Acknowledgments[i].Unstarted = new("retry"), new(true)
-		}
 	}
 	body, err := c.Call(ctx, ackRetryPolicy(items), func(ctx context.Context) (*http.Response, error) { return c.AckBatch(ctx, request) })
 	if err != nil {

@@ -5,9 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
@@ -85,13 +82,7 @@ func (c *HTTP) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRe
 	if err := CheckPathNames(id); err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
-	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition)}
-	if o.OnlyGroup {
-		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
-			return ReplayResult{}, err
-		}
-		request.OnlyGroup = &o.OnlyGroup
-	}
+	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition), OnlyGroup: &o.OnlyGroup}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), id, request)
 	})
@@ -123,34 +114,11 @@ func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) 
 	return response.explained(), err
 }
 
-// Redrive moves the dead letters in steps. For a dry run, and for a server whose steps cannot report each result, it lists
-// them first.
+// Redrive repeats the bulk route until no dead letter is left. A dry run lists the dead letters instead.
 func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
-	if o.OnlyGroup { // a dry run must fail too
-		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
-			return err
-		}
+	if o.DryRun {
+		return c.previewRedrive(ctx, f, each)
 	}
-	if !o.DryRun {
-		if began, err := c.redriveInSteps(ctx, f, o, each); began || !isUnknownRequest(err) {
-			return err
-		}
-	}
-	letters, err := c.MatchingDeadLetters(ctx, f)
-	if err != nil {
-		return err
-	}
-	for part := range slices.Chunk(letters, o.Step) {
-		done, err := c.replayAll(ctx, part, o)
-		if err := errors.Join(err, each(done, len(letters))); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// redriveInSteps repeats the bulk route until no dead letter is left, and reports whether the server has accepted a step.
-func (c *HTTP) redriveInSteps(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) (began bool, err error) {
 	request := letterBatch(f, o.Step)
 	request.OnlyGroup, request.Details = &o.OnlyGroup, new(true)
 	for ctx.Err() == nil {
@@ -165,70 +133,33 @@ func (c *HTTP) redriveInSteps(ctx context.Context, f DeadLetterFilter, o Redrive
 			err = Decode(body, &step)
 		}
 		if err != nil {
-			return began, fmt.Errorf("redrive: %w", err)
+			return fmt.Errorf("redrive: %w", err)
 		}
 		if step.Next == "" {
-			return true, nil
+			return nil
 		}
 		if err := each(step.Results, 0); err != nil {
-			return true, err
+			return err
 		}
-		began, request.After = true, &step.Next
+		request.After = &step.Next
 	}
-	return began, ctx.Err()
+	return ctx.Err()
 }
 
-// isUnknownRequest reports whether an error may come from a server that lacks a route or one of its members.
-func isUnknownRequest(err error) bool {
-	status, ok := errors.AsType[*StatusError](err)
-	return ok && slices.Contains([]int{http.StatusBadRequest, http.StatusNotFound, http.StatusMethodNotAllowed}, status.Status)
+func (c *HTTP) previewRedrive(ctx context.Context, f DeadLetterFilter, each func(done []ReplayResult, of int) error) error {
+	letters, err := c.MatchingDeadLetters(ctx, f)
+	if err != nil || len(letters) == 0 {
+		return err
+	}
+	results := make([]ReplayResult, len(letters))
+	for i, l := range letters {
+		results[i] = l.movable()
+	}
+	return each(results, len(letters))
 }
 
 func letterBatch(f DeadLetterFilter, limit int) rest.DeadLetterBatchRequest {
 	return rest.DeadLetterBatchRequest{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		From: formatTime(f.Since), To: formatTime(f.Until), All: &f.All, Limit: new(int32(limit))}
-}
-
-// RedriveInFlight is the maximum number of concurrent replays.
-const RedriveInFlight = 8
-
-// replayAll replays partitions concurrently, each in order, and returns results in the order of
-// letters. After a failure it starts no more replays but reports those in flight.
-func (c *HTTP) replayAll(ctx context.Context, letters []DeadLetter, o RedriveOptions) ([]ReplayResult, error) {
-	outcomes := make([]ReplayResult, len(letters))
-	byPartition := map[string][]int{}
-	for i, l := range letters {
-		byPartition[l.PartitionID] = append(byPartition[l.PartitionID], i)
-		if o.DryRun {
-			outcomes[i] = l.movable()
-		}
-	}
-	if o.DryRun {
-		return outcomes, nil
-	}
-	group, groupCtx := errgroup.WithContext(ctx)
-	group.SetLimit(RedriveInFlight)
-	for i, l := range letters {
-		if indexes := byPartition[l.PartitionID]; indexes[0] == i {
-			group.Go(func() error { return c.replayPartition(ctx, groupCtx, letters, indexes, outcomes, o.OnlyGroup) })
-		}
-	}
-	err := group.Wait()
-	return slices.DeleteFunc(outcomes, func(o ReplayResult) bool { return o.Result == "" }), err
-}
-
-// replayPartition replays one partition's dead letters until groupCtx ends.
-func (c *HTTP) replayPartition(ctx, groupCtx context.Context, letters []DeadLetter, indexes []int, outcomes []ReplayResult, onlyGroup bool) error {
-	for _, i := range indexes {
-		if groupCtx.Err() != nil {
-			return groupCtx.Err()
-		}
-		o, err := c.Replay(ctx, letters[i].ID, ReplayOptions{OnlyGroup: onlyGroup})
-		if err != nil {
-			return err
-		}
-		outcomes[i] = o.of(letters[i])
-	}
-	return nil
 }

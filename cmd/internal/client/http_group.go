@@ -55,12 +55,6 @@ func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) 
 	if err := CheckPathNames(append(NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
 		return nil, err
 	}
-	if s.DryRun {
-		// A server without this route would ignore dryRun and move the group.
-		if _, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.GetIdentity(ctx) }); err != nil {
-			return nil, fmt.Errorf("check that the server can preview a seek: %w", err)
-		}
-	}
 	request := rest.SeekRequest{ToEnd: new(s.toEnd()), Timestamp: formatTime(s.To), Offset: s.Offset, DryRun: &s.DryRun}
 	body, err := c.callFor(ctx, groupChangeTimeout, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if s.Partition == "" {

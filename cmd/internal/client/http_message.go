@@ -94,11 +94,6 @@ func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup boo
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
-	if onlyGroup {
-		if err := c.requireCurrent(ctx, "--only-group"); err != nil {
-			return ReplayResult{}, err
-		}
-	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID, func(_ context.Context, r *http.Request) error {
 			if onlyGroup {

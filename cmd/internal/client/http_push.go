@@ -10,7 +10,7 @@ import (
 // push encodes the body itself, because the generated client would compact and escape payloads.
 func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) ([]byte, error) {
 	text := PushBody(items)
-	return c.sendMessages(ctx, policy, headersOf(items), func(ctx context.Context) (*http.Response, error) {
+	return c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
 		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
 	})
 }

@@ -14,9 +14,6 @@ import (
 // PutSchedule implements Client.
 func (c *HTTP) PutSchedule(ctx context.Context, queue, name string, definition wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
 	body, err := definition.Verbatim()
-	if err == nil {
-		err = c.requireRecent(ctx, definition.Headers)
-	}
 	if err != nil {
 		return wire.PeriodicSchedule{}, fmt.Errorf("set schedule: %w", err)
 	}

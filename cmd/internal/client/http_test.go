@@ -18,7 +18,7 @@ import (
 
 func serveHTTP(t *testing.T, retryFor time.Duration, handler http.HandlerFunc) *HTTP {
 	t.Helper()
-	server := httptest.NewServer(handler)
+	server := httptest.NewServer(clitest.WithLivez(handler))
 	t.Cleanup(server.Close)
 	c, err := NewHTTP(server.URL, "secret", Retrier{limit: retryFor})
 	require.NoError(t, err)
@@ -137,4 +137,23 @@ func TestShares(t *testing.T) {
 	got := groupAcks([]AckItem{{PartitionID: "a", LeaseID: "1"}, {PartitionID: "b", LeaseID: "1"}, {PartitionID: "a", LeaseID: "1"}, {PartitionID: "a", LeaseID: "2"}})
 	require.Len(t, got, 3)
 	require.Equal(t, []int{0, 2}, got[0].at)
+}
+
+func TestOlderServerIsRefusedBeforeAnyWrite(t *testing.T) {
+	t.Parallel()
+	var others atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Regent-Release", "8")
+		if r.URL.Path != "/livez" {
+			others.Add(1)
+		}
+	}))
+	defer server.Close()
+	c, err := NewHTTP(server.URL, "", Retrier{limit: time.Hour})
+	require.NoError(t, err)
+	defer c.Close()
+	_, err = c.Push(t.Context(), []PushItem{{Queue: "q", TransactionID: "t", Payload: []byte("1")}})
+	require.Regexp(t, `^push: the server is Regent 0\.8\.0, but .*; upgrade the server first$`, err)
+	require.Equal(t, term.ExitServer, term.ExitCode(err))
+	require.Zero(t, others.Load())
 }

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -26,34 +25,20 @@ func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, erro
 	}
 	if t.At != nil {
 		op.DeliverAt = new(t.At.UTC().Format(time.RFC3339Nano))
-		result, err := c.applyTimer(ctx, func() wire.TimerOperation { return op })
-		if err == nil || !strings.Contains(err.Error(), ".deliverAt cannot be set") {
-			return result, err
-		}
-		op.DeliverAt = nil // An older server takes only delays, so the local clock must convert the time.
-	}
-	return c.applyTimer(ctx, func() wire.TimerOperation {
-		if t.At != nil {
-			t.Delay = time.Until(*t.At)
-		}
+	} else {
 		op.DelayMs = new(t.Delay.Seconds() * 1000)
-		return op
-	})
+	}
+	return c.applyTimer(ctx, op)
 }
 
 // DeleteTimer implements Client.
 func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error) {
-	return c.applyTimer(ctx, func() wire.TimerOperation { return wire.TimerOperation{Op: "cancel", Queue: queue, TimerKey: key} })
+	return c.applyTimer(ctx, wire.TimerOperation{Op: "cancel", Queue: queue, TimerKey: key})
 }
 
-// applyTimer sends one operation, which it builds again for each attempt.
-func (c *HTTP) applyTimer(ctx context.Context, operation func() wire.TimerOperation) (TimerResult, error) {
-	var headers []wire.Headers
-	if h := operation().Headers; h != nil {
-		headers = append(headers, *h)
-	}
-	body, err := c.sendMessages(ctx, RetryUnsent, headers, func(ctx context.Context) (*http.Response, error) {
-		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{operation()}})
+func (c *HTTP) applyTimer(ctx context.Context, op wire.TimerOperation) (TimerResult, error) {
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{op}})
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +52,7 @@ func (c *HTTP) applyTimer(ctx context.Context, operation func() wire.TimerOperat
 		err = CheckResultCount(1, len(response.Results))
 	}
 	if err != nil {
-		return TimerResult{}, fmt.Errorf("%s timer: %w", operation().Op, err)
+		return TimerResult{}, fmt.Errorf("%s timer: %w", op.Op, err)
 	}
 	return response.Results[0], nil
 }

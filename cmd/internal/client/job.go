@@ -17,8 +17,7 @@ type JobClient interface {
 	Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error)
 	// Job applies an action to a job and returns its status. An empty group means all groups.
 	Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error)
-	// SearchJobs returns a page of the matching jobs, which can be empty although more follow. An older server or
-	// schema ignores newest.
+	// SearchJobs returns a page of the matching jobs, which can be empty although more follow.
 	SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (wire.JobSearchPage, error)
 	// LocateJobs returns the wire.LocatedJobs that have an id in a queue, or in any if that is empty. after continues
 	// a partial result.
@@ -98,14 +97,14 @@ func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string
 	return job, err
 }
 
-// describeJob returns nil if the schema is older or the role may only write, because the status is useful without details.
+// describeJob returns nil if the role may only write, because the status is useful without details.
 func (c *SQL) describeJob(ctx context.Context, args db.DescribeJobParams) (details *wire.JobDetails, err error) {
 	err = c.Run(ctx, RetryIdempotent, func() error {
 		text, err := c.Queries.DescribeJob(ctx, args)
 		switch {
 		case err == nil:
 			return Decode(text, &details)
-		case IsNotInstalled(err) || dberr.From(err).Code == "42501": // insufficient_privilege
+		case dberr.From(err).Code == "42501": // insufficient_privilege
 			return nil
 		}
 		return err

@@ -40,7 +40,7 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 	if err == nil {
 		err = Decode(body, &response)
 	}
-	return response.Jobs[0], explainMissingRoute(err, "job enqueue")
+	return response.Jobs[0], err
 }
 
 // Enqueue implements Client.

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -19,26 +17,16 @@ import (
 func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (page wire.JobSearchPage, err error) {
 	params := &rest.SearchJobsParams{Queue: Optional(f.Queue), Task: Optional(f.Task), State: Optional(f.State), Error: Optional(f.Error),
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
-		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), Limit: &limit, After: Optional(after)}
+		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), ExcludePostponed: &f.ExcludePostponed,
+		Limit: &limit, After: Optional(after)}
 	if newest {
 		params.Sort = new("newest")
 	}
-	if f.ExcludePostponed {
-		params.ExcludePostponed = new(true)
-	}
-	var release string
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		response, err := c.ClientWithResponses.SearchJobs(ctx, params)
-		if err == nil {
-			release = response.Header.Get("Regent-Release")
-		}
-		return response, err
+		return c.ClientWithResponses.SearchJobs(ctx, params)
 	})
 	if err != nil {
-		return page, explainOldJobRoutes(err)
-	}
-	if f.ExcludePostponed && release == "" { // release 7 ignores the parameter
-		return page, fmt.Errorf("%w for --exclude-postponed", ErrOldServer)
+		return page, err
 	}
 	err = Decode(body, &page)
 	return page, err
@@ -49,10 +37,7 @@ func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequ
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
-		Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
-	if r.ExcludePostponed { // release 7 refuses the member, even if it is false
-		request.ExcludePostponed = new(true)
-	}
+		ExcludePostponed: &r.ExcludePostponed, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx, responseGrace)
 		switch action {
@@ -64,19 +49,10 @@ func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequ
 		return c.CancelJobs(ctx, request)
 	})
 	if err != nil {
-		return step, explainOldJobRoutes(err)
+		return step, err
 	}
 	err = Decode(body, &step)
 	return step, err
-}
-
-// explainOldJobRoutes is explainMissingRoute for the paths whose last part release 5 takes for a job's reference.
-func explainOldJobRoutes(err error) error {
-	status, ok := errors.AsType[*StatusError](err)
-	if ok && (status.Status == http.StatusMethodNotAllowed || status.Status == http.StatusBadRequest && strings.HasPrefix(status.text, "reference ")) {
-		return fmt.Errorf("%w for this command; nothing was changed", ErrOldServer)
-	}
-	return explainMissingRoute(err, "this command")
 }
 
 // SearchJobs implements Client.
@@ -87,9 +63,7 @@ func (c *SQL) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, lim
 	}
 	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
 		if newest {
-			if text, err := c.Queries.ListNewestJobs(ctx, db.ListNewestJobsParams(args)); !IsNotInstalled(err) {
-				return text, err
-			}
+			return c.Queries.ListNewestJobs(ctx, db.ListNewestJobsParams(args))
 		}
 		return c.Queries.SearchJobs(ctx, args)
 	})
@@ -128,10 +102,9 @@ func (c *SQL) JobStep(ctx context.Context, action JobAction, r wire.JobStepReque
 
 // LocateJobs implements Client.
 func (c *HTTP) LocateJobs(ctx context.Context, id, queue, after string) (json.RawMessage, error) {
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.LocateJobs(ctx, &rest.LocateJobsParams{TransactionID: id, Queue: Optional(queue), After: Optional(after)})
 	})
-	return body, explainOldJobRoutes(err)
 }
 
 // LocateJobs implements Client.

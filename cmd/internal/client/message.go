@@ -17,7 +17,7 @@ type BrowsedMessage struct {
 	ID             *string         `json:"id"` // nil, like TransactionID, if the payload is lost
 	TransactionID  *string         `json:"transactionId"`
 	Status         string          `json:"status"`          // for consumers without a group
-	State          string          `json:"state,omitempty"` // for the queue or the requested group; older servers omit it
+	State          string          `json:"state,omitempty"` // for the queue or the requested group
 	CreatedAt      string          `json:"createdAt"`
 	LeaseExpiresAt *string         `json:"leaseExpiresAt"`
 	TraceID        *string         `json:"traceId"`

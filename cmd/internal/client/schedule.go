@@ -3,7 +3,6 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"regent.local/regent/api/wire"
@@ -43,8 +42,8 @@ func AllSchedules(ctx context.Context, c ScheduleClient, queue string) ([]wire.P
 func DeclaredSchedules(ctx context.Context, c WorkerClient, queue string) (map[string]bool, error) {
 	declared := map[string]bool{}
 	text, err := c.Definitions(ctx, queue)
-	// The queue may not exist yet, and before release 6 no task had schedules.
-	if err != nil && (notFound(err) || dberr.From(err).Code == "QN404" || errors.Is(err, ErrOldServer) || IsNotInstalled(err)) {
+	// The queue may not exist yet.
+	if err != nil && (notFound(err) || dberr.From(err).Code == "QN404") {
 		return declared, nil
 	}
 	var list wire.TaskDefinitions

@@ -152,9 +152,6 @@ func (c *SQL) AwaitReplication(ctx context.Context) error {
 
 // Push implements Client.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
-	if err := c.requireRecent(ctx, headersOf(items)...); err != nil {
-		return nil, err
-	}
 	arg := db.PushManyParams{Queue: items[0].Queue}
 	for i, it := range items {
 		if len(it.Headers) > 0 {

@@ -12,9 +12,6 @@ import (
 
 // PutSchedule implements Client.
 func (c *SQL) PutSchedule(ctx context.Context, queue, name string, d wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
-	if err := c.requireRecent(ctx, d.Headers); err != nil {
-		return wire.PeriodicSchedule{}, err
-	}
 	headers, _ := json.Marshal(wire.WithMessageKey(d.Headers, d.MessageKey)) // strings always encode
 	return c.changeSchedule(ctx, "set schedule", func() (db.ScheduleRow, error) {
 		args := db.SetJobScheduleParams{

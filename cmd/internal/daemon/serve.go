@@ -23,6 +23,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/regentserver"
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/dberr"
@@ -134,7 +135,7 @@ func IsRegent(ctx context.Context, address string) bool {
 		return false
 	}
 	defer resp.Body.Close()
-	var health api.Health
+	var health wire.Health
 	return json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&health) == nil && health.Engine != ""
 }
 

@@ -57,7 +57,7 @@ func TestUnorderedMessagesHaveTheirOwnLeases(t *testing.T) {
 		extended = append(extended, result.Success)
 	}
 	require.Equal(t, []bool{false, false, true}, extended)
-	require.Equal(t, []int64{3}, offsetsOf(ts.Pop("q", apitest.GroupG+"leases=3")), "a worker of an earlier release")
+	require.Equal(t, []int64{3}, offsetsOf(ts.Pop("q", apitest.GroupG+"leases=3")), "a pop without unorderedBatch")
 
 	batch := ts.Pop("q", apitest.GroupG+"batch=4").Messages
 	withoutLease := ts.Ack(fmt.Sprintf(`{"consumerGroup":"g","partitionId":%q,"transactionId":%q}`, batch[3].PartitionID, batch[3].TransactionID))
