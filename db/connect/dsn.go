@@ -48,12 +48,18 @@ var (
 	dsnTarget = regexp.MustCompile(`^postgres(ql)?://|(^|\s)(host|port|user|password|dbname|database|service|passfile)\s*=`)
 	// dsnEmpty matches an empty name, as an unset variable leaves it. The driver would connect to its default instead.
 	dsnEmpty = regexp.MustCompile(`(?:^|[\s?&])(host|port|user|dbname|database|service)\s*=\s*(?:''|&|$)`)
-	// dsnEmptyHost matches a URL that has a port without a host, or a colon without a port.
-	dsnEmptyHost = regexp.MustCompile(`^postgres(ql)?://([^@/]*@)?(:\d+|[^@/?]+:)(/|$)`)
+	// dsnEmptyHost matches a URL with a port but no host, or a colon but no port, and a list of hosts with a gap.
+	dsnEmptyHost = regexp.MustCompile(`^postgres(ql)?://([^@/]*@)?(:\d+|,[^@/?]*|[^@/?]+[:,])(/[^?]*)?(\?|$)|host=([^\s&]*,)?,`)
 	// dsnSwallowed matches "user= password=x", where the driver reads the next keyword as the value.
 	dsnSwallowed = regexp.MustCompile(`=\s+[a-z_]+=`)
-	// dsnUnescaped matches a password that contains an unescaped @, / or quote. The driver would take its end for a name.
-	dsnUnescaped = regexp.MustCompile(`^postgres(ql)?://([^@/]*@[^?]*|[^@/?]*/[^?]*|[^@/]*:[^@/]*@.*[?&]user=[^&]*)@|=\s*'([^'\\]|\\.)*'[a-z_]+=`)
+	// dsnUnescaped matches a password with an unescaped delimiter, whose end the driver would take for a name.
+	dsnUnescaped = regexp.MustCompile(strings.Join([]string{
+		`^postgres(ql)?://([^@/]*@|[^@/?]*/)[^?]*@`,                          // an @ in the host or the database
+		`^postgres(ql)?://[^@/]*\?[a-z_]+=[^@/]*@`,                           // a query string in the user information
+		`^postgres(ql)?://[^@/]*:.*[?&](dbname|host)=[^&]*@`,                 // an @ in a parameter that errors print
+		`^postgres(ql)?://[^@/]*:([^@/]*@.*user=[^&]*@|.*user=[^&]*@[^&]*/)`, // the same for a user, whose name can have one
+		`=\s*'([^'\\]|\\.)*'[a-z_]+=`,                                        // a keyword directly after a closing quote
+	}, "|"))
 )
 
 // CheckDSN rejects a DSN that is invalid or would connect somewhere unintended. from names the
@@ -74,7 +80,7 @@ func CheckDSN(from, dsn string) error {
 		return fmt.Errorf("%s %s", from, DSNHelp)
 	case empty != nil:
 		return fmt.Errorf("%s names an empty %s", from, empty[1])
-	case dsnEmptyHost.MatchString(plain) && !strings.Contains(plain, "host="):
+	case dsnEmptyHost.MatchString(plain) && !strings.Contains(urlQuery(plain), "host="):
 		return fmt.Errorf("%s names an empty host or port", from)
 	}
 	if err := checkSettings(from, config); err != nil || dsnTarget.MatchString(plain) {

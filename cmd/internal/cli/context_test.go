@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/cmd/internal/clitest"
@@ -244,7 +243,7 @@ func TestDSNValidation(t *testing.T) {
 		"postgres://" + clitest.ClosedAddr + "/x?statement=":     "did you mean statement_timeout or statement_cache_capacity?",
 		"host=h password=my s3cretword=x":                        "options='-c NAME=VALUE' and quote values that contain spaces",
 		"host=h PASSWORD=s3cret sslmode=bad":                     none,
-		"host=h password = s3cret sslmode=no":                    "the file paths and sslmode",
+		"host=h password = s3cret sslmode=no":                    "file paths and sslmode",
 		"host=h password='s3cret":                                none,
 		"host=h password='s3'cret":                               none,
 		"host=h password='s3' cret=x":                            "quote values that contain spaces",
@@ -257,7 +256,6 @@ func TestDSNValidation(t *testing.T) {
 		"postgres://a:12/s3cret@h/x":                             encode,
 		"postgres://a:s3@s3cret@h:1x":                            encode,
 		"postgres://a:12/s?dbname=s3cret@h":                      encode,
-		"postgres://a:1/s?password=s3cret@h":                     encode,
 		"postgres://a:b@c/s?user=s3cret@h":                       encode,
 		"postgres://a:1?user=s3cret@h":                           encode,
 		"postgres://a:1/s?user=s3cret@h/x":                       encode,
@@ -284,13 +282,11 @@ func TestDSNValidation(t *testing.T) {
 		"host=h dbname=":                                         empty + "dbname",
 		"host=h user='' dbname=x":                                empty + "user",
 	} {
-		if !assert.Error(t, connect.CheckDSN("--dsn", dsn), dsn) {
-			continue // the commands would connect to it
-		}
+		require.Error(t, connect.CheckDSN("--dsn", dsn), "the commands would connect to %s", dsn)
 		for _, line := range []string{"queue delete q --yes", "tail q", "migrate up", "key list", "doctor", "verify", "serve"} {
 			got := clitest.Call(t, "", append(strings.Fields(line), "--dsn", dsn)...)
 			require.Equal(t, term.ExitUser, got.Code, "%s %q: %s", line, dsn, got.Err)
-			assert.Contains(t, got.Err, want, "%s %q", line, dsn)
+			require.Contains(t, got.Err, want, "%s %q", line, dsn)
 			require.NotContains(t, got.Err, "s3", line)
 		}
 		if dsn == " " {
@@ -313,6 +309,7 @@ func TestDSNValidation(t *testing.T) {
 		"postgres://a:x#y@h/x", "postgres://a:12?y@h/x", "postgres://?host=/tmp/a@b", "postgres://a@/x", "postgres://:5433/x?host=/tmp",
 		"postgres://[::1]:5433,h:5434,%2Ftmp/x", "host=/tmp port=5433", "host=a,b port=5433,", "host=h password = 'a b=c'", "host=h password=a=b",
 		"host = h password = YWJjZA==", `host=h password=a\ b`, "host=h password=", "postgres://h:1/x?user=a&password=b@c", "postgres://a@h/x?password=b@c",
+		"jdbc:postgresql://h:5432/x?user=me@server&password=b@c", "postgres://a:b@h:5432/x?host=/tmp",
 		"host=h dbname=a@b password='it\\'s'",
 	} {
 		require.NoError(t, connect.CheckDSN("--dsn", dsn), dsn)

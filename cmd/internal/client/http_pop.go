@@ -3,8 +3,10 @@ package client
 import (
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
+	"strings"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -17,9 +19,9 @@ func (c *HTTP) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	params := popParams(req)
 	body, err := c.callFor(ctx, max(CallTimeout, req.Wait+PollMargin), RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if req.Partition == "" {
-			return c.PopQueue(ctx, req.Queue, params)
+			return c.PopQueue(ctx, req.Queue, params, sendOnce)
 		}
-		return c.PopPartition(ctx, req.Queue, req.Partition, (*rest.PopPartitionParams)(params))
+		return c.PopPartition(ctx, req.Queue, req.Partition, (*rest.PopPartitionParams)(params), sendOnce)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("pop from %q: %w", req.Queue, err)
@@ -37,6 +39,13 @@ func (c *HTTP) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 		response.Messages[i].Queue = req.Queue
 	}
 	return response.Messages, nil
+}
+
+// sendOnce keeps net/http from repeating a GET after a lost response, which it does on a reused connection unless the
+// request has a body. The lost pop may have leased or acknowledged messages.
+func sendOnce(_ context.Context, r *http.Request) error {
+	r.Body = io.NopCloser(strings.NewReader(""))
+	return nil
 }
 
 func popParams(req PopRequest) *rest.PopQueueParams {
