@@ -14,7 +14,7 @@ ARCH    :=
 IN      := .
 MODULES  = $(dir $(shell git ls-files '*go.mod'))
 SPECTRAL := @stoplight/spectral-cli@6.16.3
-STAGES  := ci site test-matrix test-race test-compat-older test-long test-cluster test-kafka-all test-browser-all test-sink \
+STAGES  := ci site test-matrix test-race test-long test-cluster test-kafka-all test-browser-all test-sink \
 	test-dist test-deploy test-instructions
 MINUTES := 45
 ONLY    :=
@@ -29,12 +29,9 @@ explore: export TMPDIR := $(shell .tools/test/scratch)
 tes%: export TMPDIR := $(shell .tools/test/scratch)
 # The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
 test test-slow test-long test-race test-matrix: export GOGC ?= 400
-lint-go verify image test-compat test-compat-older: export GOGC ?= 200
+lint-go verify image test-compat: export GOGC ?= 200
 # A new backend of PostgreSQL otherwise spends a tenth of its time on page faults.
 test test-slow test-long test-race test-matrix: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
-# Inherited, these variables would make test-compat leave out the latest release.
-test-compat: export REGENT_TEST_LONG :=
-test-compat: export REGENT_MODEL_LONG :=
 
 .DEFAULT_GOAL := help
 .PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
@@ -118,17 +115,16 @@ test-race: postgresql ## Test the server, maintenance and the Go client with the
 test-long: postgresql ## Run the long tests: Django, Wagtail, deployments and short soaks
 	@REGENT_TEST_LONG=1 $(RUNNER) -tiers long -p 1 $(IN)
 
-test-compat-older: extension ## Check the programs of the earlier releases, rolling upgrades from two of them, and migration tools
 test-cluster: ## Cause each kind of fault in a Patroni cluster under load, and account for every message
 test-kafka-all: ## Test Kafka clients and tools, and compare responses with Apache Kafka's
 test-browser-all: ## Run all tests of the web console in Chromium
 test-sink: ## Test the archive against a real S3 server and DuckDB
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages
-test-deploy: image ## Run the image, and check the files in docs/deploy
+test-deploy: image ## Run the image, and check the files in docs/deploy and the manual's recipes for migration tools
 test-instructions: ## Check that a push, a claim and a completion cost no more than recorded; RECORD=1 records new counts
 test-compat test-kafka test-browser test-cluster test-sink test-packages test-dist test-deploy test-instructions: postgresql build
 	.tools/test/$(@:test-%=%)
-test-compat-older test-kafka-all test-browser-all: postgresql build
+test-kafka-all test-browser-all: postgresql build
 	REGENT_TEST_LONG=1 .tools/test/$(word 2,$(subst -, ,$@))
 
 ## Generate and check

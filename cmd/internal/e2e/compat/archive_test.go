@@ -55,7 +55,9 @@ func (in *installation) continueArchives(released *tree) {
 		stop := in.serve(current, sinkSettings(format)...)
 		in.archiveMessages(current, format, "new")
 		in.runSink(current, format, "verify", "--dsn", in.dsn)
-		in.runSink(released, format, "verify")
+		if released == latest {
+			in.runSink(released, format, "verify")
+		}
 
 		require.Equal(in.t, 3, in.restore(current, format, format, format+"-resumed"), "the release's restore is continued")
 		require.Equal(in.t, 6, in.restore(current, format, format, format+"-whole"))

@@ -21,12 +21,14 @@ const module = "regent.local/regent/"
 // The test compares declarations itself, because apidiff reports every type that moved behind an alias as changed
 // and does not compare its fields.
 func TestGoAPIIsKept(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
-	requireKept(t, func(r *tree) (items []string) {
+	shown := manual(t)
+	requireKept(t, `^\S*\.(\w+): (?:field (\w+)|method \(.*?\) (\w+))?`, func(r *tree) (items []string) {
 		for _, pkg := range publicPackages(t, r) {
+			// The manual has pages about these packages. Of the others, it shows only a few names, together with their package.
+			isDocumented := strings.HasPrefix(pkg.Path(), module+"api/sdk/") || pkg.Name() == "regentserver"
 			for _, name := range pkg.Scope().Names() {
-				if token.IsExported(name) {
+				if token.IsExported(name) && (isDocumented || strings.Contains(shown, pkg.Name()+"."+name)) {
 					for _, property := range describe(pkg.Scope().Lookup(name)) {
 						items = append(items, pkg.Path()+"."+name+": "+property)
 					}

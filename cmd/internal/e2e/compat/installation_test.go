@@ -127,14 +127,6 @@ func (in *installation) serve(r *tree, settings ...string) (stop func()) {
 	return stop
 }
 
-// addServer starts a further server on the database, and returns the installation as its clients see it.
-func (in *installation) addServer(r *tree) *installation {
-	other := newInstallation(in.t, in.dsn)
-	other.token = in.token
-	other.serve(r)
-	return other
-}
-
 // logPath returns the log file of the server that was started last.
 func (in *installation) logPath() string { return filepath.Join(in.dir, "server.log") }
 
@@ -229,31 +221,21 @@ func (in *installation) useCLI(r *tree, queue string, target ...string) {
 	require.Contains(in.t, run("", "queue", "list"), queue)
 	require.Contains(in.t, run("", "queue", "show", queue), queue)
 	require.Contains(in.t, run("", "group", "show", "cli"), queue)
-	if r.release >= 3 {
-		run("1\n", "push", queue, "-", "--header", "color=green")
-		run("", "group", "limit", "cli", queue, "--max-concurrency", "3", "--rate", "10/s")
-		require.Contains(in.t, run("", "group", "pause", "cli", queue), `"maxConcurrency": 3`)
-		run("", "group", "resume", "cli", queue)
-		run("", "dlq", "redrive", queue, "--only-group", "--yes")
-		require.Regexp(in.t, `"color":"green".*\n.*"regent-only-group":"cli"`,
-			run("", "pop", queue, "--group", "cli", "--batch", "2", "-o", "ndjson"))
-		run("", "schedule", "set", queue, "leap", "0 6 29 2 *", "1", "--timezone", "Europe/Berlin")
-		require.Contains(in.t, run("", "schedule", "show", queue, "leap"), "Europe/Berlin")
-		run("", "schedule", "delete", queue, "leap", "--yes")
-	}
-	if r.release >= 4 {
-		run("", "queue", "configure", queue+"-fed", "--numbered-partitions", "2")
-		require.Contains(in.t, run("", "queue", "configure", queue, "--feed-queue", queue+"-fed"), queue+"-fed")
-	}
-	if r.release >= 5 {
-		in.useJobCommands(queue+"-jobs", run)
-	}
-	if r.release >= 6 {
-		in.useTaskCommands(queue+"-task", run)
-	}
-	if r.release >= 7 {
-		in.useEnqueueCommand(queue+"-rules", run)
-	}
+	run("1\n", "push", queue, "-", "--header", "color=green")
+	run("", "group", "limit", "cli", queue, "--max-concurrency", "3", "--rate", "10/s")
+	require.Contains(in.t, run("", "group", "pause", "cli", queue), `"maxConcurrency": 3`)
+	run("", "group", "resume", "cli", queue)
+	run("", "dlq", "redrive", queue, "--only-group", "--yes")
+	require.Regexp(in.t, `"color":"green".*\n.*"regent-only-group":"cli"`,
+		run("", "pop", queue, "--group", "cli", "--batch", "2", "-o", "ndjson"))
+	run("", "schedule", "set", queue, "leap", "0 6 29 2 *", "1", "--timezone", "Europe/Berlin")
+	require.Contains(in.t, run("", "schedule", "show", queue, "leap"), "Europe/Berlin")
+	run("", "schedule", "delete", queue, "leap", "--yes")
+	run("", "queue", "configure", queue+"-fed", "--numbered-partitions", "2")
+	require.Contains(in.t, run("", "queue", "configure", queue, "--feed-queue", queue+"-fed"), queue+"-fed")
+	in.useJobCommands(queue+"-jobs", run)
+	in.useTaskCommands(queue+"-task", run)
+	in.useEnqueueCommand(queue+"-rules", run)
 	run("", "queue", "delete", queue, "--yes")
 }
 

@@ -3,12 +3,9 @@ package compat
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"regent.local/regent/db/dbtest"
 )
 
 // interrupter ends a session at its first schema change after the migration that its setting test.stop_after names.
@@ -54,88 +51,76 @@ func (r *tree) lastMigration(t *testing.T) int {
 // released server must keep working, and another one must be able to start. Like the rolling upgrade, this does not share
 // the processors with other tests.
 func TestUpgradeInterruptedAfterEachStep(t *testing.T) {
-	for _, released := range selectedAmong(latest.release) {
-		t.Run(released.name, func(t *testing.T) {
-			in := install(t, released)
-			in.runFixtures(released, "before.sql")
-			in.exec(interrupter)
-			in.serve(released)
-			kinds := jobKinds
-			if len(in.pendingMigrations()) == 0 {
-				kinds = kinds[:1] // the release works on its own tables, as in TestUpgradeByMigration
-			}
-			var jobs storedJobs
-			replaceJobs := func() {
-				if released.release >= 5 {
-					jobs.requireKept()
-					jobs.finish()
-					jobs = in.storeJobs(released, released.jobCases(), kinds)
-				}
-			}
-			replaceJobs()
-			traffic := in.startTraffic()
-
-			last := current.lastMigration(t)
-			for version := latest.lastMigration(t); version <= last; version++ {
-				// What a migration breaks usually stays broken, so only an exploring run checks everything after each.
-				thorough := dbtest.IsExploring() || version == last
-				in.migrateUntil(version)
-				newInstallation(t, in.dsn).serve(released)()
-				traffic.awaitProgress()
-				if thorough && released.release >= 4 {
-					in.startKafka(released).finish()
-					traffic.paused(replaceJobs)
-				}
-				in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)
-				in.exec(`CALL queen.run_maintenance_v1()`)
-			}
-
-			traffic.replaceFunctions(func() { in.run(current, "", "migrate", "up") })
-			in.run(current, "", "migrate", "up", "--if-needed")
-			newInstallation(t, in.dsn).serve(current)()
-			traffic.finish()
-			jobs.requireKept()
-			jobs.finish()
-			in.run(current, "", "verify")
-		})
+	in := install(t, latest)
+	in.runFixtures(latest, "before.sql")
+	in.exec(interrupter)
+	in.serve(latest)
+	kinds := jobKinds
+	if len(in.pendingMigrations()) == 0 {
+		kinds = kinds[:1] // the release works on its own tables, as in TestUpgradeByMigration
 	}
+	jobs := in.storeJobs(latest, latest.jobCases(), kinds)
+	traffic := in.startTraffic()
+
+	last := current.lastMigration(t)
+	for version := latest.lastMigration(t); version <= last; version++ {
+		in.migrateUntil(version)
+		newInstallation(t, in.dsn).serve(latest)()
+		traffic.awaitProgress()
+		if version == last { // what a migration breaks usually stays broken
+			in.startKafka(latest).finish()
+			traffic.paused(func() {
+				jobs.requireKept()
+				jobs.finish()
+				jobs = in.storeJobs(latest, latest.jobCases(), kinds)
+			})
+		}
+		in.exec(`SELECT queen.log_refresh_all_stats_v1(p_wait => true)`)
+		in.exec(`CALL queen.run_maintenance_v1()`)
+	}
+
+	traffic.replaceFunctions(func() { in.run(current, "", "migrate", "up") })
+	in.run(current, "", "migrate", "up", "--if-needed")
+	newInstallation(t, in.dsn).serve(current)()
+	traffic.finish()
+	jobs.requireKept()
+	jobs.finish()
+	in.run(current, "", "verify")
 }
 
-// An upgrade can stop before it replaces the functions, so the tables must accept whatever any release writes.
+// An upgrade can stop before it replaces the functions, so the tables must accept whatever the latest release writes.
 func TestReleasedFunctionsOnMigratedTables(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
-	forEach(t, releases, func(t *testing.T, released *tree) {
+	in := install(t, latest)
+	in.exec(interrupter)
+	in.migrateUntil(current.lastMigration(t))
+	in.storeFixtures(latest)
+	before := in.snapshot(latest)
+	in.run(current, "", "migrate", "up")
+	require.Equal(t, before, in.snapshot(latest))
+	in.run(current, "", "verify")
+}
+
+// A migration tool upgrades in one transaction, which needs the locks of all migrations at once.
+func TestPlainUpgradeUnderLoad(t *testing.T) {
+	in := install(t, latest)
+	in.serve(latest)
+	traffic := in.startTraffic()
+	traffic.replaceFunctions(func() { in.upgradeByScript(latest) })
+	traffic.finish()
+	in.run(current, "", "verify")
+}
+
+func TestPlainUpgradeOfEarlierReleases(t *testing.T) {
+	t.Parallel()
+	forEach(t, releases[:len(releases)-1], func(t *testing.T, released *tree) {
 		in := install(t, released)
-		if pending := in.pendingMigrations(); len(pending) > 0 {
-			in.exec(interrupter)
-			in.migrateUntil(slices.Max(pending))
-		}
-		in.storeFixtures(released)
-		before := in.snapshot(released)
-		in.run(current, "", "migrate", "up")
-		require.Equal(t, before, in.snapshot(released))
+		in.upgradeByScript(released)
 		in.run(current, "", "verify")
 	})
 }
 
-// A migration tool upgrades in one transaction, which needs the locks of all migrations at once. The script for each
-// release runs, under load if its server is selected.
-func TestPlainUpgradeUnderLoad(t *testing.T) {
-	for _, released := range selected {
-		t.Run(released.name, func(t *testing.T) {
-			in := install(t, released)
-			script := in.run(current, "", "migrate", "print", "--from", fmt.Sprint(released.release))
-			if slices.Contains(selectedServers, released) {
-				in.serve(released)
-				traffic := in.startTraffic()
-				traffic.replaceFunctions(func() { in.exec(script) })
-				traffic.finish()
-			} else {
-				in.exec(script)
-			}
-			require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
-			in.run(current, "", "verify")
-		})
-	}
+func (in *installation) upgradeByScript(released *tree) {
+	in.exec(in.run(current, "", "migrate", "print", "--from", fmt.Sprint(released.release)))
+	require.Contains(in.t, in.run(current, "", "migrate", "status"), `"state": "current"`)
 }

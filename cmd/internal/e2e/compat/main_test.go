@@ -21,7 +21,7 @@ import (
 // releases lists the released commits, oldest first. The fixtures of release N are in testdata/compat/releaseN.
 var releases = []*tree{
 	{name: "f5c5c15", release: 1}, {name: "e9ead55", release: 2}, {name: "1261fe6", release: 3}, {name: "6180ea2", release: 4},
-	{name: "db08ad2", release: 5}, {name: "71471dac", release: 6}, {name: "efec87f1", release: 7},
+	{name: "db08ad2", release: 5}, {name: "71471dac", release: 6}, {name: "efec87f1", release: 7}, {name: "caa64a77", release: 8},
 }
 
 var latest = releases[len(releases)-1]
@@ -58,6 +58,16 @@ func (r *tree) binary() string          { return r.path("bin/regent") }
 // fixture returns the path of a file that was written for this release.
 func (r *tree) fixture(name string) string {
 	return current.path(fmt.Sprintf("testdata/compat/release%d/%s", r.release, name))
+}
+
+// programsDir returns the folder of the programs that follow the manual of this release. They were written after it, so they
+// are in the tree of its successor.
+func (r *tree) programsDir() string {
+	successor := current
+	if r != latest {
+		successor = releases[r.release]
+	}
+	return successor.path(fmt.Sprint("testdata/compat/release", r.release))
 }
 
 // buildTrees builds the releases. The Makefile builds the current binary and extension.

@@ -17,13 +17,44 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// requireKept fails if list returns an item for the latest release that it does not return for the current version. That
-// release has passed the same tests, so its items include those of the earlier ones.
-func requireKept(t *testing.T, list func(*tree) []string) {
+// manual returns the text of the latest release's manual for users.
+func manual(t *testing.T) string {
+	var text strings.Builder
+	for _, pattern := range []string{"README.md", "docs/README.md", "docs/*/*.md", "docs/examples/*/README.md", "api/sdk/*/README.md"} {
+		pages, err := filepath.Glob(latest.path(pattern))
+		require.NoError(t, err)
+		require.NotEmpty(t, pages, pattern)
+		for _, page := range pages {
+			text.WriteString(readFile(t, page))
+		}
+	}
+	return text.String()
+}
+
+// word matches a name, unless that begins with an underscore, as those of Python's special methods do.
+var word = regexp.MustCompile(`\b[A-Za-z]\w*`)
+
+// requireKept fails if list returns a promised item for the latest release that it does not return for the current version.
+// The groups of subject find the names in an item. It is promised if that release's manual shows all of them.
+func requireKept(t *testing.T, subject string, list func(*tree) []string) {
 	t.Helper()
-	after, before := list(current), list(latest)
-	require.NotEmpty(t, before)
-	assert.Empty(t, missing(before, after), "removed or changed since %s", latest.name)
+	shown := map[string]bool{}
+	for _, name := range word.FindAllString(manual(t), -1) {
+		shown[name] = true
+	}
+	names := regexp.MustCompile(subject)
+	promised := slices.DeleteFunc(list(latest), func(item string) bool {
+		groups := names.FindStringSubmatch(item)
+		require.NotNil(t, groups, "%q has no subject", item)
+		return slices.ContainsFunc(word.FindAllString(strings.Join(groups[1:], " "), -1), func(name string) bool { return !shown[name] })
+	})
+	require.NotEmpty(t, promised)
+	for line := range strings.Lines(readFile(t, current.path("testdata/compat/removals-accepted.txt"))) {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			promised = slices.DeleteFunc(promised, regexp.MustCompile(line).MatchString)
+		}
+	}
+	assert.Empty(t, missing(promised, list(current)), "removed or changed since %s", latest.name)
 }
 
 // missing returns the items of before that are not in after, one on each line.
@@ -47,7 +78,6 @@ func search(t *testing.T, dir, extension, pattern string) (found []string) {
 }
 
 func TestReleasedMigrationsAreUnchanged(t *testing.T) {
-	partOfCI(t)
 	forEach(t, releases, func(t *testing.T, released *tree) {
 		entries, err := os.ReadDir(released.path("sql/migrations"))
 		require.NoError(t, err)
@@ -60,8 +90,7 @@ func TestReleasedMigrationsAreUnchanged(t *testing.T) {
 
 // The test is not parallel, because it creates roles, which all databases share.
 func TestSQLSignaturesAreKept(t *testing.T) {
-	partOfCI(t)
-	requireKept(t, func(r *tree) []string {
+	requireKept(t, `queen\w*\.(\w+)`, func(r *tree) []string {
 		in := newInstallation(t, dbtest.NewEmpty(t).DSN)
 		in.run(r, "", "migrate", "--roles")
 		in.run(r, "", "migrate", "up")
@@ -70,9 +99,8 @@ func TestSQLSignaturesAreKept(t *testing.T) {
 }
 
 func TestCommandsAndFlagsAreKept(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
-	requireKept(t, func(r *tree) []string { return commandLine(t, r) })
+	requireKept(t, `(.*?)(?: VALUE)?$`, func(r *tree) []string { return commandLine(t, r) })
 }
 
 // commandLine lists the flags and subcommands of a command, recursively.
@@ -95,8 +123,7 @@ func commandLine(t *testing.T, r *tree, command ...string) (items []string) {
 }
 
 func TestEnvironmentVariablesAreKept(t *testing.T) {
-	partOfCI(t)
-	requireKept(t, func(r *tree) (names []string) {
+	requireKept(t, `(.*)`, func(r *tree) (names []string) {
 		for _, dir := range []string{"api", "cmd", "db", "workers"} {
 			names = append(names, search(t, r.path(dir), ".go", `"(PORT|[A-Z]+(?:_[A-Z0-9]+)+)[",]`)...)
 		}
@@ -106,25 +133,23 @@ func TestEnvironmentVariablesAreKept(t *testing.T) {
 
 // The signature tests cover the public names of the hand-written code.
 func TestGeneratedSDKNamesAreKept(t *testing.T) {
-	partOfCI(t)
-	requireKept(t, func(r *tree) []string {
+	requireKept(t, `(.*)`, func(r *tree) []string {
 		return search(t, r.path("api/sdk/ts/src/gen"), ".ts", `(?m)^export (?:async )?(?:type|const|class|function|interface) (\w+)`)
 	})
-	requireKept(t, func(r *tree) []string {
+	requireKept(t, `(.*)`, func(r *tree) []string {
 		return search(t, r.path("api/sdk/python/regent/rest"), ".py", `(?m)^(?:class|def) ([A-Za-z]\w*)`)
 	})
 }
 
 // The fields of a generated Python model are also the positional arguments of its constructor.
 func TestPythonFieldPositionsAreKept(t *testing.T) {
-	partOfCI(t)
-	requireKept(t, func(r *tree) (items []string) {
+	requireKept(t, `^(\w+)`, func(r *tree) (items []string) {
 		models, err := filepath.Glob(r.path("api/sdk/python/regent/rest/models/*.py"))
 		require.NoError(t, err)
 		for _, model := range models {
 			for i, field := range search(t, model, ".py", `(?m)^    ([a-z]\w*): `) {
 				if field != "additional_properties" {
-					items = append(items, fmt.Sprintf("%s %d %s", filepath.Base(model), i, field))
+					items = append(items, fmt.Sprintf("%s %d %s", search(t, model, ".py", `(?m)^class (\w+)`)[0], i, field))
 				}
 			}
 		}
@@ -133,25 +158,22 @@ func TestPythonFieldPositionsAreKept(t *testing.T) {
 }
 
 func TestTypeScriptSignaturesAreKept(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
-	lister := compileTypeScript(t, current, source(current.path("testdata/compat/signatures.ts")))[0]
-	requireKept(t, func(r *tree) []string {
-		return strings.Split(output(t, lister.command(t, r.client(t, "ts"))), "\n")
+	lister := compileTypeScript(t, current, source{current.path("testdata/compat"), "signatures.ts"})[0]
+	requireKept(t, `\./([^: ]+)`, func(r *tree) []string {
+		return strings.Split(strings.TrimSpace(output(t, lister.command(t, r.client(t, "ts")))), "\n")
 	})
 }
 
 func TestPythonSignaturesAreKept(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
-	requireKept(t, func(r *tree) []string {
-		lister := preparePython(t, r, source(current.path("testdata/compat/signatures.py")))[0]
-		return strings.Split(output(t, lister.command(t)), "\n")
+	requireKept(t, `^([\w.]+)(?: (?:has|keyword|default) (\w+))?`, func(r *tree) []string {
+		lister := preparePython(t, r, source{current.path("testdata/compat"), "signatures.py"})[0]
+		return strings.Split(strings.TrimSpace(output(t, lister.command(t))), "\n")
 	})
 }
 
 func TestHTTPAPIIsKept(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
 	output(t, exec.Command("go", "-C", current.path(".tools/test/oasdiff"), "tool", "oasdiff", "breaking",
 		latest.path("api/openapi.yaml"), current.path("api/openapi.yaml"), "--fail-on", "WARN", "--format", "singleline",

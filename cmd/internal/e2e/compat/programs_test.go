@@ -2,6 +2,7 @@ package compat
 
 import (
 	"context"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -13,29 +14,23 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// source is the path of a program in testdata/compat.
-type source string
+// source is a program in the folder of a release.
+type source struct{ dir, name string }
 
-// name returns the path below testdata/compat.
-func (s source) name() string {
-	return strings.TrimPrefix(string(s), current.path("testdata/compat")+"/")
-}
+func (s source) path() string { return filepath.Join(s.dir, s.name) }
 
 // kind returns the name that the program has in every release and language, such as "worker".
 func (s source) kind() string {
-	file := strings.Split(s.name(), "/")[1]
+	file, _, _ := strings.Cut(s.name, "/")
 	return strings.TrimSuffix(file, filepath.Ext(file))
 }
-
-// isOf reports whether the program was written for a release.
-func (s source) isOf(r *tree) bool { return strings.HasPrefix(string(s), r.fixture("")+"/") }
 
 // startsServer reports whether the program runs a server of its own instead of calling the one that it is given.
 func (s source) startsServer() bool { return s.kind() == "helpers" || s.kind() == "embedded" }
 
 // storesJobs reports whether the program can stop halfway, and leave its jobs to another run.
 func (s source) storesJobs() bool {
-	return slices.Contains([]string{"tasks", "task_options", "arguments", "task_rules", "calls"}, s.kind())
+	return slices.Contains([]string{"tasks", "task_options", "arguments", "task_rules", "calls", "steps"}, s.kind())
 }
 
 // program is a fixture that has been built with the client of one tree.
@@ -70,7 +65,7 @@ var (
 	languages = []language{golang, {"typescript", "*.ts", compileTypeScript}, {"python", "*.py", preparePython}}
 )
 
-// builds holds a *build for each language and client, because several tests run the same programs.
+// builds holds a *build for each language, release and client, because several tests run the same programs.
 var builds sync.Map
 
 type build struct {
@@ -78,49 +73,37 @@ type build struct {
 	programs []program
 }
 
-// programs returns the sources of a client, built with it.
-func (l language) programs(t *testing.T, client *tree) []program {
-	entry, _ := builds.LoadOrStore(l.name+" "+client.name, &build{})
+// programs returns the programs that were written for a release, built with a client.
+func (l language) programs(t *testing.T, written, client *tree) []program {
+	entry, _ := builds.LoadOrStore([3]string{l.name, written.name, client.name}, &build{})
 	b := entry.(*build)
 	b.Lock()
 	defer b.Unlock()
 	if b.programs == nil {
-		b.programs = l.build(t, client, l.sources(t, client)...)
+		b.programs = l.build(t, client, l.sources(t, written)...)
 	}
 	return slices.Clone(b.programs)
 }
 
-// newest returns the last program of a kind.
-func newest(programs []program, kind string) (found program) {
-	for _, p := range programs {
-		if p.kind() == kind {
-			found = p
-		}
-	}
-	return found
+// ofKind returns the program of a kind, which must exist.
+func ofKind(programs []program, kind string) program {
+	return programs[slices.IndexFunc(programs, func(p program) bool { return p.kind() == kind })]
 }
 
 // buildPath returns where a source is built with a client. The path outlasts the run, so that Go links a program again
 // only if it has changed.
 func (s source) buildPath(client *tree) string {
-	return current.path(filepath.Join(".cache/compat", client.name, s.name()+".out"))
+	return current.path(filepath.Join(".cache/compat", client.name, s.name+".out"))
 }
 
-// sources returns the programs to run with a client. The current one runs all of them, and a released one the newest
-// program of each kind that was written up to its release.
-func (l language) sources(t *testing.T, client *tree) (sources []source) {
+func (l language) sources(t *testing.T, written *tree) (sources []source) {
 	t.Helper()
-	for _, r := range releases[:min(client.release, len(releases))] {
-		paths, err := filepath.Glob(r.fixture(l.pattern))
-		require.NoError(t, err)
-		for _, path := range paths {
-			if client != current {
-				sources = slices.DeleteFunc(sources, func(older source) bool { return older.kind() == source(path).kind() })
-			}
-			sources = append(sources, source(path))
-		}
+	names, err := fs.Glob(os.DirFS(written.programsDir()), l.pattern)
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		sources = append(sources, source{written.programsDir(), name})
 	}
-	require.NotEmpty(t, sources)
 	return sources
 }
 
@@ -129,7 +112,7 @@ func (l language) sources(t *testing.T, client *tree) (sources []source) {
 func compileGo(_ *testing.T, client *tree, sources ...source) (programs []program) {
 	for _, source := range sources {
 		binary := source.buildPath(client)
-		build := exec.Command("go", "-C", client.dir, "build", "-trimpath", "-ldflags=-s", "-o", binary, string(source))
+		build := exec.Command("go", "-C", client.dir, "build", "-trimpath", "-ldflags=-s", "-o", binary, source.path())
 		programs = append(programs, program{source: source, argv: []string{binary}, link: sync.OnceValues(build.CombinedOutput)})
 	}
 	return programs
@@ -139,7 +122,8 @@ func compileGo(_ *testing.T, client *tree, sources ...source) (programs []progra
 func compileTypeScript(t *testing.T, client *tree, sources ...source) (programs []program) {
 	project := sources[0].buildPath(client)
 	require.NoError(t, os.RemoveAll(project))
-	require.NoError(t, os.CopyFS(project, os.DirFS(current.path("testdata/compat"))))
+	require.NoError(t, os.CopyFS(project, os.DirFS(sources[0].dir)))
+	require.NoError(t, os.WriteFile(filepath.Join(project, "package.json"), []byte(readFile(t, current.path("testdata/compat/package.json"))), 0o644))
 	require.NoError(t, os.Mkdir(filepath.Join(project, "node_modules"), 0o755))
 	require.NoError(t, os.Symlink(client.client(t, "ts"), filepath.Join(project, "node_modules/regent-client")))
 	for _, name := range []string{"node_modules/@types", "node_modules/pg", "node_modules/typescript"} {
@@ -150,8 +134,8 @@ func compileTypeScript(t *testing.T, client *tree, sources ...source) (programs 
 	tsc.Dir = project
 	for _, source := range sources {
 		p := program{source: source}
-		p.argv = []string{"node", filepath.Join(project, strings.TrimSuffix(p.name(), ".ts")+".js")}
-		tsc.Args = append(tsc.Args, p.name())
+		p.argv = []string{"node", filepath.Join(project, strings.TrimSuffix(p.name, ".ts")+".js")}
+		tsc.Args = append(tsc.Args, p.name)
 		programs = append(programs, p)
 	}
 	output(t, tsc)
@@ -162,7 +146,7 @@ func preparePython(t *testing.T, client *tree, sources ...source) (programs []pr
 	for _, source := range sources {
 		programs = append(programs, program{
 			source: source,
-			argv:   []string{current.path(".cache/python/bin/python"), "-u", string(source)},
+			argv:   []string{current.path(".cache/python/bin/python"), "-u", source.path()},
 			// Without cached bytecode, importing the generated models takes more than a second.
 			env: []string{"PYTHONPATH=" + client.client(t, "python"), "PYTHONDONTWRITEBYTECODE="},
 		})

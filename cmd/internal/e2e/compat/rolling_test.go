@@ -4,91 +4,73 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-// frequentLoops lists, by the release that introduced them, the maintenance loops that can run every ten seconds.
-var frequentLoops = [][]string{
-	{"settle", "retention", "compaction", "reclaim", "stats", "retained bytes", "metrics"},
-	{"timers", "dead letters", "kv expiry", "kv usage", "stream expiry"},
-	{}, // the loop "timers" also fires schedules
-	{"feed"},
-	{"time index"},
-	{}, // the loop "stats" also records the history of tasks
-	{}, // and counts their jobs
+// frequentLoops lists the latest release's maintenance loops that can run every ten seconds.
+var frequentLoops = []string{
+	"settle", "retention", "compaction", "reclaim", "stats", "retained bytes", "metrics",
+	"timers", // which also fires schedules, and checks the jobs with steps
+	"dead letters", "kv expiry", "kv usage", "stream expiry", "feed", "time index",
 }
 
-// During a rolling upgrade, a released server keeps running on the new schema. It does all its work before the
+// During a rolling upgrade, the latest release's server keeps running on the new schema. It does all its work before the
 // migration too, so that its connections hold statements that were prepared for the old functions.
 //
 // The server must log no warning afterward, not even for a timeout, so the test does not run beside the others.
 func TestReleasedServerSurvivesMigration(t *testing.T) {
-	forEach(t, selectedServers, func(t *testing.T, released *tree) {
-		programs := slices.DeleteFunc(golang.programs(t, released), func(p program) bool {
-			return p.startsServer() || p.kind() == "batch_worker" // it needs an unordered queue
-		})
-		in := install(t, released)
-		in.runFixtures(released, "before.sql") // gives maintenance something to do
-		in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
-		in.serve(released, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
-			"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
-		work := func(label string) {
-			in.useCLI(released, label)
-			for _, p := range programs {
-				in.runProgram(p, released)
-			}
-			if released.release >= 2 {
-				in.archiveMessages(released, "jsonl", label)
-			}
-			if released.release >= 4 {
-				in.startKafka(released).finish()
-				in.requireFeedCopies()
-			}
-		}
-
-		work("before")
-		running := in.startWorker(newest(programs, "worker"))
-		var kafka *kafkaSession
-		if released.release >= 4 {
-			kafka = in.startKafka(released)
-		}
-		in.run(current, "", "migrate", "up")
-		in.awaitRow("the calls that began before the upgrade ended", `SELECT FROM pg_stat_activity
-			WHERE datname = current_database() AND xact_start < $1::text::timestamptz HAVING count(*) = 0`, in.query(`SELECT now()::text`)[0])
-		running.finishAfterUpgrade()
-		// A maintenance step that was running while the functions were replaced may have failed, and has now logged that.
-		migrated := len(readFile(t, in.logPath()))
-		work("after")
-		if released.release >= 3 {
-			in.requireEveryTick()
-		}
-		if released.release >= 5 {
-			throughServer := slices.DeleteFunc(slices.Clone(jobKinds), func(k jobKind) bool { return !k.overHTTP })
-			in.storeJobs(released, released.jobCases(), throughServer).finish()
-		}
-		if released.release >= 4 {
-			kafka.finish()
-			// An application is restarted during the rollout, or rolled back, and must leave the schema as it is.
-			newInstallation(t, in.dsn).serve(released, "QUEEN_APPLY_SCHEMA=true")()
-			require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
-		}
-
-		for _, loops := range frequentLoops[:released.release] {
-			for _, loop := range loops {
-				ran := regexp.MustCompile(`maintenance ran.*\Wloop\W+` + loop + `\W+worked`)
-				await(t, "the loop "+loop, func() bool { return ran.MatchString(readFile(t, in.logPath())[migrated:]) })
-			}
-		}
-		require.Empty(t, warnings(readFile(t, in.logPath())[migrated:]))
-		in.run(current, "", "verify")
+	programs := slices.DeleteFunc(golang.programs(t, latest, latest), func(p program) bool {
+		return p.startsServer() || p.kind() == "batch_worker" // it needs an unordered queue
 	})
+	in := install(t, latest)
+	in.runFixtures(latest, "before.sql") // gives maintenance something to do
+	in.exec(`SELECT queen.configure_queue_v1('jsonl-encrypted', '{"encryptionEnabled": true}')`)
+	in.serve(latest, append(sinkSettings("jsonl"), "LOG_LEVEL=debug", "RETENTION_INTERVAL=1000", "STATS_INTERVAL_MS=1000",
+		"RETAINED_BYTES_INTERVAL_MS=1000", "METRICS_FLUSH_MS=1000", "REGENT_COMPACTION_INTERVAL_MS=1000", "QUEEN_KV_USAGE_EVERY_MS=1000")...)
+	work := func(label string) {
+		in.useCLI(latest, label)
+		for _, p := range programs {
+			in.runProgram(p)
+		}
+		in.archiveMessages(latest, "jsonl", label)
+		in.startKafka(latest).finish()
+		in.requireFeedCopies()
+	}
+
+	work("before")
+	steps := ofKind(programs, "steps")
+	halfway := strings.Fields(in.runScript(steps, latest, "halfway", "store"))
+	running := in.startWorker(ofKind(programs, "worker"))
+	kafka := in.startKafka(latest)
+	in.run(current, "", "migrate", "up")
+	in.awaitRow("the calls that began before the upgrade ended", `SELECT FROM pg_stat_activity
+		WHERE datname = current_database() AND xact_start < $1::text::timestamptz HAVING count(*) = 0`, in.query(`SELECT now()::text`)[0])
+	running.finishAfterUpgrade()
+	// A maintenance step that was running while the functions were replaced may have failed, and has now logged that.
+	migrated := len(readFile(t, in.logPath()))
+	require.Equal(t, scripts["steps"], in.runScript(steps, latest, "halfway", halfway...))
+	work("after")
+	in.requireEveryTick()
+	throughServer := slices.DeleteFunc(slices.Clone(jobKinds), func(k jobKind) bool { return !k.overHTTP })
+	in.storeJobs(latest, latest.jobCases(), throughServer).finish()
+	kafka.finish()
+	// An application is restarted during the rollout, or rolled back, and must leave the schema as it is.
+	newInstallation(t, in.dsn).serve(latest, "QUEEN_APPLY_SCHEMA=true")()
+	require.Contains(t, in.run(current, "", "migrate", "status"), `"state": "current"`)
+
+	for _, loop := range frequentLoops {
+		ran := regexp.MustCompile(`maintenance ran.*\Wloop\W+` + loop + `\W+worked`)
+		await(t, "the loop "+loop, func() bool { return ran.MatchString(readFile(t, in.logPath())[migrated:]) })
+	}
+	require.Empty(t, warnings(readFile(t, in.logPath())[migrated:]))
+	in.run(current, "", "verify")
 }
 
 // The next release is imitated by a migration, a changed function and its rows in the history.
 func TestServerStartsOnLaterSchema(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
 	in := install(t, current)
 	in.exec(`ALTER TABLE queen.queues ADD COLUMN later int;

@@ -65,6 +65,7 @@ func drizzle(project string) migrationTool {
 	}
 }
 
+// "make test-deploy" runs this test, because the tools are slow to install.
 func TestMigrationTools(t *testing.T) {
 	dbtest.Long(t)
 	t.Parallel()

@@ -34,13 +34,10 @@ func plainValues(name string, count int) (values []string) {
 	return values
 }
 
-// runUnordered takes a worker program through a lease renewal, its failures and a stop on an unordered queue. Released
-// workers take the messages of a partition for one batch and acknowledge its last offset, so the special messages lie
-// among others, which such an ack would lose or repeat.
+// runUnordered takes a worker program through a lease renewal, its failures and a stop on an unordered queue. The special
+// messages lie among others, which an ack of a whole batch would lose or repeat.
 func (in *installation) runUnordered(p program) {
 	w := in.launchUnordered(p)
-	// A worker of release 1 or 2 drops the rest of its batch after a failure, and the lease of those messages has to
-	// expire. No failure follows another in a partition, so that the test waits for that only once.
 	want := []string{"a2", "b2"} // their second attempts
 	for partition, values := range map[string][]string{
 		"a": slices.Concat(plainValues("first", 3), []string{"a1"}, plainValues("second", 5), []string{"a2"}, plainValues("third", 5)),
@@ -111,20 +108,15 @@ var ackStyles = map[string]func(acks []map[string]any) (path string, bodies []ma
 	},
 }
 
-// From release 4 on, a server keeps running, or starts, on a later schema. That of release 4 knows nothing of unordered
-// queues, and asks the database for the messages of plain pops and of workers in the same way. TestClients runs the workers.
+// The latest release's server keeps running, or starts, on the current schema, and calls its functions for each kind of pop and ack.
 func TestUnorderedQueueOnReleasedServer(t *testing.T) {
 	t.Parallel()
-	forEach(t, between(4, latest.release, selectedServers), testUnorderedQueue)
-}
-
-func testUnorderedQueue(t *testing.T, server *tree) {
 	in := install(t, current)
-	in.serve(server)
+	in.serve(latest)
 	for shape, path := range popShapes {
 		for style := range ackStyles {
 			t.Run(shape+"/"+style, func(t *testing.T) {
-				t.Parallel() // a server of release 4 can overlook a retry until it next lists the partitions, after ten seconds
+				t.Parallel()
 				in.session(t).drainUnordered(path, style)
 			})
 		}

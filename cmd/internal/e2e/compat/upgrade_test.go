@@ -15,7 +15,6 @@ import (
 )
 
 func TestUpgradeByMigration(t *testing.T) {
-	partOfCI(t)
 	t.Parallel()
 	forEach(t, releases, func(t *testing.T, released *tree) {
 		in := install(t, released)
@@ -25,7 +24,7 @@ func TestUpgradeByMigration(t *testing.T) {
 
 func TestUpgradeByExtension(t *testing.T) {
 	t.Parallel()
-	forEach(t, selected, func(t *testing.T, released *tree) {
+	forEach(t, releases, func(t *testing.T, released *tree) {
 		server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
 		in := newInstallation(t, server.DSN)
 		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
@@ -37,7 +36,7 @@ func TestUpgradeByExtension(t *testing.T) {
 			in.exec(`ALTER EXTENSION regent UPDATE`)
 		}
 		// The update script has the migrations of TestUpgradeByMigration, so a part of its data suffices.
-		if released == latest || dbtest.IsExploring() {
+		if released == latest {
 			testUpgrade(t, in, released, jobKinds[:2], update)
 			return
 		}
@@ -102,8 +101,12 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	require.Equal(t, []string{`"of the tenant"`}, tenant.pop("vault"))
 	in.resumeFilePush(current)
 	require.Contains(t, in.run(current, "", "kv", "delete", "app", strings.Repeat("é", 1024), "--yes"), `"applied": true`)
-	in.useCLI(released, "by-http")
-	in.useCLI(released, "by-sql", "--dsn", in.dsn)
+	client := current
+	if released == latest {
+		client = latest
+	}
+	in.useCLI(client, "by-http")
+	in.useCLI(client, "by-sql", "--dsn", in.dsn)
 	in.exec(`CALL queen.run_maintenance_v1()`)
 	jobs.requireKept()
 	if released.release >= 2 {
@@ -122,6 +125,9 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	}
 	if released.release >= 7 {
 		in.redriveFromGaps()
+	}
+	if released.release >= 8 {
+		in.resumeDelayedJobs()
 	}
 	jobs.finish()
 	if released.release >= 2 {
@@ -147,6 +153,9 @@ func (in *installation) pushEncrypted() {
 
 // requireUnchanged requires that an upgrade leaves the data of storeFixtures as it is.
 func (in *installation) requireUnchanged(released *tree, upgrade func()) {
+	if released.release >= 8 {
+		in.exec(`CALL pg_temp.interrupt_maintenance()`)
+	}
 	if released.release >= 7 {
 		in.exec(readFile(in.t, released.fixture("format.sql")))
 	}
@@ -242,6 +251,14 @@ func (in *installation) redriveFromGaps() {
 	in.exec(`SELECT queen.replay_dead_letter_v1(j.dead_letter_id) ` + deadLetters)
 	require.Equal(in.t, []string{"{3}", "{3}"}, in.query(`SELECT pg_temp.run_jobs(queue)::text FROM gaps WHERE i = 3`))
 	require.Equal(in.t, []string{"completed", "completed"}, in.query(`SELECT j.state `+deadLetters))
+}
+
+// resumeDelayedJobs runs the jobs of before.sql whose timers could not fire during after.sql.
+func (in *installation) resumeDelayedJobs() {
+	in.awaitRow("the debounced job", `SELECT FROM debounced d, LATERAL queen.get_job_v2(d.reference) j WHERE d.i = 2 AND j.state = 'pending'`)
+	require.Equal(in.t, []string{"{1}"}, in.query(`SELECT pg_temp.run_jobs('debounced')::text`))
+	in.awaitRow("the delayed job", `SELECT FROM delayed d, LATERAL queen.get_job_v2(d.reference) j WHERE j.state = 'pending'`)
+	require.Equal(in.t, []string{`"early"`}, in.query(`SELECT (queen.get_journal_v1(reference) #> '{entries,0,value}')::text FROM delayed`))
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"

@@ -56,7 +56,7 @@ func (in *installation) launchWorker(p program, queue string) *worker {
 	in.t.Cleanup(func() {
 		_ = w.cmd.Wait()
 		if in.t.Failed() {
-			in.t.Logf("standard error of %s:\n%s", p.name(), &stderr)
+			in.t.Logf("standard error of %s:\n%s", p.name, &stderr)
 		}
 	})
 	return w
