@@ -29,6 +29,20 @@ var blameScenarios = []scenario{
 		f.awaitDone(10)
 		require.Regexp(f, `^5 maxDeliveries.*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
+	{name: "a crash dead-letters none of the messages that were leased ahead", run: func(f *fixture) {
+		f.configure(`{"maxDeliveries":1}`)
+		resume := f.startAhead(workerConfig{})
+		f.spread(1, "ok")
+		f.spread(1, "crash")
+		crash := f.pushed
+		f.spread(1, "ok")
+		resume()
+		f.requireExit(9)
+		f.expireLeases()
+		f.restartUntilDeadLetter(workerConfig{}, crash, 3)
+		f.awaitDone(f.pushed)
+		require.Regexp(f, fmt.Sprint("^", crash, " .*$"), strings.Join(f.deadLetters(), "\n"))
+	}},
 	{name: "lost responses and acks that come too late are no crashes", tier: quick, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":3}`)
 		f.push("a", "ok")

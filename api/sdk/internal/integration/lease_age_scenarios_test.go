@@ -2,6 +2,7 @@ package integration
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -28,15 +29,27 @@ var leaseAgeScenarios = []scenario{
 	}},
 	{name: "expiry: nor does it after a renewal whose response has waited", run: func(f *fixture) {
 		f.freezeAt(func(r *request) bool {
-			if r.isPop() { // the delay of the response makes the worker renew the lease first
-				server := r.server
-				r.server = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-					server.ServeHTTP(w, r)
-					time.Sleep(mostOfLease)
-				})
+			r.delayLeases()
+			return r.LeaseIds != nil
+		})
+	}},
+	{name: "expiry: the renewal before a call is repeated while the cursor is locked", run: func(f *fixture) {
+		f.longLeases.Store(true)
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			r.delayLeases()
+			if r.LeaseIds != nil {
+				w.Header().Set("Content-Type", "application/json")
+				fmt.Fprintf(w, `{"results":[{"leaseId":%q,"success":false,"locked":true,"expiresAt":null}]}`, r.LeaseIds[0])
 			}
 			return r.LeaseIds != nil
 		})
+		f.push("a", "ok")
+		f.start(workerConfig{LeaseMs: shortLease})
+		f.await(4, "extend 1")
+		require.Empty(f, f.lines("run"))
+		f.intercept.Store(nil)
+		f.await(1, "run 1 1")
+		require.NotContains(f, f.output.String(), "lease lost")
 	}},
 	{name: "expiry: a lease that ends before the server responds starts nothing", run: func(f *fixture) {
 		f.exec(`CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
@@ -140,6 +153,19 @@ var leaseAgeScenarios = []scenario{
 		requests, _, _ := strings.Cut(f.output.String()[before:], "run ")
 		require.NotContains(f, requests, "extend")
 	}},
+}
+
+// delayLeases holds back the response to a pop for so long that the worker must renew its leases before a call.
+func (r *request) delayLeases() {
+	if !r.isPop() {
+		return
+	}
+	undelayed := *r
+	r.server = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		response := record(&undelayed)
+		time.Sleep(mostOfLease)
+		respond(w, response)
+	})
 }
 
 // freezeAt starts a worker for a new job, and stops its process just before the response to a request arrives. It wakes
