@@ -108,7 +108,7 @@ func TestCluster(t *testing.T) {
 	d.run(d.binary, "verify")
 }
 
-// deploy starts the cluster, two servers of the latest release and the clients.
+// deploy starts the cluster, two servers of the latest release and the plain producers.
 func deploy(t *testing.T, released string) *deployment {
 	binary, err := filepath.Abs(root + "/bin/regent")
 	require.NoError(t, err)
@@ -125,19 +125,18 @@ func deploy(t *testing.T, released string) *deployment {
 	for _, s := range d.servers {
 		s.start(released, d.dsn+"&target_session_attrs=read-write", "--migrate")
 		require.True(t, succeeds(s.address, "/api/v1/configure", `{"queue":"`+queue+`","options":{"retryLimit":100}}`))
-		d.ledger.startClients(s)
+		d.ledger.startPlainProducer(s)
 	}
 	d.ledger.awaitProgress()
 	return d
 }
 
-// upgrade migrates under the running servers and then replaces one after the other. The unordered queue is used as soon
-// as the schema has the option, and so also through the released servers.
+// upgrade migrates under the running servers, and then replaces one after the other and starts its clients.
 func (d *deployment) upgrade() {
 	d.run(d.binary, "migrate", "up")
 	require.True(d.t, d.primary.holds(`queen.configure_queue_v1($1, '{"ordered": false, "retryLimit": 100}') IS NOT NULL`, unorderedQueue))
 	for _, s := range d.servers {
-		d.jobs.startClients(s)
+		d.jobs.startPlainProducer(s)
 	}
 	for _, s := range d.servers {
 		d.awaitProgress()
@@ -145,6 +144,8 @@ func (d *deployment) upgrade() {
 		s.stop(syscall.SIGTERM)
 		s.start(d.binary, d.dsn)
 		d.timings.add("server upgraded", "ready", time.Since(began))
+		d.ledger.startClients(s)
+		d.jobs.startClients(s)
 	}
 }
 

@@ -75,8 +75,16 @@ func (l *ledger) produce(partition string, send func(partition string, n int) bo
 	})
 }
 
-// startClients starts an SDK producer, an SDK consumer and a producer without transaction ids, for
-// which deduplication cannot hide a push that the server stores twice.
+// startPlainProducer starts a producer without transaction ids, for which deduplication cannot hide a push that the server
+// stores twice.
+func (l *ledger) startPlainProducer(s *server) {
+	l.produce("plain-"+s.name, func(partition string, n int) bool {
+		status := s.push(l.queue, partition, n)
+		return status == "queued" || status == "buffered"
+	})
+}
+
+// startClients starts an SDK producer and an SDK consumer, which need a current server.
 func (l *ledger) startClients(s *server) {
 	client, err := regent.New("http://"+s.address, regent.WithTries(1000))
 	require.NoError(l.t, err)
@@ -84,10 +92,6 @@ func (l *ledger) startClients(s *server) {
 		_, err := regent.Push(l.producing, client, l.queue, regent.Item[int]{Partition: partition, Value: n})
 		assert.True(l.t, err == nil || l.producing.Err() != nil, "the SDK gave up: %v", err)
 		return err == nil
-	})
-	l.produce("plain-"+s.name, func(partition string, n int) bool {
-		status := s.push(l.queue, partition, n)
-		return status == "queued" || status == "buffered"
 	})
 	l.readers.Go(func() {
 		options := regent.Consumer{Group: "g", Lease: 5 * time.Second, Logger: slog.New(slog.DiscardHandler)}

@@ -64,7 +64,7 @@ def work(is_done: Callable[[], bool]) -> None:
 def store() -> str:
     result = onboard.enqueue("Zoë")
     work(lambda: "Zoë" in calls)
-    return result.id
+    return str(result.id)
 
 
 def finish(result_id: str) -> None:
