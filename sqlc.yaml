@@ -29,21 +29,10 @@ sql:
           # An array element that may be NULL: cast it through varchar[]. Unlike an array of a domain, pgx sends that in binary.
           - {db_type: pg_catalog.varchar, go_type: {type: string, pointer: true}}
           # One line for each array column of a row-shape view whose elements may be NULL.
-          - {column: queen.pop_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.pop_row.keys, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.pop_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.pop_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.slice_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.slice_row.keys, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.slice_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.slice_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.sink_segment_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.sink_segment_row.keys, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.sink_segment_row.trace_ids, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.sink_segment_row.producer_subs, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.fetch_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.fetch_row.keys, go_type: {type: string, pointer: true, slice: true}}
-          - {column: queen.found_push_row.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.slice_row.headers, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row_v2.transaction_ids, go_type: {type: string, pointer: true, slice: true}}
           - {column: queen.pop_row_v2.keys, go_type: {type: string, pointer: true, slice: true}}
@@ -71,11 +60,9 @@ sql:
           queen_job_wait_row: JobWaitRow
           queen_job_rule_row: JobRuleRow
           queen_enqueued_job_v2: EnqueuedJobV2
-          queen_enqueued_job: EnqueuedJob
           queen_job_row_v2: JobRowV2
           queen_canceled_message_row: CanceledMessageRow
           queen_feed_step_row: FeedStepRow
-          queen_found_push_row: FoundPushRow
           queen_changes_row_v2: ChangesRowV2
           queen_refusal_row: RefusalRow
           queen_announcement_row: AnnouncementRow
@@ -106,17 +93,14 @@ sql:
           queen_verify_row: VerifyRow
           queen_verify_range_row: VerifyRangeRow
           queen_push_row: PushRow
-          queen_pop_row: PopRow
           queen_pop_row_v2: PopRowV2
           queen_slice_row: SliceRow
           queen_subscription_row: SubscriptionRow
           queen_pending_partition_row: PendingPartitionRow
-          queen_changes_row: ChangesRow
           queen_completion_row: CompletionRow
           queen_extension_row: ExtensionRow
           queen_pop_fill_row: PopFillRow
           queen_ack_row: AckRow
-          queen_transaction_row: TransactionRow
           queen_lease_row: LeaseRow
           queen_transaction_result_row: TransactionResultRow
           queen_timer_row: TimerRow
@@ -135,9 +119,7 @@ sql:
           queen_task_claim_row: TaskClaimRow
           queen_retention_due_row: RetentionDueRow
           queen_sweep_row: SweepRow
-          queen_retention_step_row: RetentionStepRow
           queen_sink_window_row: SinkWindowRow
-          queen_sink_segment_row: SinkSegmentRow
           queen_sink_segment_row_v2: SinkSegmentRowV2
           queen_sink_loss_row: SinkLossRow
           queen_sink_status_row: SinkStatusRow
@@ -149,9 +131,7 @@ sql:
           queen_retention_status_row: RetentionStatusRow
           queen_replay_row: ReplayRow
           queen_pushed_message: PushedMessage
-          queen_popped_message: PoppedMessage
           queen_popped_message_v2: PoppedMessageV2
-          queen_fetch_row: FetchRow
           queen_fetch_row_v2: FetchRowV2
           queen_changed_row: ChangedRow
           queen_changed_partition: ChangedPartition

@@ -312,7 +312,8 @@ type ListDeadLetterPreviewsRow struct {
 	Offset        int64
 }
 
-// ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+// ListDeadLetterPreviews returns dead letters, newest first, optionally for one queue or group. Payloads are cut after
+// MaxChars characters, unless that is nil.
 func (q *Queries) ListDeadLetterPreviews(ctx context.Context, arg ListDeadLetterPreviewsParams) ([]ListDeadLetterPreviewsRow, error) {
 	rows, err := q.db.Query(ctx, listDeadLetterPreviews,
 		arg.MaxChars,
@@ -353,63 +354,6 @@ func (q *Queries) ListDeadLetterPreviews(ctx context.Context, arg ListDeadLetter
 	return items, nil
 }
 
-const listDeadLetters = `-- name: ListDeadLetters :many
-SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count, payload, failed_at, message_id, "offset" FROM queen.list_dead_letters_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_limit => $3::integer,
-    p_offset => $4::integer,
-    p_tenant_id => $5::uuid)
-`
-
-type ListDeadLettersParams struct {
-	Queue         *string
-	ConsumerGroup *string
-	MaxRows       int32
-	Skip          int32
-	TenantID      uuid.UUID
-}
-
-// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
-func (q *Queries) ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error) {
-	rows, err := q.db.Query(ctx, listDeadLetters,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.MaxRows,
-		arg.Skip,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []DeadLetterRow
-	for rows.Next() {
-		var i DeadLetterRow
-		if err := rows.Scan(
-			&i.ID,
-			&i.TransactionID,
-			&i.PartitionID,
-			&i.Queue,
-			&i.Partition,
-			&i.ConsumerGroup,
-			&i.Error,
-			&i.RetryCount,
-			&i.Payload,
-			&i.FailedAt,
-			&i.MessageID,
-			&i.Offset,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const purgeDeadLettersStep = `-- name: PurgeDeadLettersStep :one
 SELECT worked, done FROM queen.log_purge_dead_letters_step_v1(p_max_rows => $1::integer)
 `
@@ -420,84 +364,6 @@ func (q *Queries) PurgeDeadLettersStep(ctx context.Context, maxRows int32) (Step
 	var i StepRow
 	err := row.Scan(&i.Worked, &i.Done)
 	return i, err
-}
-
-const redriveDeadLettersStep = `-- name: RedriveDeadLettersStep :many
-SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_at, message_id, "offset", code, error FROM queen.redrive_dead_letters_step_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_partition => $3::text,
-    p_from => $4::timestamptz,
-    p_to => $5::timestamptz,
-    p_error => $6::text,
-    p_max_rows => $7::integer,
-    p_after_failed_at => $8::timestamptz,
-    p_after_id => $9::uuid,
-    p_dry_run => $10::boolean,
-    p_tenant_id => $11::uuid,
-    p_only_group => $12::boolean)
-`
-
-type RedriveDeadLettersStepParams struct {
-	Queue         *string
-	ConsumerGroup *string
-	Partition     *string
-	Since         *time.Time
-	Until         *time.Time
-	Error         *string
-	MaxRows       int32
-	AfterFailedAt *time.Time
-	AfterID       *uuid.UUID
-	DryRun        bool
-	TenantID      uuid.UUID
-	OnlyGroup     bool
-}
-
-// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
-// returns one result for each.
-func (q *Queries) RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error) {
-	rows, err := q.db.Query(ctx, redriveDeadLettersStep,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.Partition,
-		arg.Since,
-		arg.Until,
-		arg.Error,
-		arg.MaxRows,
-		arg.AfterFailedAt,
-		arg.AfterID,
-		arg.DryRun,
-		arg.TenantID,
-		arg.OnlyGroup,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []ReplayRow
-	for rows.Next() {
-		var i ReplayRow
-		if err := rows.Scan(
-			&i.DlqID,
-			&i.Result,
-			&i.Queue,
-			&i.Partition,
-			&i.ConsumerGroup,
-			&i.TransactionID,
-			&i.FailedAt,
-			&i.MessageID,
-			&i.Offset,
-			&i.Code,
-			&i.Error,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
 }
 
 const redriveMatchingStep = `-- name: RedriveMatchingStep :many
@@ -535,7 +401,8 @@ type RedriveMatchingStepParams struct {
 	OnlyGroup     bool
 }
 
-// RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+// RedriveMatchingStep moves a batch of matching dead letters back to their partitions, oldest first, and returns one
+// result for each.
 func (q *Queries) RedriveMatchingStep(ctx context.Context, arg RedriveMatchingStepParams) ([]ReplayRow, error) {
 	rows, err := q.db.Query(ctx, redriveMatchingStep,
 		arg.Queue,
@@ -734,7 +601,8 @@ type SearchDeadLetterPreviewsRow struct {
 	Offset        int64
 }
 
-// SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+// SearchDeadLetterPreviews returns matching dead letters, newest first. Payloads are cut after MaxChars characters,
+// unless that is nil.
 func (q *Queries) SearchDeadLetterPreviews(ctx context.Context, arg SearchDeadLetterPreviewsParams) ([]SearchDeadLetterPreviewsRow, error) {
 	rows, err := q.db.Query(ctx, searchDeadLetterPreviews,
 		arg.MaxChars,
@@ -758,84 +626,6 @@ func (q *Queries) SearchDeadLetterPreviews(ctx context.Context, arg SearchDeadLe
 	var items []SearchDeadLetterPreviewsRow
 	for rows.Next() {
 		var i SearchDeadLetterPreviewsRow
-		if err := rows.Scan(
-			&i.ID,
-			&i.TransactionID,
-			&i.PartitionID,
-			&i.Queue,
-			&i.Partition,
-			&i.ConsumerGroup,
-			&i.Error,
-			&i.RetryCount,
-			&i.Payload,
-			&i.FailedAt,
-			&i.MessageID,
-			&i.Offset,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const searchDeadLetters = `-- name: SearchDeadLetters :many
-SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count, payload, failed_at, message_id, "offset" FROM queen.search_dead_letters_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_partition => $3::text,
-    p_transaction_id => $4::text,
-    p_error => $5::text,
-    p_signature => $6::text,
-    p_from => $7::timestamptz,
-    p_to => $8::timestamptz,
-    p_max_rows => $9::integer,
-    p_after_failed_at => $10::timestamptz,
-    p_after_id => $11::uuid,
-    p_tenant_id => $12::uuid)
-`
-
-type SearchDeadLettersParams struct {
-	Queue         *string
-	ConsumerGroup *string
-	Partition     *string
-	TransactionID *string
-	Error         *string
-	Signature     *string
-	Since         *time.Time
-	Until         *time.Time
-	MaxRows       int32
-	AfterFailedAt *time.Time
-	AfterID       *uuid.UUID
-	TenantID      uuid.UUID
-}
-
-// SearchDeadLetters returns matching dead letters, newest first.
-func (q *Queries) SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error) {
-	rows, err := q.db.Query(ctx, searchDeadLetters,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.Partition,
-		arg.TransactionID,
-		arg.Error,
-		arg.Signature,
-		arg.Since,
-		arg.Until,
-		arg.MaxRows,
-		arg.AfterFailedAt,
-		arg.AfterID,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []DeadLetterRow
-	for rows.Next() {
-		var i DeadLetterRow
 		if err := rows.Scan(
 			&i.ID,
 			&i.TransactionID,

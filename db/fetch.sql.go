@@ -12,63 +12,6 @@ import (
 	"github.com/google/uuid"
 )
 
-const fetch = `-- name: Fetch :many
-SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys FROM queen.log_fetch_v1(
-    p_queues => $1::text[],
-    p_partitions => $2::text[],
-    p_offsets => $3::bigint[],
-    p_max_bytes => $4::integer[],
-    p_tenant_id => $5::uuid)
-`
-
-type FetchParams struct {
-	Queues     []string
-	Partitions []string
-	Offsets    []int64
-	MaxBytes   []int32
-	TenantID   uuid.UUID
-}
-
-// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
-func (q *Queries) Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error) {
-	rows, err := q.db.Query(ctx, fetch,
-		arg.Queues,
-		arg.Partitions,
-		arg.Offsets,
-		arg.MaxBytes,
-		arg.TenantID,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []FetchRow
-	for rows.Next() {
-		var i FetchRow
-		if err := rows.Scan(
-			&i.Entry,
-			&i.HighWatermark,
-			&i.LogStart,
-			&i.Error,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Offsets,
-			&i.Keys,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const fetchV2 = `-- name: FetchV2 :many
 SELECT entry, high_watermark, log_start, error, created_at, id_base, segment_base, first_offset, payloads, transaction_ids, offsets, keys, headers FROM queen.log_fetch_v2(
     p_queues => $1::text[],
@@ -86,7 +29,8 @@ type FetchV2Params struct {
 	TenantID   uuid.UUID
 }
 
-// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
+// FetchV2 reads messages by offset. The first row of each entry has the bounds of its log. A nil partition means
+// Default, unless the queue is spread.
 func (q *Queries) FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error) {
 	rows, err := q.db.Query(ctx, fetchV2,
 		arg.Queues,

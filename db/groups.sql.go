@@ -23,35 +23,6 @@ func (q *Queries) ContinueGroupReset(ctx context.Context, previous []byte, tenan
 	return result, err
 }
 
-const deleteConsumerGroup = `-- name: DeleteConsumerGroup :one
-SELECT queen.delete_consumer_group_v1(
-    p_group => $1::text,
-    p_queue => $2::text,
-    p_delete_metadata => $3::boolean,
-    p_tenant_id => $4::uuid
-)::json AS result
-`
-
-type DeleteConsumerGroupParams struct {
-	ConsumerGroup  string
-	Queue          *string
-	DeleteMetadata bool
-	TenantID       uuid.UUID
-}
-
-// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
-func (q *Queries) DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, deleteConsumerGroup,
-		arg.ConsumerGroup,
-		arg.Queue,
-		arg.DeleteMetadata,
-		arg.TenantID,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const deleteGroupInSteps = `-- name: DeleteGroupInSteps :one
 SELECT queen.delete_consumer_group_v1(
     p_group => $1::text,
@@ -68,7 +39,8 @@ type DeleteGroupInStepsParams struct {
 	TenantID       uuid.UUID
 }
 
-// DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+// DeleteGroupInSteps deletes a consumer group from one queue or from all. It leaves the cursors in a large queue to
+// ContinueGroupReset.
 func (q *Queries) DeleteGroupInSteps(ctx context.Context, arg DeleteGroupInStepsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, deleteGroupInSteps,
 		arg.ConsumerGroup,
@@ -92,19 +64,6 @@ func (q *Queries) ExtendStatementTimeout(ctx context.Context, factor int32) erro
 	return err
 }
 
-const getConsumerGroup = `-- name: GetConsumerGroup :one
-SELECT queen.get_consumer_group_v1(p_group => $1::text, p_tenant_id => $2::uuid)::json AS result
-`
-
-// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
-// has a cursor.
-func (q *Queries) GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error) {
-	row := q.db.QueryRow(ctx, getConsumerGroup, consumerGroup, tenantID)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const getConsumerGroupUpTo = `-- name: GetConsumerGroupUpTo :one
 SELECT queen.get_consumer_group_v1(
     p_group => $1::text,
@@ -119,8 +78,9 @@ type GetConsumerGroupUpToParams struct {
 	MaxPartitions int32
 }
 
-// GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
-// that have more, unless that is 0.
+// GetConsumerGroupUpTo returns a consumer group's lag, consumed count and lease state for each partition where it has a
+// cursor. Of a queue with more than max_partitions, unless that is 0, it returns only pending ones, and at most that
+// many.
 func (q *Queries) GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getConsumerGroupUpTo, arg.ConsumerGroup, arg.TenantID, arg.MaxPartitions)
 	var result []byte
@@ -135,22 +95,6 @@ SELECT queen.list_consumer_groups_v1(p_tenant_id => $1::uuid)::json AS result
 // ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 func (q *Queries) ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listConsumerGroups, tenantID)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const listLaggingPartitions = `-- name: ListLaggingPartitions :one
-SELECT queen.list_lagging_partitions_v1(
-    p_min_lag_seconds => $1::integer,
-    p_tenant_id => $2::uuid
-)::json AS result
-`
-
-// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
-// first.
-func (q *Queries) ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error) {
-	row := q.db.QueryRow(ctx, listLaggingPartitions, minLagSeconds, tenantID)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
@@ -172,93 +116,14 @@ type ListLaggingPartitionsUpToParams struct {
 	MaxPartitions int32
 }
 
-// ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
-// max_partitions, unless that is 0, it examines only that many.
+// ListLaggingPartitionsUpTo returns the partitions where a group lags by at least the given time, longest lag first. An
+// empty group means any. In a queue with more than max_partitions, unless that is 0, it examines only that many.
 func (q *Queries) ListLaggingPartitionsUpTo(ctx context.Context, arg ListLaggingPartitionsUpToParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listLaggingPartitionsUpTo,
 		arg.MinLagSeconds,
 		arg.TenantID,
 		arg.ConsumerGroup,
 		arg.MaxPartitions,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const seekConsumerGroup = `-- name: SeekConsumerGroup :one
-SELECT queen.seek_consumer_group_v1(
-    p_queue => $1::text,
-    p_group => $2::text,
-    p_to_end => $3::boolean,
-    p_timestamp => $4::text,
-    p_partition => $5::text,
-    p_tenant_id => $6::uuid
-)::json AS result
-`
-
-type SeekConsumerGroupParams struct {
-	Queue         string
-	ConsumerGroup string
-	ToEnd         bool
-	Since         *string
-	Partition     *string
-	TenantID      uuid.UUID
-}
-
-// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
-// at or after a timestamp.
-func (q *Queries) SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, seekConsumerGroup,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.ToEnd,
-		arg.Since,
-		arg.Partition,
-		arg.TenantID,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const seekGroup = `-- name: SeekGroup :one
-SELECT queen.seek_consumer_group_v1(
-    p_queue => $1::text,
-    p_group => $2::text,
-    p_to_end => $3::boolean,
-    p_timestamp => $4::text,
-    p_partition => $5::text,
-    p_offset => $6::bigint,
-    p_expected_offset => $7::bigint,
-    p_dry_run => $8::boolean,
-    p_tenant_id => $9::uuid)::json AS result
-`
-
-type SeekGroupParams struct {
-	Queue          string
-	ConsumerGroup  string
-	ToEnd          bool
-	Since          *string
-	Partition      *string
-	AtOffset       *int64
-	ExpectedOffset *int64
-	DryRun         bool
-	TenantID       uuid.UUID
-}
-
-// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
-func (q *Queries) SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, seekGroup,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.ToEnd,
-		arg.Since,
-		arg.Partition,
-		arg.AtOffset,
-		arg.ExpectedOffset,
-		arg.DryRun,
-		arg.TenantID,
 	)
 	var result []byte
 	err := row.Scan(&result)
@@ -291,7 +156,8 @@ type SeekGroupInStepsParams struct {
 	TenantID       uuid.UUID
 }
 
-// SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+// SeekGroupInSteps moves a consumer group to an offset, to a timestamp, or to the end of a queue or partition. It
+// leaves a large seek to ContinueGroupReset.
 func (q *Queries) SeekGroupInSteps(ctx context.Context, arg SeekGroupInStepsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, seekGroupInSteps,
 		arg.Queue,

@@ -114,82 +114,6 @@ func (q *Queries) DescribeJob(ctx context.Context, arg DescribeJobParams) ([]byt
 	return result, err
 }
 
-const enqueueJob = `-- name: EnqueueJob :one
-SELECT queen.enqueue_v1(
-    p_queue => $1::text,
-    p_payload => $2::json,
-    p_partition => coalesce($3::text, 'Default'),
-    p_transaction_id => $4::text,
-    p_headers => $5::jsonb,
-    p_priority => $6::text,
-    p_deliver_at => $7::timestamptz)::text AS reference
-`
-
-type EnqueueJobParams struct {
-	Queue         string
-	Payload       []byte
-	Partition     *string
-	TransactionID *string
-	Headers       json.RawMessage
-	Priority      *string
-	DeliverAt     *time.Time
-}
-
-// EnqueueJob pushes or schedules a job, and returns its reference.
-func (q *Queries) EnqueueJob(ctx context.Context, arg EnqueueJobParams) (string, error) {
-	row := q.db.QueryRow(ctx, enqueueJob,
-		arg.Queue,
-		arg.Payload,
-		arg.Partition,
-		arg.TransactionID,
-		arg.Headers,
-		arg.Priority,
-		arg.DeliverAt,
-	)
-	var reference string
-	err := row.Scan(&reference)
-	return reference, err
-}
-
-const enqueueJobs = `-- name: EnqueueJobs :many
-SELECT item, reference, duplicate, transaction_id FROM queen.enqueue_many_v1(
-    p_queue => $1::text,
-    p_payloads => $2::json[],
-    p_options => $3::jsonb)
-`
-
-type EnqueueJobsParams struct {
-	Queue    string
-	Payloads [][]byte
-	Options  json.RawMessage
-}
-
-// EnqueueJobs stores jobs of the session's tenant, and returns a row for each.
-func (q *Queries) EnqueueJobs(ctx context.Context, arg EnqueueJobsParams) ([]EnqueuedJob, error) {
-	rows, err := q.db.Query(ctx, enqueueJobs, arg.Queue, arg.Payloads, arg.Options)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []EnqueuedJob
-	for rows.Next() {
-		var i EnqueuedJob
-		if err := rows.Scan(
-			&i.Item,
-			&i.Reference,
-			&i.Duplicate,
-			&i.TransactionID,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const enqueueTaskJob = `-- name: EnqueueTaskJob :one
 SELECT item, reference, duplicate, transaction_id, canceling FROM queen.enqueue_v2(p_queue => $1::text, p_payload => $2::json, p_options => $3::jsonb)
 `
@@ -212,43 +136,6 @@ func (q *Queries) EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) 
 		&i.Canceling,
 	)
 	return i, err
-}
-
-const enqueueTaskJobs = `-- name: EnqueueTaskJobs :many
-SELECT item, reference, duplicate, transaction_id, canceling FROM queen.enqueue_many_v2(p_queue => $1::text, p_payloads => $2::json[], p_options => $3::jsonb)
-`
-
-type EnqueueTaskJobsParams struct {
-	Queue    string
-	Payloads [][]byte
-	Options  json.RawMessage
-}
-
-// EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
-func (q *Queries) EnqueueTaskJobs(ctx context.Context, arg EnqueueTaskJobsParams) ([]EnqueuedJobV2, error) {
-	rows, err := q.db.Query(ctx, enqueueTaskJobs, arg.Queue, arg.Payloads, arg.Options)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []EnqueuedJobV2
-	for rows.Next() {
-		var i EnqueuedJobV2
-		if err := rows.Scan(
-			&i.Item,
-			&i.Reference,
-			&i.Duplicate,
-			&i.TransactionID,
-			&i.Canceling,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
 }
 
 const explainJob = `-- name: ExplainJob :many
@@ -311,7 +198,8 @@ type FindPushesV2Params struct {
 	ReportedIds   []string
 }
 
-// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+// FindPushesV2 returns the segments stored by a push with an unknown commit outcome. A group without a row did not
+// commit.
 func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error) {
 	rows, err := q.db.Query(ctx, findPushesV2,
 		arg.Queues,
@@ -347,42 +235,6 @@ func (q *Queries) FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]F
 	return items, nil
 }
 
-const getJob = `-- name: GetJob :one
-SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output FROM queen.get_job_v1(
-    p_reference => $1::text,
-    p_group => $2::text,
-    p_tenant_id => $3::uuid)
-`
-
-type GetJobParams struct {
-	Reference     string
-	ConsumerGroup *string
-	TenantID      *uuid.UUID
-}
-
-// GetJob returns the status of the job with a reference.
-func (q *Queries) GetJob(ctx context.Context, arg GetJobParams) (JobRow, error) {
-	row := q.db.QueryRow(ctx, getJob, arg.Reference, arg.ConsumerGroup, arg.TenantID)
-	var i JobRow
-	err := row.Scan(
-		&i.State,
-		&i.Queue,
-		&i.Partition,
-		&i.TransactionID,
-		&i.PartitionID,
-		&i.Offset,
-		&i.ConsumerGroup,
-		&i.Attempts,
-		&i.LastError,
-		&i.Worker,
-		&i.RunAt,
-		&i.Limited,
-		&i.DeadLetterID,
-		&i.Output,
-	)
-	return i, err
-}
-
 const getJobV2 = `-- name: GetJobV2 :one
 SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output, reference, started_at, finished_at, replaced_by, output_error, progress, expires_at, expired, output_pending FROM queen.get_job_v2(
     p_reference => $1::text,
@@ -396,7 +248,7 @@ type GetJobV2Params struct {
 	TenantID      *uuid.UUID
 }
 
-// GetJobV2 is GetJob with the times of the job, and the message that has replaced it.
+// GetJobV2 returns the status of the job with a reference.
 func (q *Queries) GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, error) {
 	row := q.db.QueryRow(ctx, getJobV2, arg.Reference, arg.ConsumerGroup, arg.TenantID)
 	var i JobRowV2
@@ -777,7 +629,8 @@ type StoreJobsV2Params struct {
 	ApplyDefinition bool
 }
 
-// StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+// StoreJobsV2 stores jobs for a server, which names the tenant and may have encrypted the payloads. It returns a row
+// for each.
 func (q *Queries) StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error) {
 	rows, err := q.db.Query(ctx, storeJobsV2,
 		arg.Queue,

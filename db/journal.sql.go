@@ -167,40 +167,6 @@ func (q *Queries) OpenJournal(ctx context.Context, arg OpenJournalParams) ([]byt
 	return log_open_journal_v1, err
 }
 
-const recordResult = `-- name: RecordResult :one
-SELECT queen.record_result_v1(
-    p_partition_id => $1::uuid,
-    p_offset => $2::bigint,
-    p_lease_id => $3::text,
-    p_name => $4::text,
-    p_value => $5::json,
-    p_group => $6::text)
-`
-
-type RecordResultParams struct {
-	PartitionID   uuid.UUID
-	MessageOffset int64
-	LeaseID       string
-	Name          string
-	Value         []byte
-	ConsumerGroup *string
-}
-
-// RecordResult records a step of a leased job in the caller's transaction, and reports whether the job has been canceled.
-func (q *Queries) RecordResult(ctx context.Context, arg RecordResultParams) (bool, error) {
-	row := q.db.QueryRow(ctx, recordResult,
-		arg.PartitionID,
-		arg.MessageOffset,
-		arg.LeaseID,
-		arg.Name,
-		arg.Value,
-		arg.ConsumerGroup,
-	)
-	var record_result_v1 bool
-	err := row.Scan(&record_result_v1)
-	return record_result_v1, err
-}
-
 const reopenEntry = `-- name: ReopenEntry :exec
 SELECT queen.log_reopen_entry_v1(
     p_partition_id => $1::uuid,

@@ -175,28 +175,6 @@ func (q *Queries) KafkaDeleteOffsets(ctx context.Context, arg KafkaDeleteOffsets
 	return items, nil
 }
 
-const kafkaDescribeGroup = `-- name: KafkaDescribeGroup :one
-SELECT state, protocol_type, protocol, member_ids, instance_ids, client_ids, client_hosts, metadata, assignments FROM queen.log_kafka_describe_group_v1(p_group => $1::text, p_tenant_id => $2::uuid)
-`
-
-// KafkaDescribeGroup answers DescribeGroups for one group.
-func (q *Queries) KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error) {
-	row := q.db.QueryRow(ctx, kafkaDescribeGroup, consumerGroup, tenantID)
-	var i KafkaDescriptionRow
-	err := row.Scan(
-		&i.State,
-		&i.ProtocolType,
-		&i.Protocol,
-		&i.MemberIds,
-		&i.InstanceIds,
-		&i.ClientIds,
-		&i.ClientHosts,
-		&i.Metadata,
-		&i.Assignments,
-	)
-	return i, err
-}
-
 const kafkaDescribeGroupUpTo = `-- name: KafkaDescribeGroupUpTo :one
 SELECT state, protocol_type, protocol, member_ids, instance_ids, client_ids, client_hosts, metadata, assignments FROM queen.log_kafka_describe_group_v1(p_group => $1::text, p_tenant_id => $2::uuid) d
 WHERE pg_column_size(d) <= $3::integer
@@ -208,7 +186,8 @@ type KafkaDescribeGroupUpToParams struct {
 	MaxBytes      int32
 }
 
-// KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+// KafkaDescribeGroupUpTo answers DescribeGroups for one group. It returns no row instead of one with more than
+// MaxBytes.
 func (q *Queries) KafkaDescribeGroupUpTo(ctx context.Context, arg KafkaDescribeGroupUpToParams) (KafkaDescriptionRow, error) {
 	row := q.db.QueryRow(ctx, kafkaDescribeGroupUpTo, arg.ConsumerGroup, arg.TenantID, arg.MaxBytes)
 	var i KafkaDescriptionRow

@@ -159,7 +159,8 @@ type ListMessagePreviewsRow struct {
 	State          string
 }
 
-// ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+// ListMessagePreviews returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+// Payloads are cut after MaxChars characters, unless that is nil.
 func (q *Queries) ListMessagePreviews(ctx context.Context, arg ListMessagePreviewsParams) ([]ListMessagePreviewsRow, error) {
 	rows, err := q.db.Query(ctx, listMessagePreviews,
 		arg.MaxChars,
@@ -183,97 +184,6 @@ func (q *Queries) ListMessagePreviews(ctx context.Context, arg ListMessagePrevie
 	var items []ListMessagePreviewsRow
 	for rows.Next() {
 		var i ListMessagePreviewsRow
-		if err := rows.Scan(
-			&i.ID,
-			&i.TransactionID,
-			&i.TxnHash,
-			&i.PartitionID,
-			&i.Queue,
-			&i.Partition,
-			&i.Namespace,
-			&i.Task,
-			&i.Status,
-			&i.QueueStatus,
-			&i.ConsumedBy,
-			&i.TotalGroups,
-			&i.TraceID,
-			&i.ProducerSub,
-			&i.SegmentBase,
-			&i.Offset,
-			&i.CreatedAt,
-			&i.LeaseExpiresAt,
-			&i.Payload,
-			&i.Error,
-			&i.RetryCount,
-			&i.HasQueueMode,
-			&i.Groups,
-			&i.Options,
-			&i.State,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const listMessages = `-- name: ListMessages :many
-SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups, trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at, payload, error, retry_count, has_queue_mode, groups, options, state FROM queen.list_messages_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_namespace => $3::text,
-    p_task => $4::text,
-    p_status => $5::text,
-    p_from => $6::timestamptz,
-    p_to => $7::timestamptz,
-    p_limit => $8::integer,
-    p_offset => $9::integer,
-    p_tenant_id => $10::uuid,
-    p_group => $11::text,
-    p_state => $12::text)
-`
-
-type ListMessagesParams struct {
-	Queue         *string
-	Partition     *string
-	Namespace     *string
-	Task          *string
-	Status        *string
-	Since         *time.Time
-	Until         *time.Time
-	MaxRows       int32
-	Skip          int32
-	TenantID      uuid.UUID
-	ConsumerGroup *string
-	State         *string
-}
-
-// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
-func (q *Queries) ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error) {
-	rows, err := q.db.Query(ctx, listMessages,
-		arg.Queue,
-		arg.Partition,
-		arg.Namespace,
-		arg.Task,
-		arg.Status,
-		arg.Since,
-		arg.Until,
-		arg.MaxRows,
-		arg.Skip,
-		arg.TenantID,
-		arg.ConsumerGroup,
-		arg.State,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []MessageRow
-	for rows.Next() {
-		var i MessageRow
 		if err := rows.Scan(
 			&i.ID,
 			&i.TransactionID,
@@ -347,7 +257,8 @@ type ListTracePreviewsParams struct {
 	TenantID      uuid.UUID
 }
 
-// ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+// ListTracePreviews returns the first 1000 traces of a message, oldest first. A preview replaces data of more than
+// MaxBytes, unless that is nil.
 func (q *Queries) ListTracePreviews(ctx context.Context, arg ListTracePreviewsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, listTracePreviews,
 		arg.PartitionID,
@@ -355,27 +266,6 @@ func (q *Queries) ListTracePreviews(ctx context.Context, arg ListTracePreviewsPa
 		arg.MaxBytes,
 		arg.TenantID,
 	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const listTraces = `-- name: ListTraces :one
-SELECT queen.list_traces_v1(
-    p_partition_id => $1::uuid,
-    p_transaction_id => $2::text,
-    p_tenant_id => $3::uuid)::json AS result
-`
-
-type ListTracesParams struct {
-	PartitionID   uuid.UUID
-	TransactionID string
-	TenantID      uuid.UUID
-}
-
-// ListTraces returns the first 1000 traces of a message, oldest first.
-func (q *Queries) ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, listTraces, arg.PartitionID, arg.TransactionID, arg.TenantID)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
@@ -558,7 +448,8 @@ type SearchMessagePreviewsParams struct {
 	Match         []byte
 }
 
-// SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+// SearchMessagePreviews performs one step of a search through the log. A preview replaces each payload of more than
+// MaxBytes, unless that is nil.
 func (q *Queries) SearchMessagePreviews(ctx context.Context, arg SearchMessagePreviewsParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, searchMessagePreviews,
 		arg.Queue,
@@ -573,61 +464,6 @@ func (q *Queries) SearchMessagePreviews(ctx context.Context, arg SearchMessagePr
 		arg.MaxRows,
 		arg.After,
 		arg.MaxBytes,
-		arg.TenantID,
-		arg.Match,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const searchMessages = `-- name: SearchMessages :one
-SELECT queen.search_messages_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_transaction_id => $3::text,
-    p_key => $4::text,
-    p_text => $5::text,
-    p_from => $6::timestamptz,
-    p_to => $7::timestamptz,
-    p_offset => $8::bigint,
-    p_order => $9::text,
-    p_limit => $10::integer,
-    p_after => $11::text,
-    p_tenant_id => $12::uuid,
-    p_match => $13::json)::json AS result
-`
-
-type SearchMessagesParams struct {
-	Queue         *string
-	Partition     *string
-	TransactionID *string
-	Key           *string
-	Text          *string
-	Since         *time.Time
-	Until         *time.Time
-	AtOffset      *int64
-	Sort          string
-	MaxRows       int32
-	After         *string
-	TenantID      uuid.UUID
-	Match         []byte
-}
-
-// SearchMessages performs one step of a search through the log.
-func (q *Queries) SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, searchMessages,
-		arg.Queue,
-		arg.Partition,
-		arg.TransactionID,
-		arg.Key,
-		arg.Text,
-		arg.Since,
-		arg.Until,
-		arg.AtOffset,
-		arg.Sort,
-		arg.MaxRows,
-		arg.After,
 		arg.TenantID,
 		arg.Match,
 	)

@@ -71,17 +71,6 @@ type ChangedRow struct {
 	Error            *string
 }
 
-// What was committed since an earlier position: new segments in the first three arrays, and queues whose options or groups changed in the last two. If complete is false, anything may have changed.
-type ChangesRow struct {
-	Position         string
-	Complete         bool
-	QueueIds         []uuid.UUID
-	PartitionIds     []uuid.UUID
-	EndOffsets       []int64
-	ChangedTenantIds []uuid.UUID
-	ChangedQueues    []string
-}
-
 // What was committed since an earlier position, with one element for each change. Its kind is write (a partition has messages up to an end offset), lease (a group's lease on a partition has ended or returned tokens) or queue (options, controls or groups have changed). If complete is false, anything may have changed.
 type ChangesRowV2 struct {
 	Position       string
@@ -171,14 +160,6 @@ type EncryptedTargetRow struct {
 	PartitionID *uuid.UUID
 }
 
-// The result of enqueuing the job at a position, which counts from 0. A duplicate has the reference and id of the first job.
-type EnqueuedJob struct {
-	Item          int32
-	Reference     string
-	Duplicate     bool
-	TransactionID string
-}
-
 // Like enqueued_job. canceling means that the job is a duplicate of a running one that has been canceled, so its work will not be done.
 type EnqueuedJobV2 struct {
 	Item          int32
@@ -211,23 +192,7 @@ type FeedStepRow struct {
 	Warnings []string
 }
 
-// A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and id id_base + (offset - segment_base).
-type FetchRow struct {
-	Entry          int32
-	HighWatermark  int64
-	LogStart       int64
-	Error          *string
-	CreatedAt      time.Time
-	IDBase         uuid.UUID
-	SegmentBase    int64
-	FirstOffset    int64
-	Payloads       []string
-	TransactionIds []*string
-	Offsets        []int64
-	Keys           []*string
-}
-
-// A fetch_row with the headers of each message as JSON text.
+// A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and id id_base + (offset - segment_base). Its headers are JSON text.
 type FetchRowV2 struct {
 	Entry          int32
 	HighWatermark  int64
@@ -264,15 +229,7 @@ type FetchRowV3 struct {
 	IsEncrypted   bool
 }
 
-// A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null.
-type FoundPushRow struct {
-	Grp            int32
-	IDBase         uuid.UUID
-	Frames         int32
-	TransactionIds []*string
-}
-
-// A found_push_row with the keys of its messages, unless it has been compacted. If spread is true, the rows of the group are in the order of their partitions rather than that of the items.
+// A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id transaction_ids[k + 1], or its message id if that is null. A compacted segment has no keys. If spread is true, the rows of the group are in the order of their partitions rather than that of the items.
 type FoundPushRowV2 struct {
 	Grp            int32
 	IDBase         uuid.UUID
@@ -620,29 +577,6 @@ type PopFillRow struct {
 	Available      int64
 }
 
-// A slice of one segment. Frame i has the offset first_offset + i, or offsets[i] after compaction, and the id id_base + (offset - segment_base). lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the offsets that retention deleted unread. If the group conflates or the pop asked it to, a first row without payloads reports the setting in effect.
-type PopRow struct {
-	PartitionID        uuid.UUID
-	Partition          string
-	LeaseID            string
-	LeaseExpiresAt     *time.Time
-	DeliveryAttempt    int32
-	CreatedAt          time.Time
-	IDBase             uuid.UUID
-	SegmentBase        int64
-	FirstOffset        int64
-	LastOffset         int64
-	Payloads           []string
-	TransactionIds     []*string
-	Keys               []*string
-	TraceIds           []*string
-	ProducerSubs       []*string
-	Offsets            []int64
-	Conflation         *bool
-	ConflationConflict *bool
-	Skipped            *int64
-}
-
 // A slice_row, with whether the group conflates and whether the pop asked for the opposite. As in an outer join, a pop that delivers nothing returns one row in which the columns of the slice are NULL.
 type PopRowV2 struct {
 	Conflation         bool
@@ -671,21 +605,6 @@ type PopRowV2 struct {
 	DueInSeconds       *float64
 	LastAttemptTo      *int64
 	Journaled          []int64
-}
-
-// One delivered message, for psql and applications.
-type PoppedMessage struct {
-	ID              uuid.UUID
-	TransactionID   string
-	Partition       string
-	PartitionID     uuid.UUID
-	Offset          int64
-	Payload         []byte
-	Key             *string
-	CreatedAt       time.Time
-	LeaseID         string
-	LeaseExpiresAt  *time.Time
-	DeliveryAttempt int32
 }
 
 // One delivered message with its headers, which are null if it has none.
@@ -748,40 +667,6 @@ type PushedMessage struct {
 	TransactionID string
 	Offset        *int64
 	Partition     string
-}
-
-// A queue and its counts. messages and total both count retained messages. pending includes messages being processed. retained_bytes is the stored size of the payloads.
-type QueenQueueStatsRow struct {
-	ID            uuid.UUID
-	Name          string
-	Namespace     string
-	Task          string
-	CreatedAt     time.Time
-	Partitions    int64
-	RetainedBytes int64
-	Segments      int64
-	Messages      int64
-	Total         int64
-	Pending       int64
-	Processing    int64
-}
-
-// The retention rules of a queue, evaluated at the time in column at; null disables a rule. Messages are deleted if older than age_before, if consumed and older than completed_before, if older than evict_before regardless of any hold, or if over max_bytes or max_messages. Deduplication entries older than hashes_before are deleted. Groups in idle_groups with no activity since idle_before do not delay deletion. hold_before is the limit that a sink puts on the first two cutoffs, and hold its source: empty, pointer or cap.
-type QueenRetentionCutoffRow struct {
-	TenantID        uuid.UUID
-	QueueID         uuid.UUID
-	Queue           string
-	AgeBefore       *time.Time
-	CompletedBefore *time.Time
-	EvictBefore     *time.Time
-	HashesBefore    time.Time
-	MaxBytes        *int64
-	MaxMessages     *int64
-	IdleBefore      *time.Time
-	IdleGroups      []string
-	HoldBefore      *time.Time
-	Hold            string
-	At              time.Time
 }
 
 // The most recent minute of metrics for a queue, and its age. lag_ms is the total age at delivery of lag_count messages. A queue name used by two tenants has two rows.
@@ -880,7 +765,7 @@ type RetainedBytesRow struct {
 	Series        int64
 }
 
-// A partition that is due for retention: in phase 1 by age or size, in phase 2 for its deduplication index, and in phase 3 by maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. Alternatively pass the row's rules to log_retention_step_v1, or before to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1. All cutoffs are relative to the time in column at.
+// A partition that is due for retention: in phase 1 by age or size, in phase 2 for its deduplication index, and in phase 3 by maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. All cutoffs are relative to the time in column at.
 type RetentionDueRow struct {
 	Phase           int32
 	QueueID         uuid.UUID
@@ -920,17 +805,6 @@ type RetentionStatusRow struct {
 	LastDeletedAt              *time.Time
 	QueueID                    uuid.UUID
 	Approximate                bool
-}
-
-// The result of a retention step: the segments, messages (frames), uncompressed bytes and unread messages removed from the log; the rows hidden by earlier steps and now deleted (reclaimed); the new log start, or null if the partition no longer exists; and whether no work remains.
-type RetentionStepRow struct {
-	Segments  int32
-	Frames    int64
-	Bytes     int64
-	Unread    int64
-	Reclaimed int32
-	LogStart  *int64
-	Done      bool
 }
 
 // The number of schedules in each state, and how long the most overdue active one has been waiting.
@@ -974,22 +848,7 @@ type SinkLossRow struct {
 	LastAt      time.Time
 }
 
-// A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction). A row with null payloads ends a full page: continue from its partition and base_offset.
-type SinkSegmentRow struct {
-	Partition      string
-	BaseOffset     int64
-	CreatedAt      time.Time
-	IDBase         uuid.UUID
-	Payloads       []string
-	TransactionIds []*string
-	Keys           []*string
-	TraceIds       []*string
-	ProducerSubs   []*string
-	Offsets        []int64
-	MessageIds     []uuid.UUID
-}
-
-// A sink_segment_row with the headers of each message as JSON text.
+// A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction), and its headers are JSON text. A row with null payloads ends a full page: continue from its partition and base_offset.
 type SinkSegmentRowV2 struct {
 	Partition      string
 	BaseOffset     int64
@@ -1243,21 +1102,6 @@ type TransactionResultRow struct {
 	TransactionID       *string
 	DeliverAt           *time.Time
 	KvResults           json.RawMessage
-	ReferencedPartition *string
-}
-
-// The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.
-type TransactionRow struct {
-	Kind                string
-	Item                int32
-	Success             bool
-	MessageID           *uuid.UUID
-	Duplicate           bool
-	PartitionID         *uuid.UUID
-	Offset              *int64
-	LeaseReleased       bool
-	Dlq                 bool
-	Noop                bool
 	ReferencedPartition *string
 }
 

@@ -146,183 +146,6 @@ func (q *Queries) Pending(ctx context.Context, arg PendingParams) ([]int32, erro
 	return items, nil
 }
 
-const pop = `-- name: Pop :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_consumer_group => $3::text,
-    p_batch => $4::integer,
-    p_max_partitions => nullif($5::integer, -1),
-    p_lease_seconds => $6::integer,
-    p_auto_ack => $7::boolean,
-    p_subscription_mode => $8::text,
-    p_subscription_from => $9::text,
-    p_tenant_id => $10::uuid,
-    p_conflation => $11::boolean,
-    p_waited_ms => $12::integer,
-    p_hold => $13::boolean,
-    p_apart => $14::boolean)
-`
-
-type PopParams struct {
-	Queue            string
-	Partition        *string
-	ConsumerGroup    *string
-	Batch            int32
-	MaxPartitions    int32
-	LeaseSeconds     *int32
-	AutoAck          bool
-	SubscriptionMode *string
-	SubscriptionFrom *string
-	TenantID         uuid.UUID
-	Conflation       bool
-	WaitedMs         *int32
-	Hold             bool
-	Apart            bool
-}
-
-// Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
-func (q *Queries) Pop(ctx context.Context, arg PopParams) ([]PopRow, error) {
-	rows, err := q.db.Query(ctx, pop,
-		arg.Queue,
-		arg.Partition,
-		arg.ConsumerGroup,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseSeconds,
-		arg.AutoAck,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
-		arg.TenantID,
-		arg.Conflation,
-		arg.WaitedMs,
-		arg.Hold,
-		arg.Apart,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PopRow
-	for rows.Next() {
-		var i PopRow
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const popDiscovery = `-- name: PopDiscovery :many
-SELECT partition_id, partition, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, conflation, conflation_conflict, skipped FROM queen.log_pop_discovery_v1(
-    p_namespace => $1::text,
-    p_task => $2::text,
-    p_consumer_group => $3::text,
-    p_batch => $4::integer,
-    p_max_partitions => nullif($5::integer, -1),
-    p_lease_seconds => $6::integer,
-    p_auto_ack => $7::boolean,
-    p_subscription_mode => $8::text,
-    p_subscription_from => $9::text,
-    p_tenant_id => $10::uuid,
-    p_conflation => $11::boolean,
-    p_waited_ms => $12::integer)
-`
-
-type PopDiscoveryParams struct {
-	Namespace        string
-	Task             string
-	ConsumerGroup    *string
-	Batch            int32
-	MaxPartitions    int32
-	LeaseSeconds     *int32
-	AutoAck          bool
-	SubscriptionMode *string
-	SubscriptionFrom *string
-	TenantID         uuid.UUID
-	Conflation       bool
-	WaitedMs         *int32
-}
-
-// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
-// default.
-func (q *Queries) PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error) {
-	rows, err := q.db.Query(ctx, popDiscovery,
-		arg.Namespace,
-		arg.Task,
-		arg.ConsumerGroup,
-		arg.Batch,
-		arg.MaxPartitions,
-		arg.LeaseSeconds,
-		arg.AutoAck,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
-		arg.TenantID,
-		arg.Conflation,
-		arg.WaitedMs,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PopRow
-	for rows.Next() {
-		var i PopRow
-		if err := rows.Scan(
-			&i.PartitionID,
-			&i.Partition,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-			&i.CreatedAt,
-			&i.IDBase,
-			&i.SegmentBase,
-			&i.FirstOffset,
-			&i.LastOffset,
-			&i.Payloads,
-			&i.TransactionIds,
-			&i.Keys,
-			&i.TraceIds,
-			&i.ProducerSubs,
-			&i.Offsets,
-			&i.Conflation,
-			&i.ConflationConflict,
-			&i.Skipped,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
 SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to, journaled FROM queen.log_pop_discovery_v2(
     p_namespace => $1::text,
@@ -356,7 +179,7 @@ type PopDiscoveryV2Params struct {
 	Worker           *string
 }
 
-// PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
+// PopDiscoveryV2 is PopV2 for all queues with the given labels.
 func (q *Queries) PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error) {
 	rows, err := q.db.Query(ctx, popDiscoveryV2,
 		arg.Namespace,
@@ -449,78 +272,6 @@ func (q *Queries) PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, e
 	return i, err
 }
 
-const popMessages = `-- name: PopMessages :many
-SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt FROM queen.pop_v1(
-    p_queue => $1::text,
-    p_batch => $2::integer,
-    p_group => $3::text,
-    p_partition => $4::text,
-    p_lease_seconds => $5::integer,
-    p_auto_ack => $6::boolean,
-    p_max_partitions => $7::integer,
-    p_subscription_mode => $8::text,
-    p_subscription_from => $9::text,
-    p_waited_ms => $10::integer
-)
-`
-
-type PopMessagesParams struct {
-	Queue            string
-	Batch            int32
-	ConsumerGroup    *string
-	Partition        *string
-	LeaseSeconds     *int32
-	AutoAck          bool
-	MaxPartitions    int32
-	SubscriptionMode string
-	SubscriptionFrom *string
-	WaitedMs         *int32
-}
-
-// PopMessages pops messages and returns one row for each.
-func (q *Queries) PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error) {
-	rows, err := q.db.Query(ctx, popMessages,
-		arg.Queue,
-		arg.Batch,
-		arg.ConsumerGroup,
-		arg.Partition,
-		arg.LeaseSeconds,
-		arg.AutoAck,
-		arg.MaxPartitions,
-		arg.SubscriptionMode,
-		arg.SubscriptionFrom,
-		arg.WaitedMs,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PoppedMessage
-	for rows.Next() {
-		var i PoppedMessage
-		if err := rows.Scan(
-			&i.ID,
-			&i.TransactionID,
-			&i.Partition,
-			&i.PartitionID,
-			&i.Offset,
-			&i.Payload,
-			&i.Key,
-			&i.CreatedAt,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const popMessagesV2 = `-- name: PopMessagesV2 :many
 SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt, headers FROM queen.pop_v2(
     p_queue => $1::text,
@@ -549,7 +300,7 @@ type PopMessagesV2Params struct {
 	WaitedMs         *int32
 }
 
-// PopMessagesV2 is PopMessages with the headers of each message.
+// PopMessagesV2 pops messages and returns one row for each.
 func (q *Queries) PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error) {
 	rows, err := q.db.Query(ctx, popMessagesV2,
 		arg.Queue,
@@ -627,7 +378,8 @@ type PopV2Params struct {
 	Worker           *string
 }
 
-// PopV2 is Pop with the headers of each message. It returns at least one row.
+// PopV2 leases the next messages of a queue for a group. It returns at least one row. MaxPartitions -1 selects the
+// default.
 func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error) {
 	rows, err := q.db.Query(ctx, popV2,
 		arg.Queue,
@@ -689,63 +441,6 @@ func (q *Queries) PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error
 	return items, nil
 }
 
-const readPartition = `-- name: ReadPartition :many
-SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt FROM queen.read_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_from_offset => $3::bigint,
-    p_max_rows => $4::integer,
-    p_since => $5::timestamptz
-)
-`
-
-type ReadPartitionParams struct {
-	Queue      string
-	Partition  string
-	FromOffset *int64
-	MaxRows    int32
-	Since      *time.Time
-}
-
-// ReadPartition reads messages from a partition without consuming them.
-func (q *Queries) ReadPartition(ctx context.Context, arg ReadPartitionParams) ([]PoppedMessage, error) {
-	rows, err := q.db.Query(ctx, readPartition,
-		arg.Queue,
-		arg.Partition,
-		arg.FromOffset,
-		arg.MaxRows,
-		arg.Since,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PoppedMessage
-	for rows.Next() {
-		var i PoppedMessage
-		if err := rows.Scan(
-			&i.ID,
-			&i.TransactionID,
-			&i.Partition,
-			&i.PartitionID,
-			&i.Offset,
-			&i.Payload,
-			&i.Key,
-			&i.CreatedAt,
-			&i.LeaseID,
-			&i.LeaseExpiresAt,
-			&i.DeliveryAttempt,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const readPartitionV2 = `-- name: ReadPartitionV2 :many
 SELECT id, transaction_id, partition, partition_id, "offset", payload, key, created_at, lease_id, lease_expires_at, delivery_attempt, headers FROM queen.read_v2(
     p_queue => $1::text,
@@ -764,7 +459,7 @@ type ReadPartitionV2Params struct {
 	Since      *time.Time
 }
 
-// ReadPartitionV2 is ReadPartition with the headers of each message.
+// ReadPartitionV2 reads messages from a partition without consuming them.
 func (q *Queries) ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error) {
 	rows, err := q.db.Query(ctx, readPartitionV2,
 		arg.Queue,

@@ -8,7 +8,6 @@ package db
 import (
 	"context"
 	"encoding/json"
-	"time"
 
 	"github.com/google/uuid"
 )
@@ -50,55 +49,6 @@ func (q *Queries) CountPushed(ctx context.Context, arg CountPushedParams) (int64
 	var count int64
 	err := row.Scan(&count)
 	return count, err
-}
-
-const findPush = `-- name: FindPush :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error, referenced_partition FROM queen.log_find_push_v1(
-    p_partition_id => $1::uuid,
-    p_nonce => $2::bigint,
-    p_started_at => $3::timestamptz)
-`
-
-type FindPushParams struct {
-	PartitionID uuid.UUID
-	Nonce       int64
-	StartedAt   time.Time
-}
-
-// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
-func (q *Queries) FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error) {
-	rows, err := q.db.Query(ctx, findPush, arg.PartitionID, arg.Nonce, arg.StartedAt)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []PushRow
-	for rows.Next() {
-		var i PushRow
-		if err := rows.Scan(
-			&i.Grp,
-			&i.Status,
-			&i.PartitionID,
-			&i.BaseOffset,
-			&i.IDBase,
-			&i.CreatedAt,
-			&i.Frames,
-			&i.FirstItem,
-			&i.Items,
-			&i.ItemIds,
-			&i.ItemOffsets,
-			&i.Code,
-			&i.Error,
-			&i.ReferencedPartition,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
 }
 
 const push = `-- name: Push :many

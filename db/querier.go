@@ -40,9 +40,6 @@ type Querier interface {
 	CancelJobsStep(ctx context.Context, arg CancelJobsStepParams) ([]byte, error)
 	// CancelTimer deletes a timer of the session's tenant.
 	CancelTimer(ctx context.Context, queue string, timerKey string) (TimerResultRow, error)
-	// CheckControls returns the seconds until the controls of a group allow a delivery: 0 if they do now, infinity while it
-	// is paused, and -1 if it must wait for other consumers.
-	CheckControls(ctx context.Context, arg CheckControlsParams) (float64, error)
 	// CheckControlsV2 returns how long the controls of a group refuse its pops.
 	CheckControlsV2(ctx context.Context, arg CheckControlsV2Params) (RefusalRow, error)
 	// CheckJobsStep wakes the jobs whose waits are over, and copies the results of children.
@@ -53,8 +50,6 @@ type Querier interface {
 	Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)
-	// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
-	CleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
 	// ClusterMetrics returns the lifetime push, pop and ack totals of all servers, with the dead letter count and
 	// retained bytes.
 	ClusterMetrics(ctx context.Context) (ClusterMetricsRow, error)
@@ -98,15 +93,14 @@ type Querier interface {
 	DeadLetterStacks(ctx context.Context, tenantID uuid.UUID, ids []uuid.UUID) ([]string, error)
 	// DefineJobQueue works like EnsureJobQueue, and applies to an existing queue what differs from its previous definition.
 	DefineJobQueue(ctx context.Context, arg DefineJobQueueParams) ([]byte, error)
-	// DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
-	DeleteConsumerGroup(ctx context.Context, arg DeleteConsumerGroupParams) ([]byte, error)
 	// DeleteDeadLetter deletes one dead letter and reports whether it existed.
 	DeleteDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) (bool, error)
 	// DeleteDeadLetters deletes up to MaxRows dead letters of a queue. Repeat until it returns fewer.
 	DeleteDeadLetters(ctx context.Context, arg DeleteDeadLettersParams) (int32, error)
 	// DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.
 	DeleteDeadLettersStep(ctx context.Context, arg DeleteDeadLettersStepParams) (PurgeRow, error)
-	// DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+	// DeleteGroupInSteps deletes a consumer group from one queue or from all. It leaves the cursors in a large queue to
+	// ContinueGroupReset.
 	DeleteGroupInSteps(ctx context.Context, arg DeleteGroupInStepsParams) ([]byte, error)
 	// DeleteMessage deletes a message's dead letters for all groups and returns the count.
 	DeleteMessage(ctx context.Context, arg DeleteMessageParams) (int32, error)
@@ -127,19 +121,10 @@ type Querier interface {
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)
-	// EnqueueJob pushes or schedules a job, and returns its reference.
-	EnqueueJob(ctx context.Context, arg EnqueueJobParams) (string, error)
-	// EnqueueJobs stores jobs of the session's tenant, and returns a row for each.
-	EnqueueJobs(ctx context.Context, arg EnqueueJobsParams) ([]EnqueuedJob, error)
 	// EnqueueTaskJob stores a job with the rules of its task.
 	EnqueueTaskJob(ctx context.Context, arg EnqueueTaskJobParams) (EnqueuedJobV2, error)
-	// EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
-	EnqueueTaskJobs(ctx context.Context, arg EnqueueTaskJobsParams) ([]EnqueuedJobV2, error)
 	// EnsureJobQueue creates a queue with the defaults for jobs and Definition, a JSON object. It returns false if the queue exists.
 	EnsureJobQueue(ctx context.Context, arg EnsureJobQueueParams) (bool, error)
-	// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
-	// cutoff.
-	EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error)
 	// ExpireKVStep deletes one batch of expired keys.
 	ExpireKVStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ExpireStreamStateStep deletes one batch of idle stream state.
@@ -154,9 +139,8 @@ type Querier interface {
 	ExtendStatementTimeout(ctx context.Context, factor int32) error
 	// FeedStep copies the next messages of a queue to its feedQueue.
 	FeedStep(ctx context.Context, queueID uuid.UUID) (FeedStepRow, error)
-	// Fetch reads messages by offset. The first row of each entry has the bounds of its log.
-	Fetch(ctx context.Context, arg FetchParams) ([]FetchRow, error)
-	// FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
+	// FetchV2 reads messages by offset. The first row of each entry has the bounds of its log. A nil partition means
+	// Default, unless the queue is spread.
 	FetchV2(ctx context.Context, arg FetchV2Params) ([]FetchRowV2, error)
 	// FetchV3 reads partitions of topics by offset, up to a number of bytes. Each entry has at least one row.
 	FetchV3(ctx context.Context, arg FetchV3Params) ([]FetchRowV3, error)
@@ -164,12 +148,8 @@ type Querier interface {
 	FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([]EncryptedTargetRow, error)
 	// FindJobs is QueryJobs for the jobs that have an id, or else one of the unique keys.
 	FindJobs(ctx context.Context, arg FindJobsParams) ([]byte, error)
-	// FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
-	FindPush(ctx context.Context, arg FindPushParams) ([]PushRow, error)
-	// FindPushes returns the segments stored by a push with an unknown commit outcome. A group without a row did
-	// not commit.
-	FindPushes(ctx context.Context, arg FindPushesParams) ([]FoundPushRow, error)
-	// FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+	// FindPushesV2 returns the segments stored by a push with an unknown commit outcome. A group without a row did not
+	// commit.
 	FindPushesV2(ctx context.Context, arg FindPushesV2Params) ([]FoundPushRowV2, error)
 	// FireSchedule creates a timer with the message of a schedule, due now.
 	FireSchedule(ctx context.Context, arg FireScheduleParams) (TimerResultRow, error)
@@ -184,11 +164,9 @@ type Querier interface {
 	ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ForgetSpool deletes the replay positions of a spool's files, except the listed ones.
 	ForgetSpool(ctx context.Context, spoolID uuid.UUID, keep []int64) (StepRow, error)
-	// GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
-	// has a cursor.
-	GetConsumerGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) ([]byte, error)
-	// GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
-	// that have more, unless that is 0.
+	// GetConsumerGroupUpTo returns a consumer group's lag, consumed count and lease state for each partition where it has a
+	// cursor. Of a queue with more than max_partitions, unless that is 0, it returns only pending ones, and at most that
+	// many.
 	GetConsumerGroupUpTo(ctx context.Context, arg GetConsumerGroupUpToParams) ([]byte, error)
 	// GetDeadLetter returns one dead letter by id, or no row if the tenant has none with that id.
 	GetDeadLetter(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) ([]DeadLetterRow, error)
@@ -197,9 +175,7 @@ type Querier interface {
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
 	// GetGroupControls returns the pause and the limits of a group on a queue.
 	GetGroupControls(ctx context.Context, arg GetGroupControlsParams) ([]byte, error)
-	// GetJob returns the status of the job with a reference.
-	GetJob(ctx context.Context, arg GetJobParams) (JobRow, error)
-	// GetJobV2 is GetJob with the times of the job, and the message that has replaced it.
+	// GetJobV2 returns the status of the job with a reference.
 	GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, error)
 	// GetJournal returns a page of a job's journal.
 	GetJournal(ctx context.Context, arg GetJournalParams) ([]byte, error)
@@ -231,8 +207,6 @@ type Querier interface {
 	// GetPostgresStats returns PostgreSQL statistics for this database and Regent's tables: cache hits, dead rows,
 	// vacuum, sessions and sizes.
 	GetPostgresStats(ctx context.Context) ([]byte, error)
-	// GetQueue returns a queue's options, totals and partitions as JSON.
-	GetQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
 	// GetQueueLag returns the age of messages at delivery, by queue and time bucket.
 	GetQueueLag(ctx context.Context, arg GetQueueLagParams) ([]byte, error)
 	// GetQueueOps returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket.
@@ -241,12 +215,11 @@ type Querier interface {
 	GetQueueOptions(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
 	// GetQueueParkedReplicas returns the average number of waiting pops by queue, server and time bucket.
 	GetQueueParkedReplicas(ctx context.Context, arg GetQueueParkedReplicasParams) ([]byte, error)
-	// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
-	// partition.
-	GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
-	// GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+	// GetQueueStatusUpTo returns a queue's current counts, with the consumed total and last lease time of each partition.
+	// It leaves out the partitions if there are more than max_partitions, unless that is 0.
 	GetQueueStatusUpTo(ctx context.Context, arg GetQueueStatusUpToParams) ([]byte, error)
-	// GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+	// GetQueueUpTo returns a queue's options, totals and partitions as JSON. It leaves out the partitions if there are more
+	// than max_partitions, unless that is 0.
 	GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error)
 	// GetReplication returns the replication status of the connected server.
 	GetReplication(ctx context.Context) (ReplicationRow, error)
@@ -303,9 +276,8 @@ type Querier interface {
 	// KafkaDescribeConsumers answers ConsumerGroupDescribe for one group. It returns no row instead of one with more than
 	// MaxBytes.
 	KafkaDescribeConsumers(ctx context.Context, arg KafkaDescribeConsumersParams) (KafkaConsumersRow, error)
-	// KafkaDescribeGroup answers DescribeGroups for one group.
-	KafkaDescribeGroup(ctx context.Context, consumerGroup string, tenantID uuid.UUID) (KafkaDescriptionRow, error)
-	// KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+	// KafkaDescribeGroupUpTo answers DescribeGroups for one group. It returns no row instead of one with more than
+	// MaxBytes.
 	KafkaDescribeGroupUpTo(ctx context.Context, arg KafkaDescribeGroupUpToParams) (KafkaDescriptionRow, error)
 	// KafkaDescribeProducers returns a row for each producer of each partition, or one with the partition's error.
 	KafkaDescribeProducers(ctx context.Context, arg KafkaDescribeProducersParams) ([]KafkaProducerStateRow, error)
@@ -342,18 +314,15 @@ type Querier interface {
 	ListAPIKeys(ctx context.Context, tenantID *uuid.UUID) ([]APIKeyRow, error)
 	// ListCanceled returns the canceled messages in ranges of offsets.
 	ListCanceled(ctx context.Context, arg ListCanceledParams) ([]CanceledMessageRow, error)
-	// ListChanges returns the segments and queue changes that were committed since the position of an earlier call.
-	ListChanges(ctx context.Context, arg ListChangesParams) (ChangesRow, error)
 	// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
 	ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error)
 	// ListChildren returns a page of the children of a spawn.
 	ListChildren(ctx context.Context, arg ListChildrenParams) ([]byte, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 	ListConsumerGroups(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
-	// ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+	// ListDeadLetterPreviews returns dead letters, newest first, optionally for one queue or group. Payloads are cut after
+	// MaxChars characters, unless that is nil.
 	ListDeadLetterPreviews(ctx context.Context, arg ListDeadLetterPreviewsParams) ([]ListDeadLetterPreviewsRow, error)
-	// ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
-	ListDeadLetters(ctx context.Context, arg ListDeadLettersParams) ([]DeadLetterRow, error)
 	// ListDefinitions returns the definitions of a task, newest first.
 	ListDefinitions(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
 	// ListEncryptedQueues returns the encrypted queues of all tenants.
@@ -377,29 +346,23 @@ type Querier interface {
 	// ListLag returns the queues and consumer groups with the most lag at the last statistics refresh, up to the given
 	// number of each.
 	ListLag(ctx context.Context, maxRows int32) ([]LagRow, error)
-	// ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
-	// first.
-	ListLaggingPartitions(ctx context.Context, minLagSeconds int32, tenantID uuid.UUID) ([]byte, error)
-	// ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
-	// max_partitions, unless that is 0, it examines only that many.
+	// ListLaggingPartitionsUpTo returns the partitions where a group lags by at least the given time, longest lag first. An
+	// empty group means any. In a queue with more than max_partitions, unless that is 0, it examines only that many.
 	ListLaggingPartitionsUpTo(ctx context.Context, arg ListLaggingPartitionsUpToParams) ([]byte, error)
 	// ListLimitedPartitions returns a page of the partitions that are at a limit of a group.
 	ListLimitedPartitions(ctx context.Context, arg ListLimitedPartitionsParams) ([]byte, error)
 	// ListMaintenanceStatus returns the last run and next due time of each maintenance task, as in
 	// maintenance_status.
 	ListMaintenanceStatus(ctx context.Context) ([]MaintenanceStatusRow, error)
-	// ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+	// ListMessagePreviews returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+	// Payloads are cut after MaxChars characters, unless that is nil.
 	ListMessagePreviews(ctx context.Context, arg ListMessagePreviewsParams) ([]ListMessagePreviewsRow, error)
-	// ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
-	ListMessages(ctx context.Context, arg ListMessagesParams) ([]MessageRow, error)
 	// ListNamespaces returns each namespace with its queue, partition and message counts.
 	ListNamespaces(ctx context.Context, tenantID uuid.UUID) ([]byte, error)
 	// ListNewestJobs is SearchJobs with the newest jobs first.
 	ListNewestJobs(ctx context.Context, arg ListNewestJobsParams) ([]byte, error)
 	// ListPartitions returns a page of a queue's partitions with the position of one group.
 	ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error)
-	// ListPending returns the partitions in which a group has pending messages.
-	ListPending(ctx context.Context, arg ListPendingParams) ([]PendingPartitionRow, error)
 	// ListPendingV2 returns the partitions in which several groups have pending messages. Item is the index of the group.
 	ListPendingV2(ctx context.Context, arg ListPendingV2Params) ([]PendingPartitionRow, error)
 	// ListQueueMetrics returns the most recent minute of metrics for each recently active queue.
@@ -451,10 +414,9 @@ type Querier interface {
 	ListTopics(ctx context.Context, arg ListTopicsParams) ([]TopicRow, error)
 	// ListTraceNames returns trace names with their trace and message counts, most recently used first.
 	ListTraceNames(ctx context.Context, arg ListTraceNamesParams) ([]byte, error)
-	// ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+	// ListTracePreviews returns the first 1000 traces of a message, oldest first. A preview replaces data of more than
+	// MaxBytes, unless that is nil.
 	ListTracePreviews(ctx context.Context, arg ListTracePreviewsParams) ([]byte, error)
-	// ListTraces returns the first 1000 traces of a message, oldest first.
-	ListTraces(ctx context.Context, arg ListTracesParams) ([]byte, error)
 	// ListTracesByName returns the traces recorded under a name, oldest first.
 	ListTracesByName(ctx context.Context, arg ListTracesByNameParams) ([]byte, error)
 	// ListVerifyRanges returns a page of partitions in id order with their offset ranges, for use with
@@ -478,10 +440,11 @@ type Querier interface {
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
 	// NackMessages returns messages of one partition for another attempt after a delay.
 	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
-	// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
-	// previous call examined.
+	// NextCleanupPartitionsStep deletes empty partitions that have been unused for the given number of days. It continues
+	// after the partitions that the previous call examined.
 	NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
-	// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+	// NextRetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues. It
+	// continues the search of the previous call.
 	NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error)
 	// OpenJournal returns the entries that a leased job replays, or only one step.
 	OpenJournal(ctx context.Context, arg OpenJournalParams) ([]byte, error)
@@ -494,25 +457,14 @@ type Querier interface {
 	PauseSchedule(ctx context.Context, arg PauseScheduleParams) (ScheduleRow, error)
 	// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
 	Pending(ctx context.Context, arg PendingParams) ([]int32, error)
-	// PendingDiscovery returns the positions of the (namespace, task, group) entries that may have messages to
-	// deliver.
-	PendingDiscovery(ctx context.Context, arg PendingDiscoveryParams) ([]int32, error)
-	// Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
-	Pop(ctx context.Context, arg PopParams) ([]PopRow, error)
-	// PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
-	// default.
-	PopDiscovery(ctx context.Context, arg PopDiscoveryParams) ([]PopRow, error)
-	// PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
+	// PopDiscoveryV2 is PopV2 for all queues with the given labels.
 	PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error)
 	// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 	PopFill(ctx context.Context, arg PopFillParams) (PopFillRow, error)
-	// PopLanes leases the next messages of the given partitions, with a separate lease for each partition.
-	PopLanes(ctx context.Context, arg PopLanesParams) ([]PopRow, error)
-	// PopMessages pops messages and returns one row for each.
-	PopMessages(ctx context.Context, arg PopMessagesParams) ([]PoppedMessage, error)
-	// PopMessagesV2 is PopMessages with the headers of each message.
+	// PopMessagesV2 pops messages and returns one row for each.
 	PopMessagesV2(ctx context.Context, arg PopMessagesV2Params) ([]PoppedMessageV2, error)
-	// PopV2 is Pop with the headers of each message. It returns at least one row.
+	// PopV2 leases the next messages of a queue for a group. It returns at least one row. MaxPartitions -1 selects the
+	// default.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
 	// ProbeDisk writes a small temporary file, and so fails if the disk of Regent's tables is full.
 	ProbeDisk(ctx context.Context) error
@@ -520,11 +472,6 @@ type Querier interface {
 	Produce(ctx context.Context, arg ProduceParams) ([]ProduceRow, error)
 	// PurgeDeadLettersStep deletes dead letters older than their queue's deadLetterRetentionSeconds.
 	PurgeDeadLettersStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
-	PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams) (RetentionStepRow, error)
-	// PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
-	// numbers. A partition with 0 needs PurgeHashesStep.
-	PurgeManyHashesStep(ctx context.Context, partitionIds []uuid.UUID, before []time.Time) ([]int32, error)
 	// PurgeMetricsStep deletes metrics and retention history older than the given number of days.
 	PurgeMetricsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error)
 	// PurgeTracesStep deletes traces older than the given number of days.
@@ -541,34 +488,25 @@ type Querier interface {
 	QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error)
 	// QueuePartitionsChanged is PartitionsChanged for one queue of the caller's tenant. A row without a name has only the safe time.
 	QueuePartitionsChanged(ctx context.Context, arg QueuePartitionsChangedParams) ([]ChangedPartition, error)
-	// QueueStats returns one row of counts per queue, newest first.
-	QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error)
-	// ReadPartition reads messages from a partition without consuming them.
-	ReadPartition(ctx context.Context, arg ReadPartitionParams) ([]PoppedMessage, error)
-	// ReadPartitionV2 is ReadPartition with the headers of each message.
+	// ReadPartitionV2 reads messages from a partition without consuming them.
 	ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error)
 	// ReclaimStep removes the rows of deleted queues.
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// RecordResult records a step of a leased job in the caller's transaction, and reports whether the job has been canceled.
-	RecordResult(ctx context.Context, arg RecordResultParams) (bool, error)
 	// RecordTrace records a trace event for a message and returns the trace id.
 	RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error)
-	// RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
-	// returns one result for each.
-	RedriveDeadLettersStep(ctx context.Context, arg RedriveDeadLettersStepParams) ([]ReplayRow, error)
 	// RedriveJobsStep redrives the next jobs that match Filter, or only counts them.
 	RedriveJobsStep(ctx context.Context, arg RedriveJobsStepParams) ([]byte, error)
-	// RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+	// RedriveMatchingStep moves a batch of matching dead letters back to their partitions, oldest first, and returns one
+	// result for each.
 	RedriveMatchingStep(ctx context.Context, arg RedriveMatchingStepParams) ([]ReplayRow, error)
-	// RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+	// RefreshChangedRetainedBytes measures and stores the compressed payload size and segment count of the queues that
+	// changed since their last measurement.
 	RefreshChangedRetainedBytes(ctx context.Context) ([]byte, error)
 	// RefreshDueStats recounts the queues that have changed, large ones less often. If another refresh is running, it
 	// reports busy.
 	RefreshDueStats(ctx context.Context) ([]byte, error)
 	// RefreshKVUsageStep measures the tenants whose usage is out of date.
 	RefreshKVUsageStep(ctx context.Context, arg RefreshKVUsageStepParams) (StepRow, error)
-	// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
-	RefreshRetainedBytes(ctx context.Context) ([]byte, error)
 	// RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 	RefreshStats(ctx context.Context, wait bool) ([]byte, error)
 	// RefuseJob records that a worker does not understand a leased job, and returns the milliseconds to postpone it, or 0.
@@ -608,13 +546,6 @@ type Querier interface {
 	RestorePositions(ctx context.Context, arg RestorePositionsParams) ([]int64, error)
 	// ResumeQueue undoes PauseQueue.
 	ResumeQueue(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
-	// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
-	RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error)
-	// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
-	RetentionDue(ctx context.Context, arg RetentionDueParams) ([]RetentionDueRow, error)
-	// RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
-	// disables its rule.
-	RetentionStep(ctx context.Context, arg RetentionStepParams) (RetentionStepRow, error)
 	// RetireDefinition stops using a definition of a task, and returns the same as ListDefinitions.
 	RetireDefinition(ctx context.Context, arg RetireDefinitionParams) ([]byte, error)
 	// RetryJob ends the back-off of a job, and returns its status.
@@ -631,31 +562,23 @@ type Querier interface {
 	Schedule(ctx context.Context, arg ScheduleParams) (TimerResultRow, error)
 	// ScheduleBacklog counts the schedules of all tenants.
 	ScheduleBacklog(ctx context.Context) (ScheduleBacklogRow, error)
-	// SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+	// SearchDeadLetterPreviews returns matching dead letters, newest first. Payloads are cut after MaxChars characters,
+	// unless that is nil.
 	SearchDeadLetterPreviews(ctx context.Context, arg SearchDeadLetterPreviewsParams) ([]SearchDeadLetterPreviewsRow, error)
-	// SearchDeadLetters returns matching dead letters, newest first.
-	SearchDeadLetters(ctx context.Context, arg SearchDeadLettersParams) ([]DeadLetterRow, error)
 	// SearchJobs returns a page of the jobs of all queues that match Filter, a JSON object.
 	SearchJobs(ctx context.Context, arg SearchJobsParams) ([]byte, error)
-	// SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+	// SearchMessagePreviews performs one step of a search through the log. A preview replaces each payload of more than
+	// MaxBytes, unless that is nil.
 	SearchMessagePreviews(ctx context.Context, arg SearchMessagePreviewsParams) ([]byte, error)
-	// SearchMessages performs one step of a search through the log.
-	SearchMessages(ctx context.Context, arg SearchMessagesParams) ([]byte, error)
 	// SecondsUntilReady returns, for each entry in order, the seconds until it may have messages without a further push.
 	SecondsUntilReady(ctx context.Context, arg SecondsUntilReadyParams) ([]float64, error)
 	// SecondsUntilTimer returns the seconds until the first timer or schedule is due, which may be infinite.
 	SecondsUntilTimer(ctx context.Context) (float64, error)
-	// SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
-	// at or after a timestamp.
-	SeekConsumerGroup(ctx context.Context, arg SeekConsumerGroupParams) ([]byte, error)
-	// SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
-	SeekGroup(ctx context.Context, arg SeekGroupParams) ([]byte, error)
-	// SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+	// SeekGroupInSteps moves a consumer group to an offset, to a timestamp, or to the end of a queue or partition. It
+	// leaves a large seek to ContinueGroupReset.
 	SeekGroupInSteps(ctx context.Context, arg SeekGroupInStepsParams) ([]byte, error)
 	// SetGroupControls merges Controls, a JSON object, into those of a group, and returns the result.
 	SetGroupControls(ctx context.Context, arg SetGroupControlsParams) ([]byte, error)
-	// SetJobSchedule is SetSchedule for jobs that are unique or expire, which the functions of release 5 do not know.
-	SetJobSchedule(ctx context.Context, arg SetJobScheduleParams) (ScheduleRow, error)
 	// SetKVSwitches changes the switches for all servers; a null argument leaves its switch unchanged.
 	SetKVSwitches(ctx context.Context, arg SetKVSwitchesParams) (KVSwitchesRow, error)
 	// SetMaintenance pauses or resumes pushes and pops on all servers; a null argument leaves its flag unchanged.
@@ -666,8 +589,6 @@ type Querier interface {
 	SetProgress(ctx context.Context, arg SetProgressParams) error
 	// SetSchedule creates or replaces a schedule of the session's tenant. A nil argument selects the default.
 	SetSchedule(ctx context.Context, arg SetScheduleParams) (ScheduleRow, error)
-	// SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
-	SetTaskSchedule(ctx context.Context, arg SetTaskScheduleParams) (ScheduleRow, error)
 	// SettleHeadsStep copies the head of idle partitions to their partition rows, which saves readers a segment
 	// lookup.
 	SettleHeadsStep(ctx context.Context, maxRows int32, quietSeconds int32) (StepRow, error)
@@ -688,17 +609,14 @@ type Querier interface {
 	// SinkPlanTimeouts prepares the transaction of SinkPlan. The statement may be slow, because it visits every partition
 	// with a backlog, but a frozen client must not keep its locks.
 	SinkPlanTimeouts(ctx context.Context) error
-	// SinkRead returns a page of the segments in a window.
-	SinkRead(ctx context.Context, arg SinkReadParams) ([]SinkSegmentRow, error)
-	// SinkReadV2 is SinkRead with the headers of each message.
+	// SinkReadV2 returns a page of the segments in a window.
 	SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error)
 	// SinkRelease releases a sink's task and records the outcome.
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
 	// SpawnJobs enqueues a chunk of a leased job's children for a server.
 	SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, error)
-	// StoreJobs is EnqueueJobs for a server, which names the tenant and may have encrypted the payloads.
-	StoreJobs(ctx context.Context, arg StoreJobsParams) ([]EnqueuedJob, error)
-	// StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+	// StoreJobsV2 stores jobs for a server, which names the tenant and may have encrypted the payloads. It returns a row
+	// for each.
 	StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error)
 	// StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
 	StoreResult(ctx context.Context, arg StoreResultParams) ([]byte, error)
@@ -723,10 +641,8 @@ type Querier interface {
 	// TouchGroups marks consumer groups as active on queues, selected by name, or by namespace and task if the name
 	// is null.
 	TouchGroups(ctx context.Context, arg TouchGroupsParams) error
-	// Transaction applies pushes and acks atomically, grouped as in Push and Ack. LockTimeoutMs 0 keeps the
-	// session's timeout.
-	Transaction(ctx context.Context, arg TransactionParams) ([]TransactionRow, error)
-	// TransactionV2 is Transaction with the operations of ApplyKVWithLimits and ApplyTimers, which may be nil.
+	// TransactionV2 atomically applies the operations of ApplyKVWithLimits and ApplyTimers, which may be nil, and pushes
+	// and acks, grouped as in Push and Ack. LockTimeoutMs 0 keeps the session's timeout.
 	TransactionV2(ctx context.Context, arg TransactionV2Params) ([]TransactionResultRow, error)
 	// TryCompactStep is CompactStep, but fails instead of waiting for a locked partition.
 	TryCompactStep(ctx context.Context, partitionID uuid.UUID, maxFrames int32) (CompactRow, error)

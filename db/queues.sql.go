@@ -88,18 +88,6 @@ func (q *Queries) FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([
 	return items, nil
 }
 
-const getQueue = `-- name: GetQueue :one
-SELECT queen.get_queue_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
-`
-
-// GetQueue returns a queue's options, totals and partitions as JSON.
-func (q *Queries) GetQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
-	row := q.db.QueryRow(ctx, getQueue, queue, tenantID)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const getQueueOptions = `-- name: GetQueueOptions :one
 SELECT queen.get_queue_options_v1(
     p_queue => $1::text,
@@ -128,7 +116,8 @@ type GetQueueUpToParams struct {
 	MaxPartitions int32
 }
 
-// GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+// GetQueueUpTo returns a queue's options, totals and partitions as JSON. It leaves out the partitions if there are more
+// than max_partitions, unless that is 0.
 func (q *Queries) GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueUpTo, arg.Queue, arg.TenantID, arg.MaxPartitions)
 	var result []byte
@@ -246,42 +235,4 @@ func (q *Queries) QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte,
 	var result []byte
 	err := row.Scan(&result)
 	return result, err
-}
-
-const queueStats = `-- name: QueueStats :many
-SELECT id, name, namespace, task, created_at, partitions, retained_bytes, segments, messages, total, pending, processing FROM queen.log_queue_stats_all_v1(p_tenant_id => $1::uuid)
-`
-
-// QueueStats returns one row of counts per queue, newest first.
-func (q *Queries) QueueStats(ctx context.Context, tenantID uuid.UUID) ([]QueenQueueStatsRow, error) {
-	rows, err := q.db.Query(ctx, queueStats, tenantID)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []QueenQueueStatsRow
-	for rows.Next() {
-		var i QueenQueueStatsRow
-		if err := rows.Scan(
-			&i.ID,
-			&i.Name,
-			&i.Namespace,
-			&i.Task,
-			&i.CreatedAt,
-			&i.Partitions,
-			&i.RetainedBytes,
-			&i.Segments,
-			&i.Messages,
-			&i.Total,
-			&i.Pending,
-			&i.Processing,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
 }

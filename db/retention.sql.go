@@ -12,48 +12,6 @@ import (
 	"github.com/google/uuid"
 )
 
-const cleanupPartitionsStep = `-- name: CleanupPartitionsStep :one
-SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(p_days => $1::integer, p_max_rows => $2::integer)
-`
-
-// CleanupPartitionsStep deletes empty partitions that have been unused for the given number of days.
-func (q *Queries) CleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
-	row := q.db.QueryRow(ctx, cleanupPartitionsStep, days, maxRows)
-	var i StepRow
-	err := row.Scan(&i.Worked, &i.Done)
-	return i, err
-}
-
-const evictMaxWaitStep = `-- name: EvictMaxWaitStep :one
-SELECT segments, frames, bytes, unread, reclaimed, log_start, done FROM queen.log_evict_max_wait_step_v1(
-    p_partition_id => $1::uuid,
-    p_before => $2::timestamptz,
-    p_max_rows => $3::integer)
-`
-
-type EvictMaxWaitStepParams struct {
-	PartitionID uuid.UUID
-	Before      time.Time
-	MaxRows     int32
-}
-
-// EvictMaxWaitStep enforces maxWaitTimeSeconds on one partition by deleting a batch of segments older than the
-// cutoff.
-func (q *Queries) EvictMaxWaitStep(ctx context.Context, arg EvictMaxWaitStepParams) (RetentionStepRow, error) {
-	row := q.db.QueryRow(ctx, evictMaxWaitStep, arg.PartitionID, arg.Before, arg.MaxRows)
-	var i RetentionStepRow
-	err := row.Scan(
-		&i.Segments,
-		&i.Frames,
-		&i.Bytes,
-		&i.Unread,
-		&i.Reclaimed,
-		&i.LogStart,
-		&i.Done,
-	)
-	return i, err
-}
-
 const forgetGroupsStep = `-- name: ForgetGroupsStep :one
 SELECT worked, done FROM queen.log_forget_groups_step_v1(p_max_rows => $1::integer)
 `
@@ -118,8 +76,8 @@ SELECT worked, done FROM queen.log_cleanup_partitions_step_v1(
     p_resume => true)
 `
 
-// NextCleanupPartitionsStep is CleanupPartitionsStep for a periodic caller: it continues after the partitions that the
-// previous call examined.
+// NextCleanupPartitionsStep deletes empty partitions that have been unused for the given number of days. It continues
+// after the partitions that the previous call examined.
 func (q *Queries) NextCleanupPartitionsStep(ctx context.Context, days int32, maxRows int32) (StepRow, error) {
 	row := q.db.QueryRow(ctx, nextCleanupPartitionsStep, days, maxRows)
 	var i StepRow
@@ -131,7 +89,8 @@ const nextRetentionDue = `-- name: NextRetentionDue :many
 SELECT phase, queue_id, queue, partition_id, age_before, completed_before, max_bytes, max_messages, idle_groups, idle_before, before, at FROM queen.log_retention_due_v1(p_max_rows => $1::integer, p_resume => true)
 `
 
-// NextRetentionDue is RetentionDue for a periodic caller: it continues the search of the previous call.
+// NextRetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues. It
+// continues the search of the previous call.
 func (q *Queries) NextRetentionDue(ctx context.Context, maxRows int32) ([]RetentionDueRow, error) {
 	rows, err := q.db.Query(ctx, nextRetentionDue, maxRows)
 	if err != nil {
@@ -163,50 +122,6 @@ func (q *Queries) NextRetentionDue(ctx context.Context, maxRows int32) ([]Retent
 		return nil, err
 	}
 	return items, nil
-}
-
-const purgeHashesStep = `-- name: PurgeHashesStep :one
-SELECT segments, frames, bytes, unread, reclaimed, log_start, done FROM queen.log_purge_hashes_step_v1(
-    p_partition_id => $1::uuid,
-    p_before => $2::timestamptz,
-    p_max_rows => $3::integer)
-`
-
-type PurgeHashesStepParams struct {
-	PartitionID uuid.UUID
-	Before      time.Time
-	MaxRows     int32
-}
-
-// PurgeHashesStep removes a batch of old transaction ids from a partition's deduplication index.
-func (q *Queries) PurgeHashesStep(ctx context.Context, arg PurgeHashesStepParams) (RetentionStepRow, error) {
-	row := q.db.QueryRow(ctx, purgeHashesStep, arg.PartitionID, arg.Before, arg.MaxRows)
-	var i RetentionStepRow
-	err := row.Scan(
-		&i.Segments,
-		&i.Frames,
-		&i.Bytes,
-		&i.Unread,
-		&i.Reclaimed,
-		&i.LogStart,
-		&i.Done,
-	)
-	return i, err
-}
-
-const purgeManyHashesStep = `-- name: PurgeManyHashesStep :one
-SELECT queen.log_purge_many_hashes_step_v1(
-    p_partition_ids => $1::uuid[],
-    p_before => $2::timestamptz[])::integer[] AS purged
-`
-
-// PurgeManyHashesStep removes the expired deduplication rows of each partition that has only a few, and returns their
-// numbers. A partition with 0 needs PurgeHashesStep.
-func (q *Queries) PurgeManyHashesStep(ctx context.Context, partitionIds []uuid.UUID, before []time.Time) ([]int32, error) {
-	row := q.db.QueryRow(ctx, purgeManyHashesStep, partitionIds, before)
-	var purged []int32
-	err := row.Scan(&purged)
-	return purged, err
 }
 
 const purgeMetricsStep = `-- name: PurgeMetricsStep :one
@@ -242,142 +157,6 @@ func (q *Queries) ReclaimStep(ctx context.Context, maxRows int32) (StepRow, erro
 	row := q.db.QueryRow(ctx, reclaimStep, maxRows)
 	var i StepRow
 	err := row.Scan(&i.Worked, &i.Done)
-	return i, err
-}
-
-const retentionCutoffs = `-- name: RetentionCutoffs :many
-SELECT tenant_id, queue_id, queue, age_before, completed_before, evict_before, hashes_before, max_bytes, max_messages, idle_before, idle_groups, hold_before, hold, at FROM queen.log_retention_cutoffs_v1()
-`
-
-// RetentionCutoffs returns the current retention cutoffs, size limits and idle groups of each queue.
-func (q *Queries) RetentionCutoffs(ctx context.Context) ([]QueenRetentionCutoffRow, error) {
-	rows, err := q.db.Query(ctx, retentionCutoffs)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []QueenRetentionCutoffRow
-	for rows.Next() {
-		var i QueenRetentionCutoffRow
-		if err := rows.Scan(
-			&i.TenantID,
-			&i.QueueID,
-			&i.Queue,
-			&i.AgeBefore,
-			&i.CompletedBefore,
-			&i.EvictBefore,
-			&i.HashesBefore,
-			&i.MaxBytes,
-			&i.MaxMessages,
-			&i.IdleBefore,
-			&i.IdleGroups,
-			&i.HoldBefore,
-			&i.Hold,
-			&i.At,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const retentionDue = `-- name: RetentionDue :many
-SELECT phase, queue_id, queue, partition_id, age_before, completed_before, max_bytes, max_messages, idle_groups, idle_before, before, at FROM queen.log_retention_due_v1(
-    p_max_rows => $1::integer,
-    p_skip => $2::uuid[],
-    p_written_since => $3::timestamptz)
-`
-
-type RetentionDueParams struct {
-	MaxRows      int32
-	Skip         []uuid.UUID
-	WrittenSince *time.Time
-}
-
-// RetentionDue returns the partitions that are due for retention, oldest first, with the rules of their queues.
-func (q *Queries) RetentionDue(ctx context.Context, arg RetentionDueParams) ([]RetentionDueRow, error) {
-	rows, err := q.db.Query(ctx, retentionDue, arg.MaxRows, arg.Skip, arg.WrittenSince)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []RetentionDueRow
-	for rows.Next() {
-		var i RetentionDueRow
-		if err := rows.Scan(
-			&i.Phase,
-			&i.QueueID,
-			&i.Queue,
-			&i.PartitionID,
-			&i.AgeBefore,
-			&i.CompletedBefore,
-			&i.MaxBytes,
-			&i.MaxMessages,
-			&i.IdleGroups,
-			&i.IdleBefore,
-			&i.Before,
-			&i.At,
-		); err != nil {
-			return nil, err
-		}
-		items = append(items, i)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
-const retentionStep = `-- name: RetentionStep :one
-SELECT segments, frames, bytes, unread, reclaimed, log_start, done FROM queen.log_retention_step_v1(
-    p_partition_id => $1::uuid,
-    p_age_before => $2::timestamptz,
-    p_completed_before => $3::timestamptz,
-    p_max_bytes => $4::bigint,
-    p_max_messages => $5::bigint,
-    p_idle_groups => $6::text[],
-    p_idle_before => $7::timestamptz,
-    p_max_rows => $8::integer)
-`
-
-type RetentionStepParams struct {
-	PartitionID     uuid.UUID
-	AgeBefore       *time.Time
-	CompletedBefore *time.Time
-	MaxBytes        *int64
-	MaxMessages     *int64
-	IdleGroups      []string
-	IdleBefore      *time.Time
-	MaxRows         int32
-}
-
-// RetentionStep deletes a batch of a partition's oldest segments by age and size; a null cutoff or limit
-// disables its rule.
-func (q *Queries) RetentionStep(ctx context.Context, arg RetentionStepParams) (RetentionStepRow, error) {
-	row := q.db.QueryRow(ctx, retentionStep,
-		arg.PartitionID,
-		arg.AgeBefore,
-		arg.CompletedBefore,
-		arg.MaxBytes,
-		arg.MaxMessages,
-		arg.IdleGroups,
-		arg.IdleBefore,
-		arg.MaxRows,
-	)
-	var i RetentionStepRow
-	err := row.Scan(
-		&i.Segments,
-		&i.Frames,
-		&i.Bytes,
-		&i.Unread,
-		&i.Reclaimed,
-		&i.LogStart,
-		&i.Done,
-	)
 	return i, err
 }
 

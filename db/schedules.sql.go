@@ -257,7 +257,7 @@ func (q *Queries) ScheduleBacklog(ctx context.Context) (ScheduleBacklogRow, erro
 	return i, err
 }
 
-const setJobSchedule = `-- name: SetJobSchedule :one
+const setSchedule = `-- name: SetSchedule :one
 SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_up, paused, next, last_fired_at, last_missed_at, last_error, encrypted, producer_sub, created_at, updated_at, next_page, warnings FROM queen.set_schedule_v1(
     p_queue => $1::text,
     p_name => $2::text,
@@ -270,89 +270,24 @@ SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_u
     p_paused => $9::boolean,
     p_unique => $10::boolean,
     p_unique_key => $11::text,
-    p_expires_ms => $12::bigint)
-`
-
-type SetJobScheduleParams struct {
-	Queue     string
-	Name      string
-	Cron      string
-	Payload   []byte
-	Timezone  *string
-	Partition *string
-	Headers   json.RawMessage
-	CatchUp   *string
-	Paused    *bool
-	IsUnique  bool
-	UniqueKey *string
-	ExpiresMs *int64
-}
-
-// SetJobSchedule is SetSchedule for jobs that are unique or expire, which the functions of release 5 do not know.
-func (q *Queries) SetJobSchedule(ctx context.Context, arg SetJobScheduleParams) (ScheduleRow, error) {
-	row := q.db.QueryRow(ctx, setJobSchedule,
-		arg.Queue,
-		arg.Name,
-		arg.Cron,
-		arg.Payload,
-		arg.Timezone,
-		arg.Partition,
-		arg.Headers,
-		arg.CatchUp,
-		arg.Paused,
-		arg.IsUnique,
-		arg.UniqueKey,
-		arg.ExpiresMs,
-	)
-	var i ScheduleRow
-	err := row.Scan(
-		&i.Status,
-		&i.Queue,
-		&i.Name,
-		&i.Cron,
-		&i.Timezone,
-		&i.Payload,
-		&i.Partition,
-		&i.Headers,
-		&i.CatchUp,
-		&i.Paused,
-		&i.Next,
-		&i.LastFiredAt,
-		&i.LastMissedAt,
-		&i.LastError,
-		&i.Encrypted,
-		&i.ProducerSub,
-		&i.CreatedAt,
-		&i.UpdatedAt,
-		&i.NextPage,
-		&i.Warnings,
-	)
-	return i, err
-}
-
-const setSchedule = `-- name: SetSchedule :one
-SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_up, paused, next, last_fired_at, last_missed_at, last_error, encrypted, producer_sub, created_at, updated_at, next_page, warnings FROM queen.set_schedule_v1(
-    p_queue => $1::text,
-    p_name => $2::text,
-    p_cron => $3::text,
-    p_payload => $4::json,
-    p_timezone => $5::text,
-    p_partition => $6::text,
-    p_headers => $7::jsonb,
-    p_catch_up => $8::text,
-    p_paused => $9::boolean)
+    p_expires_ms => $12::bigint,
+    p_apply_definition => $13::boolean)
 `
 
 type SetScheduleParams struct {
-	Queue     string
-	Name      string
-	Cron      string
-	Payload   []byte
-	Timezone  *string
-	Partition *string
-	Headers   json.RawMessage
-	CatchUp   *string
-	Paused    *bool
+	Queue           string
+	Name            string
+	Cron            string
+	Payload         []byte
+	Timezone        *string
+	Partition       *string
+	Headers         json.RawMessage
+	CatchUp         *string
+	Paused          *bool
+	IsUnique        bool
+	UniqueKey       *string
+	ExpiresMs       *int64
+	ApplyDefinition bool
 }
 
 // SetSchedule creates or replaces a schedule of the session's tenant. A nil argument selects the default.
@@ -367,80 +302,10 @@ func (q *Queries) SetSchedule(ctx context.Context, arg SetScheduleParams) (Sched
 		arg.Headers,
 		arg.CatchUp,
 		arg.Paused,
-	)
-	var i ScheduleRow
-	err := row.Scan(
-		&i.Status,
-		&i.Queue,
-		&i.Name,
-		&i.Cron,
-		&i.Timezone,
-		&i.Payload,
-		&i.Partition,
-		&i.Headers,
-		&i.CatchUp,
-		&i.Paused,
-		&i.Next,
-		&i.LastFiredAt,
-		&i.LastMissedAt,
-		&i.LastError,
-		&i.Encrypted,
-		&i.ProducerSub,
-		&i.CreatedAt,
-		&i.UpdatedAt,
-		&i.NextPage,
-		&i.Warnings,
-	)
-	return i, err
-}
-
-const setTaskSchedule = `-- name: SetTaskSchedule :one
-SELECT status, queue, name, cron, timezone, payload, partition, headers, catch_up, paused, next, last_fired_at, last_missed_at, last_error, encrypted, producer_sub, created_at, updated_at, next_page, warnings FROM queen.set_schedule_v1(
-    p_queue => $1::text,
-    p_name => $2::text,
-    p_cron => $3::text,
-    p_payload => $4::json,
-    p_timezone => $5::text,
-    p_partition => $6::text,
-    p_headers => $7::jsonb,
-    p_catch_up => $8::text,
-    p_paused => $9::boolean,
-    p_unique => $10::boolean,
-    p_unique_key => $11::text,
-    p_expires_ms => $12::bigint,
-    p_apply_definition => true)
-`
-
-type SetTaskScheduleParams struct {
-	Queue     string
-	Name      string
-	Cron      string
-	Payload   []byte
-	Timezone  *string
-	Partition *string
-	Headers   json.RawMessage
-	CatchUp   *string
-	Paused    *bool
-	IsUnique  bool
-	UniqueKey *string
-	ExpiresMs *int64
-}
-
-// SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
-func (q *Queries) SetTaskSchedule(ctx context.Context, arg SetTaskScheduleParams) (ScheduleRow, error) {
-	row := q.db.QueryRow(ctx, setTaskSchedule,
-		arg.Queue,
-		arg.Name,
-		arg.Cron,
-		arg.Payload,
-		arg.Timezone,
-		arg.Partition,
-		arg.Headers,
-		arg.CatchUp,
-		arg.Paused,
 		arg.IsUnique,
 		arg.UniqueKey,
 		arg.ExpiresMs,
+		arg.ApplyDefinition,
 	)
 	var i ScheduleRow
 	err := row.Scan(

@@ -402,7 +402,7 @@ type SinkReadV2Params struct {
 	FromOffset int64
 }
 
-// SinkReadV2 is SinkRead with the headers of each message.
+// SinkReadV2 returns a page of the segments in a window.
 func (q *Queries) SinkReadV2(ctx context.Context, arg SinkReadV2Params) ([]SinkSegmentRowV2, error) {
 	rows, err := q.db.Query(ctx, sinkReadV2,
 		arg.Queue,

@@ -61,19 +61,6 @@ func (q *Queries) GetOverview(ctx context.Context, tenantID uuid.UUID) ([]byte, 
 	return result, err
 }
 
-const getQueueStatus = `-- name: GetQueueStatus :one
-SELECT queen.get_queue_status_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
-`
-
-// GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
-// partition.
-func (q *Queries) GetQueueStatus(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
-	row := q.db.QueryRow(ctx, getQueueStatus, queue, tenantID)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const getQueueStatusUpTo = `-- name: GetQueueStatusUpTo :one
 SELECT queen.get_queue_status_v1(
     p_queue => $1::text,
@@ -88,7 +75,8 @@ type GetQueueStatusUpToParams struct {
 	MaxPartitions int32
 }
 
-// GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+// GetQueueStatusUpTo returns a queue's current counts, with the consumed total and last lease time of each partition.
+// It leaves out the partitions if there are more than max_partitions, unless that is 0.
 func (q *Queries) GetQueueStatusUpTo(ctx context.Context, arg GetQueueStatusUpToParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, getQueueStatusUpTo, arg.Queue, arg.TenantID, arg.MaxPartitions)
 	var result []byte
@@ -328,7 +316,8 @@ const refreshChangedRetainedBytes = `-- name: RefreshChangedRetainedBytes :one
 SELECT queen.log_refresh_retained_bytes_v1(p_changed_only => true)::json AS result
 `
 
-// RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+// RefreshChangedRetainedBytes measures and stores the compressed payload size and segment count of the queues that
+// changed since their last measurement.
 func (q *Queries) RefreshChangedRetainedBytes(ctx context.Context) ([]byte, error) {
 	row := q.db.QueryRow(ctx, refreshChangedRetainedBytes)
 	var result []byte
@@ -344,18 +333,6 @@ SELECT queen.log_refresh_all_stats_v1(p_due_only => true)::json AS result
 // reports busy.
 func (q *Queries) RefreshDueStats(ctx context.Context) ([]byte, error) {
 	row := q.db.QueryRow(ctx, refreshDueStats)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const refreshRetainedBytes = `-- name: RefreshRetainedBytes :one
-SELECT queen.log_refresh_retained_bytes_v1()::json AS result
-`
-
-// RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
-func (q *Queries) RefreshRetainedBytes(ctx context.Context) ([]byte, error) {
-	row := q.db.QueryRow(ctx, refreshRetainedBytes)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

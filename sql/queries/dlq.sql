@@ -1,14 +1,6 @@
--- name: ListDeadLetters :many
--- ListDeadLetters returns dead letters, newest first, optionally for one queue or group.
-SELECT * FROM queen.list_dead_letters_v1(
-    p_queue => sqlc.narg('queue')::text,
-    p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_limit => @max_rows::integer,
-    p_offset => @skip::integer,
-    p_tenant_id => @tenant_id::uuid);
-
 -- name: ListDeadLetterPreviews :many
--- ListDeadLetterPreviews is ListDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+-- ListDeadLetterPreviews returns dead letters, newest first, optionally for one queue or group. Payloads are cut after
+-- MaxChars characters, unless that is nil.
 SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
     coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
     failed_at, message_id, "offset"
@@ -42,23 +34,6 @@ SELECT * FROM queen.replay_dead_letter_v1(
     p_sealed_payload => sqlc.narg('sealed_payload')::text,
     p_only_group => @only_group::boolean);
 
--- name: RedriveDeadLettersStep :many
--- RedriveDeadLettersStep moves a batch of matching dead letters back to their partitions, oldest first, and
--- returns one result for each.
-SELECT * FROM queen.redrive_dead_letters_step_v1(
-    p_queue => sqlc.narg('queue')::text,
-    p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_from => sqlc.narg('since')::timestamptz,
-    p_to => sqlc.narg('until')::timestamptz,
-    p_error => sqlc.narg('error')::text,
-    p_max_rows => @max_rows::integer,
-    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
-    p_after_id => sqlc.narg('after_id')::uuid,
-    p_dry_run => @dry_run::boolean,
-    p_tenant_id => @tenant_id::uuid,
-    p_only_group => @only_group::boolean);
-
 -- name: DeleteMessage :one
 -- DeleteMessage deletes a message's dead letters for all groups and returns the count.
 SELECT queen.delete_message_v1(
@@ -75,24 +50,9 @@ SELECT * FROM queen.retry_message_v1(
     p_tenant_id => @tenant_id::uuid,
     p_only_group => @only_group::boolean);
 
--- name: SearchDeadLetters :many
--- SearchDeadLetters returns matching dead letters, newest first.
-SELECT * FROM queen.search_dead_letters_v1(
-    p_queue => sqlc.narg('queue')::text,
-    p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_transaction_id => sqlc.narg('transaction_id')::text,
-    p_error => sqlc.narg('error')::text,
-    p_signature => sqlc.narg('signature')::text,
-    p_from => sqlc.narg('since')::timestamptz,
-    p_to => sqlc.narg('until')::timestamptz,
-    p_max_rows => @max_rows::integer,
-    p_after_failed_at => sqlc.narg('after_failed_at')::timestamptz,
-    p_after_id => sqlc.narg('after_id')::uuid,
-    p_tenant_id => @tenant_id::uuid);
-
 -- name: SearchDeadLetterPreviews :many
--- SearchDeadLetterPreviews is SearchDeadLetters with payloads that are cut after MaxChars characters, unless that is nil.
+-- SearchDeadLetterPreviews returns matching dead letters, newest first. Payloads are cut after MaxChars characters,
+-- unless that is nil.
 SELECT id, transaction_id, partition_id, queue, partition, consumer_group, error, retry_count,
     coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
     failed_at, message_id, "offset"
@@ -124,7 +84,8 @@ SELECT queen.summarize_dead_letters_v1(
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
 -- name: RedriveMatchingStep :many
--- RedriveMatchingStep is RedriveDeadLettersStep with the filters of SearchDeadLetters.
+-- RedriveMatchingStep moves a batch of matching dead letters back to their partitions, oldest first, and returns one
+-- result for each.
 SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_queue => sqlc.narg('queue')::text,
     p_consumer_group => sqlc.narg('consumer_group')::text,

@@ -1,14 +1,6 @@
--- name: Fetch :many
--- Fetch reads messages by offset. The first row of each entry has the bounds of its log.
-SELECT * FROM queen.log_fetch_v1(
-    p_queues => @queues::text[],
-    p_partitions => @partitions::text[],
-    p_offsets => @offsets::bigint[],
-    p_max_bytes => @max_bytes::integer[],
-    p_tenant_id => @tenant_id::uuid);
-
 -- name: FetchV2 :many
--- FetchV2 is Fetch with the headers of each message. A nil partition means Default, unless the queue is spread.
+-- FetchV2 reads messages by offset. The first row of each entry has the bounds of its log. A nil partition means
+-- Default, unless the queue is spread.
 SELECT * FROM queen.log_fetch_v2(
     p_queues => @queues::text[],
     p_partitions => (@partitions::varchar[])::text[],

@@ -2,17 +2,9 @@
 -- ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
 SELECT queen.list_consumer_groups_v1(p_tenant_id => @tenant_id::uuid)::json AS result;
 
--- name: ListLaggingPartitions :one
--- ListLaggingPartitions returns the partitions where a group lags by at least the given time, longest lag
--- first.
-SELECT queen.list_lagging_partitions_v1(
-    p_min_lag_seconds => @min_lag_seconds::integer,
-    p_tenant_id => @tenant_id::uuid
-)::json AS result;
-
 -- name: ListLaggingPartitionsUpTo :one
--- ListLaggingPartitionsUpTo is ListLaggingPartitions for one group, unless that is empty. In a queue with more than
--- max_partitions, unless that is 0, it examines only that many.
+-- ListLaggingPartitionsUpTo returns the partitions where a group lags by at least the given time, longest lag first. An
+-- empty group means any. In a queue with more than max_partitions, unless that is 0, it examines only that many.
 SELECT queen.list_lagging_partitions_v1(
     p_min_lag_seconds => @min_lag_seconds::integer,
     p_tenant_id => @tenant_id::uuid,
@@ -20,14 +12,10 @@ SELECT queen.list_lagging_partitions_v1(
     p_max_partitions => nullif(@max_partitions::integer, 0)
 )::json AS result;
 
--- name: GetConsumerGroup :one
--- GetConsumerGroup returns a consumer group's lag, consumed count and lease state for each partition where it
--- has a cursor.
-SELECT queen.get_consumer_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid)::json AS result;
-
 -- name: GetConsumerGroupUpTo :one
--- GetConsumerGroupUpTo is GetConsumerGroup with only pending partitions, and at most max_partitions, of the queues
--- that have more, unless that is 0.
+-- GetConsumerGroupUpTo returns a consumer group's lag, consumed count and lease state for each partition where it has a
+-- cursor. Of a queue with more than max_partitions, unless that is 0, it returns only pending ones, and at most that
+-- many.
 SELECT queen.get_consumer_group_v1(
     p_group => @consumer_group::text,
     p_tenant_id => @tenant_id::uuid,
@@ -42,42 +30,9 @@ SELECT queen.update_subscription_v1(
     p_tenant_id => @tenant_id::uuid
 )::json AS result;
 
--- name: SeekConsumerGroup :one
--- SeekConsumerGroup moves a consumer group to the end of a queue or partition, or to the first message stored
--- at or after a timestamp.
-SELECT queen.seek_consumer_group_v1(
-    p_queue => @queue::text,
-    p_group => @consumer_group::text,
-    p_to_end => @to_end::boolean,
-    p_timestamp => sqlc.narg('since')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_tenant_id => @tenant_id::uuid
-)::json AS result;
-
--- name: DeleteConsumerGroup :one
--- DeleteConsumerGroup deletes a consumer group from one queue or from all queues.
-SELECT queen.delete_consumer_group_v1(
-    p_group => @consumer_group::text,
-    p_queue => sqlc.narg('queue')::text,
-    p_delete_metadata => @delete_metadata::boolean,
-    p_tenant_id => @tenant_id::uuid
-)::json AS result;
-
--- name: SeekGroup :one
--- SeekGroup is SeekConsumerGroup with a target offset, an expected offset and a dry run.
-SELECT queen.seek_consumer_group_v1(
-    p_queue => @queue::text,
-    p_group => @consumer_group::text,
-    p_to_end => @to_end::boolean,
-    p_timestamp => sqlc.narg('since')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_offset => sqlc.narg('at_offset')::bigint,
-    p_expected_offset => sqlc.narg('expected_offset')::bigint,
-    p_dry_run => @dry_run::boolean,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
-
 -- name: SeekGroupInSteps :one
--- SeekGroupInSteps is SeekGroup, but leaves a large seek to ContinueGroupReset.
+-- SeekGroupInSteps moves a consumer group to an offset, to a timestamp, or to the end of a queue or partition. It
+-- leaves a large seek to ContinueGroupReset.
 SELECT queen.seek_consumer_group_v1(
     p_queue => @queue::text,
     p_group => @consumer_group::text,
@@ -91,7 +46,8 @@ SELECT queen.seek_consumer_group_v1(
     p_in_steps => true)::json AS result;
 
 -- name: DeleteGroupInSteps :one
--- DeleteGroupInSteps is DeleteConsumerGroup, but leaves the cursors in a large queue to ContinueGroupReset.
+-- DeleteGroupInSteps deletes a consumer group from one queue or from all. It leaves the cursors in a large queue to
+-- ContinueGroupReset.
 SELECT queen.delete_consumer_group_v1(
     p_group => @consumer_group::text,
     p_queue => sqlc.narg('queue')::text,

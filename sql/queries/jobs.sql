@@ -1,12 +1,5 @@
--- name: GetJob :one
--- GetJob returns the status of the job with a reference.
-SELECT * FROM queen.get_job_v1(
-    p_reference => @reference::text,
-    p_group => sqlc.narg('consumer_group')::text,
-    p_tenant_id => sqlc.narg('tenant_id')::uuid);
-
 -- name: GetJobV2 :one
--- GetJobV2 is GetJob with the times of the job, and the message that has replaced it.
+-- GetJobV2 returns the status of the job with a reference.
 SELECT * FROM queen.get_job_v2(
     p_reference => @reference::text,
     p_group => sqlc.narg('consumer_group')::text,
@@ -77,17 +70,6 @@ SELECT * FROM queen.log_list_canceled_v1(
     p_last_offsets => @last_offsets::bigint[],
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
--- name: EnqueueJob :one
--- EnqueueJob pushes or schedules a job, and returns its reference.
-SELECT queen.enqueue_v1(
-    p_queue => @queue::text,
-    p_payload => @payload::json,
-    p_partition => coalesce(sqlc.narg('partition')::text, 'Default'),
-    p_transaction_id => sqlc.narg('transaction_id')::text,
-    p_headers => sqlc.narg('headers')::jsonb,
-    p_priority => sqlc.narg('priority')::text,
-    p_deliver_at => sqlc.narg('deliver_at')::timestamptz)::text AS reference;
-
 -- name: JobReference :one
 -- JobReference returns the reference of a pushed or scheduled message.
 SELECT queen.reference_v1(
@@ -138,27 +120,17 @@ SELECT queen.set_progress_v1(
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
--- name: EnqueueJobs :many
--- EnqueueJobs stores jobs of the session's tenant, and returns a row for each.
-SELECT * FROM queen.enqueue_many_v1(
-    p_queue => @queue::text,
-    p_payloads => @payloads::json[],
-    p_options => sqlc.narg('options')::jsonb);
-
 -- name: EnqueueTaskJob :one
 -- EnqueueTaskJob stores a job with the rules of its task.
 SELECT * FROM queen.enqueue_v2(p_queue => @queue::text, p_payload => @payload::json, p_options => sqlc.narg('options')::jsonb);
-
--- name: EnqueueTaskJobs :many
--- EnqueueTaskJobs stores jobs with the rules of their task, and returns a row for each.
-SELECT * FROM queen.enqueue_many_v2(p_queue => @queue::text, p_payloads => @payloads::json[], p_options => sqlc.narg('options')::jsonb);
 
 -- name: ListJobRules :many
 -- ListJobRules returns the rules that one task or all have for their jobs.
 SELECT * FROM queen.log_list_job_rules_v1(p_tenant_id => @tenant_id::uuid, p_queue => sqlc.narg('queue')::text);
 
 -- name: StoreJobsV2 :many
--- StoreJobsV2 is EnqueueTaskJobs for a server, which names the tenant and may have encrypted the payloads.
+-- StoreJobsV2 stores jobs for a server, which names the tenant and may have encrypted the payloads. It returns a row
+-- for each.
 SELECT * FROM queen.log_enqueue_v2(
     p_queue => @queue::text,
     p_payloads => @payloads::text[],
@@ -178,7 +150,8 @@ SELECT queen.log_get_key_hashing_v1(p_queue => @queue::text, p_keys => @keys::te
 SELECT queen.log_add_key_secret_v1(p_envelope => @envelope::text, p_known => @known::integer, p_tenant_id => @tenant_id::uuid);
 
 -- name: FindPushesV2 :many
--- FindPushesV2 is FindPushes with what identifies the messages of a spread push.
+-- FindPushesV2 returns the segments stored by a push with an unknown commit outcome. A group without a row did not
+-- commit.
 SELECT * FROM queen.log_find_pushes_v2(
     p_queues => @queues::text[],
     p_partitions => @partitions::text[],

@@ -1,13 +1,3 @@
--- name: RecordResult :one
--- RecordResult records a step of a leased job in the caller's transaction, and reports whether the job has been canceled.
-SELECT queen.record_result_v1(
-    p_partition_id => @partition_id::uuid,
-    p_offset => @message_offset::bigint,
-    p_lease_id => @lease_id::text,
-    p_name => @name::text,
-    p_value => @value::json,
-    p_group => sqlc.narg('consumer_group')::text);
-
 -- name: SignalJob :one
 -- SignalJob sends a signal to a job, and reports whether it is a duplicate.
 SELECT queen.signal_job_v1(

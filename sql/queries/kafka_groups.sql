@@ -118,12 +118,9 @@ SELECT * FROM queen.log_kafka_delete_offsets_v1(
     p_partitions => @partitions::integer[],
     p_tenant_id => @tenant_id::uuid);
 
--- name: KafkaDescribeGroup :one
--- KafkaDescribeGroup answers DescribeGroups for one group.
-SELECT * FROM queen.log_kafka_describe_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid);
-
 -- name: KafkaDescribeGroupUpTo :one
--- KafkaDescribeGroupUpTo is KafkaDescribeGroup, but returns no row instead of one with more than MaxBytes.
+-- KafkaDescribeGroupUpTo answers DescribeGroups for one group. It returns no row instead of one with more than
+-- MaxBytes.
 SELECT * FROM queen.log_kafka_describe_group_v1(p_group => @consumer_group::text, p_tenant_id => @tenant_id::uuid) d
 WHERE pg_column_size(d) <= @max_bytes::integer;
 

@@ -1,22 +1,6 @@
--- name: SearchMessages :one
--- SearchMessages performs one step of a search through the log.
-SELECT queen.search_messages_v1(
-    p_queue => sqlc.narg('queue')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_transaction_id => sqlc.narg('transaction_id')::text,
-    p_key => sqlc.narg('key')::text,
-    p_text => sqlc.narg('text')::text,
-    p_from => sqlc.narg('since')::timestamptz,
-    p_to => sqlc.narg('until')::timestamptz,
-    p_offset => sqlc.narg('at_offset')::bigint,
-    p_order => @sort::text,
-    p_limit => @max_rows::integer,
-    p_after => sqlc.narg('after')::text,
-    p_tenant_id => @tenant_id::uuid,
-    p_match => sqlc.narg('match')::json)::json AS result;
-
 -- name: SearchMessagePreviews :one
--- SearchMessagePreviews is SearchMessages with a preview in place of each payload of more than MaxBytes, unless that is nil.
+-- SearchMessagePreviews performs one step of a search through the log. A preview replaces each payload of more than
+-- MaxBytes, unless that is nil.
 SELECT queen.log_search_messages_v1(
     p_queue => sqlc.narg('queue')::text,
     p_partition => sqlc.narg('partition')::text,
@@ -40,24 +24,9 @@ SELECT queen.get_message_state_v1(
     p_offset => @at_offset::bigint,
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
--- name: ListMessages :many
--- ListMessages returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
-SELECT * FROM queen.list_messages_v1(
-    p_queue => sqlc.narg('queue')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_namespace => sqlc.narg('namespace')::text,
-    p_task => sqlc.narg('task')::text,
-    p_status => sqlc.narg('status')::text,
-    p_from => sqlc.narg('since')::timestamptz,
-    p_to => sqlc.narg('until')::timestamptz,
-    p_limit => @max_rows::integer,
-    p_offset => @skip::integer,
-    p_tenant_id => @tenant_id::uuid,
-    p_group => sqlc.narg('consumer_group')::text,
-    p_state => sqlc.narg('state')::text);
-
 -- name: ListMessagePreviews :many
--- ListMessagePreviews is ListMessages with payloads that are cut after MaxChars characters, unless that is nil.
+-- ListMessagePreviews returns messages, newest first, filtered by queue, partition, namespace, task, status and time.
+-- Payloads are cut after MaxChars characters, unless that is nil.
 SELECT id, transaction_id, txn_hash, partition_id, queue, partition, namespace, task, status, queue_status, consumed_by, total_groups,
     trace_id, producer_sub, segment_base, "offset", created_at, lease_expires_at,
     coalesce(left(payload, sqlc.narg('max_chars')::integer), payload)::varchar AS payload,
@@ -105,15 +74,9 @@ SELECT queen.record_trace_v1(
     p_trace_names => @trace_names::text[],
     p_tenant_id => @tenant_id::uuid)::uuid AS id;
 
--- name: ListTraces :one
--- ListTraces returns the first 1000 traces of a message, oldest first.
-SELECT queen.list_traces_v1(
-    p_partition_id => @partition_id::uuid,
-    p_transaction_id => @transaction_id::text,
-    p_tenant_id => @tenant_id::uuid)::json AS result;
-
 -- name: ListTracePreviews :one
--- ListTracePreviews is ListTraces with a preview in place of data of more than MaxBytes, unless that is nil.
+-- ListTracePreviews returns the first 1000 traces of a message, oldest first. A preview replaces data of more than
+-- MaxBytes, unless that is nil.
 SELECT queen.log_list_traces_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,

@@ -1,20 +1,5 @@
--- name: PopMessages :many
--- PopMessages pops messages and returns one row for each.
-SELECT * FROM queen.pop_v1(
-    p_queue => @queue::text,
-    p_batch => @batch::integer,
-    p_group => sqlc.narg('consumer_group')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
-    p_auto_ack => @auto_ack::boolean,
-    p_max_partitions => @max_partitions::integer,
-    p_subscription_mode => @subscription_mode::text,
-    p_subscription_from => sqlc.narg('subscription_from')::text,
-    p_waited_ms => sqlc.narg('waited_ms')::integer
-);
-
 -- name: PopMessagesV2 :many
--- PopMessagesV2 is PopMessages with the headers of each message.
+-- PopMessagesV2 pops messages and returns one row for each.
 SELECT * FROM queen.pop_v2(
     p_queue => @queue::text,
     p_batch => @batch::integer,
@@ -28,18 +13,8 @@ SELECT * FROM queen.pop_v2(
     p_waited_ms => sqlc.narg('waited_ms')::integer
 );
 
--- name: ReadPartition :many
--- ReadPartition reads messages from a partition without consuming them.
-SELECT * FROM queen.read_v1(
-    p_queue => @queue::text,
-    p_partition => @partition::text,
-    p_from_offset => sqlc.narg('from_offset')::bigint,
-    p_max_rows => @max_rows::integer,
-    p_since => sqlc.narg('since')::timestamptz
-);
-
 -- name: ReadPartitionV2 :many
--- ReadPartitionV2 is ReadPartition with the headers of each message.
+-- ReadPartitionV2 reads messages from a partition without consuming them.
 SELECT * FROM queen.read_v2(
     p_queue => @queue::text,
     p_partition => @partition::text,
@@ -48,25 +23,8 @@ SELECT * FROM queen.read_v2(
     p_since => sqlc.narg('since')::timestamptz
 );
 
--- name: PopDiscovery :many
--- PopDiscovery leases the next messages of all queues with the given labels. MaxPartitions -1 selects the
--- default.
-SELECT * FROM queen.log_pop_discovery_v1(
-    p_namespace => @namespace::text,
-    p_task => @task::text,
-    p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_batch => @batch::integer,
-    p_max_partitions => nullif(@max_partitions::integer, -1),
-    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
-    p_auto_ack => @auto_ack::boolean,
-    p_subscription_mode => sqlc.narg('subscription_mode')::text,
-    p_subscription_from => sqlc.narg('subscription_from')::text,
-    p_tenant_id => @tenant_id::uuid,
-    p_conflation => @conflation::boolean,
-    p_waited_ms => sqlc.narg('waited_ms')::integer);
-
 -- name: PopDiscoveryV2 :many
--- PopDiscoveryV2 is PopDiscovery with the rows of PopV2.
+-- PopDiscoveryV2 is PopV2 for all queues with the given labels.
 SELECT * FROM queen.log_pop_discovery_v2(
     p_namespace => @namespace::text,
     p_task => @task::text,
@@ -82,26 +40,9 @@ SELECT * FROM queen.log_pop_discovery_v2(
     p_waited_ms => sqlc.narg('waited_ms')::integer,
     p_worker => sqlc.narg('worker')::text);
 
--- name: Pop :many
--- Pop leases the next messages of a queue for a group. MaxPartitions -1 selects the default.
-SELECT * FROM queen.log_pop_v1(
-    p_queue => @queue::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_consumer_group => sqlc.narg('consumer_group')::text,
-    p_batch => @batch::integer,
-    p_max_partitions => nullif(@max_partitions::integer, -1),
-    p_lease_seconds => sqlc.narg('lease_seconds')::integer,
-    p_auto_ack => @auto_ack::boolean,
-    p_subscription_mode => sqlc.narg('subscription_mode')::text,
-    p_subscription_from => sqlc.narg('subscription_from')::text,
-    p_tenant_id => @tenant_id::uuid,
-    p_conflation => @conflation::boolean,
-    p_waited_ms => sqlc.narg('waited_ms')::integer,
-    p_hold => @hold::boolean,
-    p_apart => @apart::boolean);
-
 -- name: PopV2 :many
--- PopV2 is Pop with the headers of each message. It returns at least one row.
+-- PopV2 leases the next messages of a queue for a group. It returns at least one row. MaxPartitions -1 selects the
+-- default.
 SELECT * FROM queen.log_pop_v2(
     p_queue => @queue::text,
     p_partition => sqlc.narg('partition')::text,

@@ -43,10 +43,3 @@ SELECT * FROM queen.log_push_v1(
 -- name: AbandonPush :exec
 -- AbandonPush prevents the push with this CallID from committing, unless it already has.
 SELECT queen.log_abandon_push_v1(p_call_id => @call_id::bigint);
-
--- name: FindPush :many
--- FindPush returns the segments stored by the push with this nonce, or none if it did not commit.
-SELECT * FROM queen.log_find_push_v1(
-    p_partition_id => @partition_id::uuid,
-    p_nonce => @nonce::bigint,
-    p_started_at => @started_at::timestamptz);

@@ -21,16 +21,9 @@ SELECT queen.configure_queue_v1(
 -- ListQueues returns all queues with their counts as JSON, newest first.
 SELECT queen.list_queues_v1(p_tenant_id => @tenant_id::uuid, p_cached => @cached::boolean)::json AS result;
 
--- name: QueueStats :many
--- QueueStats returns one row of counts per queue, newest first.
-SELECT * FROM queen.log_queue_stats_all_v1(p_tenant_id => @tenant_id::uuid);
-
--- name: GetQueue :one
--- GetQueue returns a queue's options, totals and partitions as JSON.
-SELECT queen.get_queue_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
-
 -- name: GetQueueUpTo :one
--- GetQueueUpTo is GetQueue without the partitions if there are more than max_partitions, unless that is 0.
+-- GetQueueUpTo returns a queue's options, totals and partitions as JSON. It leaves out the partitions if there are more
+-- than max_partitions, unless that is 0.
 SELECT queen.get_queue_v1(
     p_queue => @queue::text,
     p_tenant_id => @tenant_id::uuid,

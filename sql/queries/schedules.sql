@@ -9,40 +9,11 @@ SELECT * FROM queen.set_schedule_v1(
     p_partition => sqlc.narg('partition')::text,
     p_headers => sqlc.narg('headers')::jsonb,
     p_catch_up => sqlc.narg('catch_up')::text,
-    p_paused => sqlc.narg('paused')::boolean);
-
--- name: SetJobSchedule :one
--- SetJobSchedule is SetSchedule for jobs that are unique or expire, which the functions of release 5 do not know.
-SELECT * FROM queen.set_schedule_v1(
-    p_queue => @queue::text,
-    p_name => @name::text,
-    p_cron => @cron::text,
-    p_payload => @payload::json,
-    p_timezone => sqlc.narg('timezone')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_headers => sqlc.narg('headers')::jsonb,
-    p_catch_up => sqlc.narg('catch_up')::text,
-    p_paused => sqlc.narg('paused')::boolean,
-    p_unique => @is_unique::boolean,
-    p_unique_key => sqlc.narg('unique_key')::text,
-    p_expires_ms => sqlc.narg('expires_ms')::bigint);
-
--- name: SetTaskSchedule :one
--- SetTaskSchedule is SetJobSchedule with the rules of the queue's task, which the functions of release 6 do not know.
-SELECT * FROM queen.set_schedule_v1(
-    p_queue => @queue::text,
-    p_name => @name::text,
-    p_cron => @cron::text,
-    p_payload => @payload::json,
-    p_timezone => sqlc.narg('timezone')::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_headers => sqlc.narg('headers')::jsonb,
-    p_catch_up => sqlc.narg('catch_up')::text,
     p_paused => sqlc.narg('paused')::boolean,
     p_unique => @is_unique::boolean,
     p_unique_key => sqlc.narg('unique_key')::text,
     p_expires_ms => sqlc.narg('expires_ms')::bigint,
-    p_apply_definition => true);
+    p_apply_definition => @apply_definition::boolean);
 
 -- name: StoreSchedule :one
 -- StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.

@@ -47,7 +47,7 @@ SELECT queen.log_sink_intent_v1(
     p_manifest => @manifest::text);
 
 -- name: SinkReadV2 :many
--- SinkReadV2 is SinkRead with the headers of each message.
+-- SinkReadV2 returns a page of the segments in a window.
 SELECT * FROM queen.log_sink_read_v2(
     p_queue => @queue::text,
     p_start => @since::timestamptz,

@@ -7,17 +7,14 @@ SELECT set_config('statement_timeout', (@milliseconds::bigint)::text, true),
 -- RefreshStats recounts all queues. If another refresh is running, it reports busy unless wait is true.
 SELECT queen.log_refresh_all_stats_v1(p_wait => @wait::boolean)::json AS result;
 
--- name: RefreshRetainedBytes :one
--- RefreshRetainedBytes measures and stores the compressed payload size and segment count of every queue.
-SELECT queen.log_refresh_retained_bytes_v1()::json AS result;
-
 -- name: RefreshDueStats :one
 -- RefreshDueStats recounts the queues that have changed, large ones less often. If another refresh is running, it
 -- reports busy.
 SELECT queen.log_refresh_all_stats_v1(p_due_only => true)::json AS result;
 
 -- name: RefreshChangedRetainedBytes :one
--- RefreshChangedRetainedBytes is RefreshRetainedBytes for the queues that changed since their last measurement.
+-- RefreshChangedRetainedBytes measures and stores the compressed payload size and segment count of the queues that
+-- changed since their last measurement.
 SELECT queen.log_refresh_retained_bytes_v1(p_changed_only => true)::json AS result;
 
 -- name: GetOverview :one
@@ -42,13 +39,9 @@ SELECT queen.list_stored_queues_v1(
     p_skip => @skip::integer,
     p_tenant_id => @tenant_id::uuid)::json AS result;
 
--- name: GetQueueStatus :one
--- GetQueueStatus returns a queue's current counts, with the consumed total and last lease time of each
--- partition.
-SELECT queen.get_queue_status_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;
-
 -- name: GetQueueStatusUpTo :one
--- GetQueueStatusUpTo is GetQueueStatus without the partitions if there are more than max_partitions, unless that is 0.
+-- GetQueueStatusUpTo returns a queue's current counts, with the consumed total and last lease time of each partition.
+-- It leaves out the partitions if there are more than max_partitions, unless that is 0.
 SELECT queen.get_queue_status_v1(
     p_queue => @queue::text,
     p_tenant_id => @tenant_id::uuid,

@@ -33,8 +33,8 @@ type KeyHasher struct {
 
 // keyHashing is the result of log_get_key_hashing_v1.
 type keyHashing struct {
-	Secrets, Declared, Held   []string
-	OlderServers, PlainRemain bool
+	Secrets, Declared, Held []string
+	PlainRemain             bool
 }
 
 // KeyHasher returns the hasher for one call. There must be a current key.
@@ -83,7 +83,7 @@ func (h *KeyHasher) forms(key string) (current, other string) {
 		return key, key
 	}
 	hashed := h.Hash(key)
-	if h.state.OlderServers || slices.Contains(h.state.Declared, key) {
+	if slices.Contains(h.state.Declared, key) {
 		return key, hashed
 	}
 	return hashed, key

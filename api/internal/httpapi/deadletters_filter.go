@@ -17,8 +17,9 @@ import (
 	"regent.local/regent/db"
 )
 
-// letterQuery is a validated filter and a position among the matching dead letters.
-type letterQuery db.SearchDeadLettersParams
+// letterQuery is a validated filter and a position among the matching dead letters. A search, a redrive and a purge
+// take the same ones.
+type letterQuery db.DeleteDeadLettersStepParams
 
 // letterCursor is the position after a dead letter. Until keeps the end of the time range fixed across the steps of a
 // redrive or purge.

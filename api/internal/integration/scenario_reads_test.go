@@ -97,7 +97,7 @@ func withoutEntryIndex(refused any) any {
 }
 
 func (f sqlDriver) fetch(a scenarioArgs) any {
-	args := db.FetchParams{Queues: []string{}, Partitions: []string{}, Offsets: []int64{}, MaxBytes: []int32{}, TenantID: scenarioTenant}
+	args := db.FetchV2Params{Queues: []string{}, Partitions: []*string{}, Offsets: []int64{}, MaxBytes: []int32{}, TenantID: scenarioTenant}
 	for _, read := range a.Reads {
 		partition, size := "Default", int32(1<<20)
 		if read.Partition != "" {
@@ -106,10 +106,10 @@ func (f sqlDriver) fetch(a scenarioArgs) any {
 		if read.MaxBytes != 0 {
 			size = read.MaxBytes
 		}
-		args.Queues, args.Partitions = append(args.Queues, read.Queue), append(args.Partitions, partition)
+		args.Queues, args.Partitions = append(args.Queues, read.Queue), append(args.Partitions, &partition)
 		args.Offsets, args.MaxBytes = append(args.Offsets, read.Offset), append(args.MaxBytes, size)
 	}
-	rows, err := db.New(f.DB.Pool).Fetch(context.Background(), args)
+	rows, err := db.New(f.DB.Pool).FetchV2(context.Background(), args)
 	if err != nil {
 		return f.refusal(err)
 	}

@@ -53,7 +53,7 @@ func (f httpDriver) transact(a scenarioArgs) any {
 }
 
 func (f sqlDriver) transact(a scenarioArgs) any {
-	arg := db.TransactionParams{TenantID: scenarioTenant}
+	arg := db.TransactionV2Params{TenantID: scenarioTenant}
 	partitions := map[string]int{}
 	for _, item := range a.Items {
 		partition := "Default"
@@ -78,7 +78,7 @@ func (f sqlDriver) transact(a scenarioArgs) any {
 		arg.AckTransactionIds, arg.AckStatuses = append(arg.AckTransactionIds, ack.ID), append(arg.AckStatuses, ack.Status)
 		arg.AckErrors = append(arg.AckErrors, ack.Error)
 	}
-	rows, err := db.New(f.DB.Pool).Transaction(context.Background(), arg)
+	rows, err := db.New(f.DB.Pool).TransactionV2(context.Background(), arg)
 	var pgErr *pgconn.PgError
 	if errors.As(err, &pgErr) {
 		return map[string]any{"reason": map[string]string{"23505": "duplicate", "QN409": "ack_rejected"}[pgErr.Code], "error": pgErr.Message}

@@ -303,13 +303,12 @@ func compareRoutes(t *testing.T, owner, stranger string) {
 // functionArguments holds arguments for the stored functions, by parameter name. Every parameter without a default
 // needs one.
 var functionArguments = map[string]string{
-	"log_purge_many_hashes_step_v1.p_before": "ARRAY[now()]",
-	"log_purge_traces_step_v1.p_days":        "1",
-	"list_task_metrics_v1.p_bounds":          `'{1}'`,
-	"enqueue_many_v1.p_options":              `'{"transactionId":"{transactionId}","unique":true}'`,
-	"refuse_job_v1.p_error":                  `'why'`,
-	"log_read_job_page_v1.p_runs":            `ARRAY[json_populate_record(NULL::queen._job_run, '{"queue":"{queue}","partition_id":"{partitionId}","consumer_group":"{group}","state":"dead_letter","offsets":"{[0,9)}"}')]`,
-	"p_filter":                               `'{"queue":"{queue}"}'`,
+	"log_purge_traces_step_v1.p_days": "1",
+	"list_task_metrics_v1.p_bounds":   `'{1}'`,
+	"enqueue_many_v1.p_options":       `'{"transactionId":"{transactionId}","unique":true}'`,
+	"refuse_job_v1.p_error":           `'why'`,
+	"log_read_job_page_v1.p_runs":     `ARRAY[json_populate_record(NULL::queen._job_run, '{"queue":"{queue}","partition_id":"{partitionId}","consumer_group":"{group}","state":"dead_letter","offsets":"{[0,9)}"}')]`,
+	"p_filter":                        `'{"queue":"{queue}"}'`,
 
 	"p_queue": `'{queue}'`, "p_partition": `'{partition}'`, "p_group": `'{group}'`, "p_consumer_group": `'{group}'`, "p_partition_id": `'{partitionId}'`,
 	"p_transaction_id": `'{transactionId}'`, "p_transaction_ids": `ARRAY['{transactionId}']`, "p_lease_id": `'{leaseId}'`, "p_id": `'{id}'`,
@@ -328,7 +327,7 @@ var functionArguments = map[string]string{
 }
 
 // serverWideFunctions work on all tenants, so a tenant's session must not call them.
-var serverWideFunctions = []string{"log_retention_step_v1", "log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
+var serverWideFunctions = []string{"log_evict_max_wait_step_v1", "log_purge_hashes_step_v1",
 	"log_sweep_step_v1", "log_sweep_many_step_v1", "log_feed_step_v1", "log_list_feeds_v1", "log_index_times_step_v1",
 	"log_fire_timers_step_v1", "get_timer_backlog_v1", "get_schedule_backlog_v1", "delete_sink_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",

@@ -98,7 +98,6 @@ type workerDocument struct {
 	AvgFree       float64 `json:"avg_free_slots"`
 	MinFree       int64   `json:"min_free_slots"`
 	Connections   int64   `json:"db_connections"`
-	HashesKeys    bool    `json:"hashes_keys"`
 	SpoolsOrdered *bool   `json:"spools_ordered"`
 }
 
@@ -110,8 +109,8 @@ func (c *Collector) takeWorker() workerDocument {
 		d[t], c.stored[t] = now-c.stored[t], now
 	}
 	return workerDocument{
-		HashesKeys: true, SpoolsOrdered: c.cfg.SpoolsOrdered,
-		PushRequests: d[PushRequests], PopRequests: d[PopRequests], AckRequests: d[AckRequests],
+		SpoolsOrdered: c.cfg.SpoolsOrdered,
+		PushRequests:  d[PushRequests], PopRequests: d[PopRequests], AckRequests: d[AckRequests],
 		PushMessages: d[PushMessages], PopMessages: d[PopMessages], AckMessages: d[AckMessages],
 		AckSuccess: d[AckSuccess], AckFailed: d[AckFailed], Transactions: d[Transactions], Conflated: d[Conflated],
 		DBErrors: d[DBErrors], DLQ: d[DeadLetters], Jobs: d[DBCalls],

@@ -62,7 +62,7 @@ and PostgreSQL's WAL, storage and CPU time per message.
 
   push          push_v1, or push_many_v1 for batches
   push-grouped  log_push_v1 with messages already grouped by partition
-  take          log_pop_v1 and an ack, on a preloaded queue
+  take          log_pop_v2 and an ack, on a preloaded queue
   e2e           push and take concurrently; latency is from push to delivery
   rest-push     push over HTTP
   rest-e2e      e2e over HTTP with a waiting consumer, at 200 messages per second

@@ -75,13 +75,13 @@ func pushSparse(ctx context.Context, q *db.Queries, byPartition []string) error 
 	return client.CheckResultCount(len(byPartition), len(rows))
 }
 
-func popSparse(ctx context.Context, q *db.Queries, batch, partitions int, autoAck bool) ([]db.PopRow, error) {
+func popSparse(ctx context.Context, q *db.Queries, batch, partitions int, autoAck bool) ([]db.PopRowV2, error) {
 	group := sparseGroup
-	return q.Pop(ctx, db.PopParams{Queue: benchQueue, ConsumerGroup: &group, SubscriptionMode: &fromTheStart, Batch: int32(batch), MaxPartitions: int32(partitions),
-		AutoAck: autoAck, TenantID: client.OwnTenant()})
+	return delivered(q.PopV2(ctx, db.PopV2Params{Queue: benchQueue, ConsumerGroup: &group, SubscriptionMode: &fromTheStart, Batch: int32(batch), MaxPartitions: int32(partitions),
+		AutoAck: autoAck, TenantID: client.OwnTenant()}))
 }
 
-func frames(rows []db.PopRow) (n int) {
+func frames(rows []db.PopRowV2) (n int) {
 	for _, r := range rows {
 		n += len(r.Payloads)
 	}
@@ -101,7 +101,7 @@ type sparseConsumer struct {
 	*sqlWorker
 	partitions []string
 	random     *rand.Rand
-	taken      []db.PopRow
+	taken      []db.PopRowV2
 }
 
 // Prepare finishes what was taken and makes two partitions pending.
@@ -109,8 +109,8 @@ func (c *sparseConsumer) Prepare(ctx context.Context) error {
 	if c.taken != nil {
 		arg := db.AckUptoParams{Ok: true}
 		for _, r := range c.taken {
-			arg.PartitionIds, arg.ConsumerGroups = append(arg.PartitionIds, r.PartitionID), append(arg.ConsumerGroups, sparseGroup)
-			arg.LeaseIds, arg.Offsets = append(arg.LeaseIds, r.LeaseID), append(arg.Offsets, r.LastOffset)
+			arg.PartitionIds, arg.ConsumerGroups = append(arg.PartitionIds, *r.PartitionID), append(arg.ConsumerGroups, sparseGroup)
+			arg.LeaseIds, arg.Offsets = append(arg.LeaseIds, *r.LeaseID), append(arg.Offsets, *r.LastOffset)
 		}
 		results, err := c.queries.AckUpto(ctx, arg)
 		if err := ackOutcome(results, err, len(c.taken)); err != nil {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -205,11 +206,11 @@ func (p *groupedProducer) Push(ctx context.Context, payloads []string) error {
 type sqlConsumer struct {
 	*sqlWorker
 	group string
-	held  []db.PopRow // taken and not acknowledged
+	held  []db.PopRowV2 // taken and not acknowledged
 }
 
 func (c *sqlConsumer) Take(ctx context.Context, n int, seen func([]string)) (int, error) {
-	var rows []db.PopRow
+	var rows []db.PopRowV2
 	err := pipeline(ctx, c.conn, func(queries *db.Queries) (err error) {
 		refused := c.ack(ctx, queries, c.held)
 		rows, err = c.pop(ctx, queries, n)
@@ -222,12 +223,18 @@ func (c *sqlConsumer) Take(ctx context.Context, n int, seen func([]string)) (int
 	return show(rows, seen), nil
 }
 
-func (c *sqlConsumer) pop(ctx context.Context, queries *db.Queries, n int) ([]db.PopRow, error) {
-	return queries.Pop(ctx, db.PopParams{Queue: benchQueue, ConsumerGroup: &c.group, SubscriptionMode: &fromTheStart, Batch: int32(n), MaxPartitions: 1, TenantID: client.OwnTenant()})
+func (c *sqlConsumer) pop(ctx context.Context, queries *db.Queries, n int) ([]db.PopRowV2, error) {
+	return delivered(queries.PopV2(ctx, db.PopV2Params{Queue: benchQueue, ConsumerGroup: &c.group, SubscriptionMode: &fromTheStart, Batch: int32(n),
+		MaxPartitions: 1, TenantID: client.OwnTenant()}))
+}
+
+// delivered removes the one row that an empty pop returns.
+func delivered(rows []db.PopRowV2, err error) ([]db.PopRowV2, error) {
+	return slices.DeleteFunc(rows, func(r db.PopRowV2) bool { return r.PartitionID == nil }), err
 }
 
 // show hands the messages to the cell and counts them.
-func show(rows []db.PopRow, seen func([]string)) (taken int) {
+func show(rows []db.PopRowV2, seen func([]string)) (taken int) {
 	for _, r := range rows {
 		taken += len(r.Payloads)
 		seen(r.Payloads)
@@ -236,7 +243,7 @@ func show(rows []db.PopRow, seen func([]string)) (taken int) {
 }
 
 // ack finishes a batch; none is fine.
-func (c *sqlConsumer) ack(ctx context.Context, queries *db.Queries, rows []db.PopRow) error {
+func (c *sqlConsumer) ack(ctx context.Context, queries *db.Queries, rows []db.PopRowV2) error {
 	switch {
 	case len(rows) == 0:
 		return nil
@@ -252,9 +259,9 @@ func (c *sqlConsumer) Close() error {
 	return errors.Join(err, c.sqlWorker.Close())
 }
 
-func (c *sqlConsumer) ackUpto(ctx context.Context, queries *db.Queries, last db.PopRow) error {
-	results, err := queries.AckUpto(ctx, db.AckUptoParams{PartitionIds: []uuid.UUID{last.PartitionID}, ConsumerGroups: []string{c.group},
-		LeaseIds: []string{last.LeaseID}, Offsets: []int64{last.LastOffset}, Ok: true})
+func (c *sqlConsumer) ackUpto(ctx context.Context, queries *db.Queries, last db.PopRowV2) error {
+	results, err := queries.AckUpto(ctx, db.AckUptoParams{PartitionIds: []uuid.UUID{*last.PartitionID}, ConsumerGroups: []string{c.group},
+		LeaseIds: []string{*last.LeaseID}, Offsets: []int64{*last.LastOffset}, Ok: true})
 	return ackOutcome(results, err, 1)
 }
 
@@ -264,16 +271,16 @@ var fromTheStart = "all"
 // queueMode is the group of a pop that names none.
 const queueMode = "__QUEUE_MODE__"
 
-func (c *sqlConsumer) ackByID(ctx context.Context, queries *db.Queries, rows []db.PopRow) error {
+func (c *sqlConsumer) ackByID(ctx context.Context, queries *db.Queries, rows []db.PopRowV2) error {
 	n := 0
 	for _, r := range rows {
 		n += len(r.Payloads)
 	}
-	arg := db.AckParams{PartitionIds: []uuid.UUID{rows[0].PartitionID}, ConsumerGroups: []string{c.group}, LeaseIds: []*string{&rows[0].LeaseID},
+	arg := db.AckParams{PartitionIds: []uuid.UUID{*rows[0].PartitionID}, ConsumerGroups: []string{c.group}, LeaseIds: []*string{rows[0].LeaseID},
 		Counts: []int32{int32(n)}, TenantID: client.OwnTenant()}
 	for _, r := range rows {
 		for k := range r.Payloads {
-			id := frameID(r.IDBase, r.FirstOffset+int64(k)-r.SegmentBase)
+			id := frameID(*r.IDBase, *r.FirstOffset+int64(k)-*r.SegmentBase)
 			if len(r.TransactionIds) > 0 && r.TransactionIds[k] != nil {
 				id = *r.TransactionIds[k]
 			}

@@ -185,14 +185,14 @@ func (t *sweepTarget) Disturb(ctx context.Context) error { return t.disturb(ctx,
 // sweepPartition takes the steps of a sweep on one partition, then vacuums as
 // autovacuum would.
 func sweepPartition(ctx context.Context, conn *pgx.Conn, indexes uuid.UUID) (segments int, err error) {
-	before := time.Now().Add(-time.Hour)
+	const byAgeOrSize = 1 // the phase
 	for {
-		step, err := db.New(conn).RetentionStep(ctx, db.RetentionStepParams{PartitionID: indexes, AgeBefore: &before, MaxRows: upkeepRows})
+		step, err := db.New(conn).SweepStep(ctx, db.SweepStepParams{Phase: byAgeOrSize, PartitionID: indexes, Wait: true, MaxRows: upkeepRows, At: time.Now()})
 		if err != nil {
 			return 0, err
 		}
-		segments += int(step.Reclaimed)
-		if step.Done {
+		segments += int(step.Segments)
+		if step.State == "done" {
 			break
 		}
 	}

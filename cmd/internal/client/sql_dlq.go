@@ -60,8 +60,8 @@ func lettersOf[Row db.ListDeadLetterPreviewsRow | db.SearchDeadLetterPreviewsRow
 	return letters, err
 }
 
-func searchParams(f DeadLetterFilter) db.SearchDeadLettersParams {
-	return db.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
+func searchParams(f DeadLetterFilter) db.DeleteDeadLettersStepParams {
+	return db.DeleteDeadLettersStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		Since: f.Since, Until: f.Until, TenantID: OwnTenant(), MaxRows: MaxPage}
 }
@@ -103,7 +103,7 @@ func (c *SQL) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summar
 
 // DeleteDeadLetters implements Client.
 func (c *SQL) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
-	arg := db.DeleteDeadLettersStepParams(searchParams(f))
+	arg := searchParams(f)
 	if !f.All {
 		arg.Queue = &f.Queue // The empty name is a queue too.
 	}

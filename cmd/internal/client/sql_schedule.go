@@ -14,19 +14,10 @@ import (
 func (c *SQL) PutSchedule(ctx context.Context, queue, name string, d wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
 	headers, _ := json.Marshal(wire.WithMessageKey(d.Headers, d.MessageKey)) // strings always encode
 	return c.changeSchedule(ctx, "set schedule", func() (db.ScheduleRow, error) {
-		args := db.SetJobScheduleParams{
-			Queue: queue, Name: name, Cron: d.Cron, Payload: d.Payload, Timezone: d.Timezone, Partition: d.Partition,
-			Headers: headers, CatchUp: d.CatchUp, Paused: d.Paused, IsUnique: d.Unique, UniqueKey: d.UniqueKey, ExpiresMs: d.ExpiresMs,
-		}
-		switch {
-		case d.ApplyDefinition:
-			return c.Queries.SetTaskSchedule(ctx, db.SetTaskScheduleParams(args))
-		case d.Unique || d.UniqueKey != nil || d.ExpiresMs != nil:
-			return c.Queries.SetJobSchedule(ctx, args)
-		}
 		return c.Queries.SetSchedule(ctx, db.SetScheduleParams{
 			Queue: queue, Name: name, Cron: d.Cron, Payload: d.Payload, Timezone: d.Timezone, Partition: d.Partition,
-			Headers: headers, CatchUp: d.CatchUp, Paused: d.Paused,
+			Headers: headers, CatchUp: d.CatchUp, Paused: d.Paused, IsUnique: d.Unique, UniqueKey: d.UniqueKey, ExpiresMs: d.ExpiresMs,
+			ApplyDefinition: d.ApplyDefinition,
 		})
 	})
 }

@@ -79,19 +79,19 @@ func measureHot(t *testing.T, conn *pgx.Conn, few, many guarded) {
 		"push a new id":       {`SELECT * FROM queen.log_push_v1('{$queue}', '{p}', '{1}', '{1}', '{00new}')`, 40},
 		"push ten new ids":    {`SELECT * FROM queen.log_push_v1('{$queue}', '{p}', '{10}', '{1,2,3,4,5,6,7,8,9,10}', ARRAY(SELECT md5('new' || i) FROM generate_series(1, 10) i))`, 150},
 		"push a duplicate":    {`SELECT * FROM queen.log_push_v1('{$queue}', '{p}', '{1}', '{1}', '{$old}')`, 60},
-		"pop at the tail":     {`SELECT * FROM queen.log_pop_v1('$queue', 'p', 'g', 3)`, 25},
-		"pop, queue-wide":     {`SELECT * FROM queen.log_pop_v1('$queue', NULL, 'g', 3)`, 25},
-		"first contact, new":  {`SELECT * FROM queen.log_pop_v1('$queue', 'p', 'fresh', 3, p_subscription_mode => 'new')`, 25},
-		"pop far behind":      {`SELECT * FROM queen.log_pop_v1('$queue', 'p', 'behind', 3, p_subscription_mode => 'all')`, 25},
-		"ack at the tail":     {`SELECT * FROM queen.log_ack_v1('{$partition}', '{g}', '{NULL}', '{1}', '{$tail}', '{completed}')`, 60},
-		"ack of a batch":      {`SELECT p.first_offset, a.* FROM queen.log_pop_v1('$queue', 'p', 'g', 5) WITH ORDINALITY p, LATERAL queen.log_ack_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], '{1}', p.transaction_ids, '{completed}') a`, 80},
-		"ack up to an offset": {`SELECT a.* FROM queen.log_pop_v1('$queue', 'p', 'g', 1) p, LATERAL queen.log_ack_upto_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset]) a WHERE a.lease_released`, 40},
-		"extend":              {`SELECT e.* FROM queen.log_pop_v1('$queue', 'p', 'g', 1) p, LATERAL queen.log_extend_lease_v1(p.lease_id) e WHERE e.renewed = 1`, 40},
+		"pop at the tail":     {`SELECT * FROM queen.log_pop_v2('$queue', 'p', 'g', 3)`, 25},
+		"pop, queue-wide":     {`SELECT * FROM queen.log_pop_v2('$queue', NULL, 'g', 3)`, 25},
+		"first contact, new":  {`SELECT * FROM queen.log_pop_v2('$queue', 'p', 'fresh', 3, p_subscription_mode => 'new')`, 25},
+		"pop far behind":      {`SELECT * FROM queen.log_pop_v2('$queue', 'p', 'behind', 3, p_subscription_mode => 'all')`, 25},
+		"ack at the tail":     {`SELECT * FROM queen.log_ack_v2('{$partition}', '{g}', '{NULL}', '{1}', '{$tail}', '{completed}')`, 60},
+		"ack of a batch":      {`SELECT p.first_offset, a.* FROM queen.log_pop_v2('$queue', 'p', 'g', 5) WITH ORDINALITY p, LATERAL queen.log_ack_v2(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], '{1}', p.transaction_ids, '{completed}') a`, 80},
+		"ack up to an offset": {`SELECT a.* FROM queen.log_pop_v2('$queue', 'p', 'g', 1) p, LATERAL queen.log_ack_upto_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset]) a WHERE a.lease_released`, 40},
+		"extend":              {`SELECT e.* FROM queen.log_pop_v2('$queue', 'p', 'g', 1) p, LATERAL queen.log_extend_lease_v1(p.lease_id) e WHERE e.renewed = 1`, 40},
 		"probe":               {`SELECT * FROM queen.log_pending_v1('{$queue}', '{NULL}', '{g}', '{NULL}')`, 25},
 		"settle":              {`SELECT * FROM queen.log_settle_heads_step_v1(2, 3, clock_timestamp() + interval '1 hour')`, 25},
 		"look for a push":     {`SELECT * FROM queen.log_find_push_v1('$partition', 12, clock_timestamp() + interval '1 s')`, 25},
 		"read the last":       {`SELECT * FROM queen.read_v1('$queue', 'p', NULL, 3)`, 40},
-		"fetch the last":      {`SELECT * FROM queen.log_fetch_v1('{$queue}', '{p}', '{$offset}')`, 25},
+		"fetch the last":      {`SELECT * FROM queen.log_fetch_v2('{$queue}', '{p}', '{$offset}')`, 25},
 		"job by offset":       {`SELECT * FROM queen.get_job_v1(queen.reference_v1('$queue', 'p', '$tail', $offset), 'g')`, 25},
 		"job by id":           {`SELECT * FROM queen.get_job_v1(queen.reference_v1('$queue', 'p', '$tail'), 'g')`, 25},
 		"job rolled back":     {`SELECT * FROM queen.get_job_v1(queen.reference_v1('$queue', 'p', 'absent', p_deliver_at => now()), 'g')`, 25},
@@ -100,7 +100,7 @@ func measureHot(t *testing.T, conn *pgx.Conn, few, many guarded) {
 		"cancel a job":        {`SELECT * FROM queen.cancel_job_v1(queen.reference_v1('$queue', 'p', '$tail'), 'g')`, 50},
 		"retry a job":         {`SELECT * FROM queen.retry_job_v1(queen.reference_v1('$queue', 'p', '$tail', $offset), 'g')`, 50},
 		"set an output":       {`SELECT queen.set_output_v1(p.partition_id, p."offset", p.lease_id, '1', 'g') FROM queen.pop_v1('$queue', 1, 'g', 'p') p`, 50},
-		"fetch far behind":    {`SELECT * FROM queen.log_fetch_v1('{$queue}', '{p}', '{50}', '{100}')`, 25},
+		"fetch far behind":    {`SELECT * FROM queen.log_fetch_v2('{$queue}', '{p}', '{50}', '{100}')`, 25},
 		"partitions changed":  {`SELECT * FROM queen.log_partitions_changed_v1('{$queue}', ARRAY[now() - interval '1 hour'])`, 25},
 	} {
 		short, long := enginetest.Buffers(t, conn, few.in(c.sql)), enginetest.Buffers(t, conn, many.in(c.sql))
@@ -108,7 +108,7 @@ func measureHot(t *testing.T, conn *pgx.Conn, few, many guarded) {
 		assert.LessOrEqual(t, long, 500, name)
 	}
 	// Below the cursor an unknown id costs a bounded walk, not the history.
-	unknown := enginetest.Buffers(t, conn, many.in(`SELECT * FROM queen.log_ack_v1('{$partition}', '{g}', '{NULL}', '{1}', '{nobody}', '{completed}')`))
+	unknown := enginetest.Buffers(t, conn, many.in(`SELECT * FROM queen.log_ack_v2('{$partition}', '{g}', '{NULL}', '{1}', '{nobody}', '{completed}')`))
 	require.LessOrEqual(t, unknown, 1500, "at most 1000 deduplication rows below the cursor")
 }
 

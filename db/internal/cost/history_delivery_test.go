@@ -21,7 +21,6 @@ var deliveryHistory = []historyTopic{deliveryTopic("delivery", "orders"), delive
 		{name: "log_stream_cycle_v1", sql: `SELECT queen.log_stream_cycle_v1(s.query_id, p.partition_id, '{k}', ARRAY['1'::json],
 			p_consumer_group => 'g', p_lease_id => p.lease_id, p_ack_count => 1)
 			FROM queen.pop_v2('orders', 1, 'g', 'live1') p, queen.register_stream_query_v1('s', 'orders', 'h') s`},
-		{name: "log_pending_discovery_v1", sql: `SELECT queen.log_pending_discovery_v1('{shop}', '{NULL}', '{g}', '{NULL}')`},
 		{name: "log_seconds_until_ready_v1", sql: `SELECT queen.log_seconds_until_ready_v1('{NULL}', '{NULL}', '{shop}', '{NULL}', '{g}', '{NULL}')`},
 	},
 }}

@@ -35,12 +35,12 @@ func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
 	}
 	for name, sql := range map[string]string{
 		"push":      `SELECT * FROM queen.log_push_v1('{$queue}', '{p1}', '{1}', '{1}', '{new}')`,
-		"pop":       `SELECT * FROM queen.log_pop_v1('$queue', 'p1', 'g', 3)`,
-		"pop any":   `SELECT * FROM queen.log_pop_v1('$queue', NULL, 'g', 3)`,
-		"ack":       `SELECT a.* FROM queen.log_pop_v1('$queue', 'p1', 'g', 3) p, LATERAL queen.log_ack_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[cardinality(p.transaction_ids)], p.transaction_ids, array_fill('completed'::text, ARRAY[cardinality(p.transaction_ids)])) a`,
+		"pop":       `SELECT * FROM queen.log_pop_v2('$queue', 'p1', 'g', 3)`,
+		"pop any":   `SELECT * FROM queen.log_pop_v2('$queue', NULL, 'g', 3)`,
+		"ack":       `SELECT a.* FROM queen.log_pop_v2('$queue', 'p1', 'g', 3) p, LATERAL queen.log_ack_v2(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[cardinality(p.transaction_ids)], p.transaction_ids, array_fill('completed'::text, ARRAY[cardinality(p.transaction_ids)])) a`,
 		"probe":     `SELECT * FROM queen.log_pending_v1('{$queue}', '{NULL}', '{g}', '{NULL}')`,
 		"changed":   `SELECT * FROM queen.log_partitions_changed_v1('{$queue}', ARRAY[now() - interval '1 minute'])`,
-		"fetch":     `SELECT * FROM queen.log_fetch_v1('{$queue}', '{p1}', '{10}')`,
+		"fetch":     `SELECT * FROM queen.log_fetch_v2('{$queue}', '{p1}', '{10}')`,
 		"retention": `SELECT * FROM queen.log_retention_due_v1(10)`,
 	} {
 		for _, queue := range []string{"small7", "big"} {
@@ -70,9 +70,9 @@ func TestGenericPlansCostAsMuchAsCustomPlans(t *testing.T) {
 // A connection keeps the plans that it made while the tables were nearly empty. They must still use keys when queues,
 // partitions and groups have multiplied.
 func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
-	const apart = `queen.log_pop_lanes_v1('q', '$partitions', 'g', 1, 3) p`
-	const one = `queen.log_pop_v1('q', 'x', 'g', 1) p`
-	const ack = `SELECT queen.log_ack_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(1),
+	const apart = `queen.log_claim_v1('q', 'g', '$partitions', NULL, 1, 3, 'separate') p`
+	const one = `queen.log_pop_v2('q', 'x', 'g', 1) p`
+	const ack = `SELECT queen.log_ack_v2(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(1),
 		array_agg(p.id_base::text), array_agg('completed'::text), p_skip_locked => true) FROM `
 	const upto = `SELECT queen.log_ack_upto_v1(array_agg(p.partition_id), array_agg('g'::text), array_agg(p.lease_id), array_agg(p.last_offset)) FROM `
 	calls := map[string]string{
@@ -82,9 +82,9 @@ func TestPlansMadeOnEmptyTablesUseIndexes(t *testing.T) {
 		"push of a batch":     `SELECT queen.log_push_v1('{q,q}', '{x,y}', '{1,1}', '{1,2}', p_skip_locked => true)`,
 		"push to a new one":   `SELECT queen.push_v1('q', '1', 'new')`,
 		"pop of a partition":  `SELECT FROM ` + one,
-		"pop of any":          `SELECT queen.log_pop_v1('few', NULL, 'g', 1)`,
-		"pop of several":      `SELECT queen.log_pop_v1('few', NULL, 'g', 3, 3)`,
-		"pop that was woken":  `SELECT queen.log_pop_lanes_v1('q', ('$partitions'::uuid[])[:1], 'g', 1)`,
+		"pop of any":          `SELECT queen.log_pop_v2('few', NULL, 'g', 1)`,
+		"pop of several":      `SELECT queen.log_pop_v2('few', NULL, 'g', 3, 3)`,
+		"pop that was woken":  `SELECT queen.log_claim_v1('q', 'g', ('$partitions'::uuid[])[:1], NULL, 1, 1, 'separate')`,
 		"pops that share one": `SELECT FROM ` + apart,
 		"ack":                 ack + one,
 		"ack that failed":     strings.Replace(ack, "completed", "failed", 1) + one,

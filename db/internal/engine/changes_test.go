@@ -3,11 +3,11 @@ package engine
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
 	generated "regent.local/regent/db"
@@ -15,15 +15,12 @@ import (
 	"regent.local/regent/db/internal/enginetest"
 )
 
-// changeReader follows the changes as a server does, with both versions of the function.
+// changeReader follows the changes as a server does.
 type changeReader struct {
 	t        *testing.T
 	db       *dbtest.Database
 	queries  *generated.Queries
-	queue    uuid.UUID
 	position string
-
-	positionV2 string
 }
 
 func newChangeReader(t *testing.T) *changeReader {
@@ -34,39 +31,16 @@ func newChangeReader(t *testing.T) *changeReader {
 func newChangeReaderOn(t *testing.T, db *dbtest.Database) *changeReader {
 	t.Helper()
 	enginetest.Scalar[string](t, db, `SELECT queen.configure_queue_v1('q')::text`)
-	r := &changeReader{t: t, db: db, queries: generated.New(db.Conn(t)), queue: enginetest.Scalar[uuid.UUID](t, db, `SELECT id FROM queen.queues`)}
+	r := &changeReader{t: t, db: db, queries: generated.New(db.Conn(t))}
 	require.False(t, r.next(100).Complete, "without a position, anything may have changed")
 	return r
 }
 
-func (r *changeReader) next(limit int32) generated.ChangesRow {
+func (r *changeReader) next(limit int32) generated.ChangesRowV2 {
 	r.t.Helper()
-	row, err := r.queries.ListChanges(r.t.Context(), generated.ListChangesParams{Position: r.position, QueueIds: []uuid.UUID{r.queue}, MaxRows: limit})
+	row, err := r.queries.ListChangesV2(r.t.Context(), r.position, limit)
 	require.NoError(r.t, err)
 	r.position = row.Position
-	v2 := r.nextV2(limit)
-	require.Equal(r.t, row.Complete, v2.Complete)
-	var written []uuid.UUID
-	var changed []string
-	for i, kind := range v2.Kinds {
-		if kind == "write" && v2.Queues[i] == "q" {
-			written = append(written, v2.PartitionIds[i])
-		} else if kind == "queue" {
-			changed = append(changed, v2.Queues[i])
-		}
-	}
-	if row.Complete {
-		require.ElementsMatch(r.t, row.PartitionIds, written)
-		require.ElementsMatch(r.t, row.ChangedQueues, changed)
-	}
-	return row
-}
-
-func (r *changeReader) nextV2(limit int32) generated.ChangesRowV2 {
-	r.t.Helper()
-	row, err := r.queries.ListChangesV2(r.t.Context(), r.positionV2, limit)
-	require.NoError(r.t, err)
-	r.positionV2 = row.Position
 	return row
 }
 
@@ -132,15 +106,13 @@ func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
 	})
 	t.Run("a position from another server", func(t *testing.T) {
 		r := newChangeReader(t)
-		r.position, r.positionV2 = "9"+r.position, "9"+r.positionV2
+		r.position = "9" + r.position
 		require.False(t, r.next(100).Complete)
 		require.True(t, r.next(100).Complete)
 	})
 	t.Run("transaction ids that went back", func(t *testing.T) {
 		r := newChangeReader(t)
-		server, _, _ := strings.Cut(r.position, " ")
-		r.position = server + " 4000000000:4000000000:"
-		r.positionV2 = r.positionV2[:strings.LastIndex(r.positionV2, " ")] + " 4000000000:4000000000:"
+		r.position = r.position[:strings.LastIndex(r.position, " ")] + " 4000000000:4000000000:"
 		require.False(t, r.next(100).Complete)
 	})
 	t.Run("a position whose changes may have been deleted", func(t *testing.T) {
@@ -148,17 +120,19 @@ func TestChangesAreIncompleteIfAnyMayBeMissing(t *testing.T) {
 		clock := db.Clock(t)
 		r := newChangeReaderOn(t, db)
 		clock.Step(t, 4*time.Minute)
-		require.False(t, r.nextV2(100).Complete)
-		require.True(t, r.nextV2(100).Complete)
+		require.False(t, r.next(100).Complete)
+		require.True(t, r.next(100).Complete)
 	})
 }
 
-func TestChangesNameReconfiguredQueuesAndOmitOtherPushes(t *testing.T) {
+func TestChangesNameTheQueuesOfPushesAndOfNewOptions(t *testing.T) {
 	t.Parallel()
 	r := newChangeReader(t)
 	enginetest.Scalar[int64](t, r.db, `SELECT count(*) FROM queen.push_v1('other', '1')`)
-	require.Empty(t, r.next(100).PartitionIds)
+	require.Equal(t, []string{"other"}, slices.Compact(r.next(100).Queues))
 	enginetest.Scalar[string](t, r.db, `SELECT queen.configure_queue_v1('q', '{"delayedProcessing": 5}')::text`)
-	require.Equal(t, []string{"q"}, r.next(100).ChangedQueues)
-	require.Empty(t, r.next(100).ChangedQueues)
+	row := r.next(100)
+	require.Equal(t, []string{"queue"}, row.Kinds)
+	require.Equal(t, []string{"q"}, row.Queues)
+	require.Empty(t, r.next(100).Kinds)
 }

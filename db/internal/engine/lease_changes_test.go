@@ -30,7 +30,7 @@ func newLeasedPartition(t *testing.T, controls string) leasedPartition {
 	enginetest.Scalar[string](t, db, `SELECT queen.set_group_controls_v1('q', 'g', $1)::text`, controls)
 	enginetest.Scalar[int64](t, db, `SELECT count(*) FROM queen.push_many_v1('q', '{1,2}', '{p,p}', '{a,b}')`)
 	p.id = enginetest.Scalar[uuid.UUID](t, db, `SELECT partition_id FROM queen.pop_v1('q', 1, 'g')`)
-	p.nextV2(100)
+	p.next(100)
 	return p
 }
 
@@ -74,12 +74,12 @@ func TestChangesReportEveryEndOfALongLease(t *testing.T) {
 			require.Greater(t, p.dueIn(), 3000.0)
 			require.Greater(t, p.refusedFor(), 3000.0)
 			enginetest.Scalar[int64](t, p.db, `SELECT count(*) FROM queen.log_consumers, `+end)
-			changes := p.nextV2(100)
+			changes := p.next(100)
 			require.Contains(t, changes.Queues, "q")
 			if changes.Kinds[0] == "lease" {
 				require.Equal(t, []any{p.id, "p", "g"}, []any{changes.PartitionIds[0], changes.Partitions[0], changes.ConsumerGroups[0]})
 			}
-			require.Empty(t, p.nextV2(100).Kinds)
+			require.Empty(t, p.next(100).Kinds)
 		})
 	}
 }
@@ -116,7 +116,7 @@ func TestChangesReportReturnedTokens(t *testing.T) {
 	require.Greater(t, p.refusedFor(), 3000.0)
 	p.clock.Step(t, -time.Minute)
 	enginetest.Scalar[int64](t, p.db, `SELECT count(*) FROM queen.log_consumers, `+leaseEnds["unstarted"])
-	require.Equal(t, []string{"lease"}, p.nextV2(100).Kinds)
+	require.Equal(t, []string{"lease"}, p.next(100).Kinds)
 	require.LessOrEqual(t, p.refusedFor(), 0.25)
 }
 
@@ -142,9 +142,9 @@ func TestChangesReadOnlyWhatHasChanged(t *testing.T) {
 		`SELECT queen.pop_v1('q', 100, 'g', p_max_partitions => 0)`,
 		`SELECT queen.log_ack_upto_v1(ARRAY[partition_id], '{g}', ARRAY[worker_id], ARRAY[batch_end], false)
 			FROM (SELECT * FROM queen.log_consumers LIMIT 50) c`)
-	r.nextV2(10_000)
+	r.next(10_000)
 	enginetest.ExecAll(t, conn, `SELECT queen.push_v1('q', '2', 'p1')`)
-	require.Less(t, enginetest.RowsRead(t, conn, fmt.Sprintf(`SELECT * FROM queen.log_list_changes_v2('%s', 100)`, r.positionV2)), 10)
+	require.Less(t, enginetest.RowsRead(t, conn, fmt.Sprintf(`SELECT * FROM queen.log_list_changes_v2('%s', 100)`, r.position)), 10)
 }
 
 func TestListingsAndProbesTellWhenPartitionsAreReady(t *testing.T) {

@@ -80,10 +80,10 @@ func TestMoveByLogicalReplication(t *testing.T) {
 	enginetest.ExecAll(t, conn, `SELECT queen.schedule_v1('timed', '"second"', '2100-01-01')`)
 	require.Equal(t, []string{`"first"`, `"second"`}, queryTexts(t, conn, `SELECT payload FROM queen.log_timers ORDER BY message_id`))
 
-	position := queryTexts(t, conn, `SELECT position FROM queen.log_list_changes_v1('', '{}', 100)`)[0]
+	position := queryTexts(t, conn, `SELECT position FROM queen.log_list_changes_v2('', 100)`)[0]
 	enginetest.ExecAll(t, conn, `SELECT queen.push_v1('q', '4', 'p')`, `CALL queen.run_maintenance_v1()`)
 	require.Contains(t, queryTexts(t, conn, fmt.Sprintf(`SELECT unnest(end_offsets)::text
-		FROM queen.log_list_changes_v1('%s', ARRAY(SELECT id FROM queen.queues), 100)`, position)), "2")
+		FROM queen.log_list_changes_v2('%s', 100)`, position)), "2")
 	require.ElementsMatch(t, []string{"2", "3", "4"}, queryTexts(t, conn,
 		`SELECT payload::text FROM queen.pop_v1('q', 10, 'g', p_max_partitions => 0)`))
 	require.Empty(t, queryTexts(t, conn, `SELECT v::text FROM queen.verify_v1() v`))

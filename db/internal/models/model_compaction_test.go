@@ -99,7 +99,7 @@ func (r *compactionRun) step() (compacted bool) {
 	case roll < 94:
 		r.deletePrefix()
 	case roll < 99: // lets compaction merge the empty segments
-		_, err := r.q.PurgeHashesStep(r.ctx, generated.PurgeHashesStepParams{PartitionID: r.partitionID, Before: time.Now().Add(time.Hour), MaxRows: 1000})
+		_, err := r.q.purgeHashesStep(r.ctx, r.partitionID, time.Now().Add(time.Hour), 1000)
 		require.NoError(r.t, err)
 		r.purged = true
 	default:
@@ -182,7 +182,7 @@ func (r *compactionRun) last(key *string) int64 {
 
 // read returns the readable offsets and checks that each message is unchanged.
 func (r *compactionRun) read() (offsets []int64) {
-	rows, err := r.q.ReadPartition(r.ctx, generated.ReadPartitionParams{Queue: "c", Partition: "p", FromOffset: new(int64), MaxRows: 10000})
+	rows, err := r.q.ReadPartitionV2(r.ctx, generated.ReadPartitionV2Params{Queue: "c", Partition: "p", FromOffset: new(int64), MaxRows: 10000})
 	require.NoError(r.t, err)
 	for _, row := range rows {
 		require.Equal(r.t, r.frames[row.Offset], keyedFrame{txn: row.TransactionID, payload: string(row.Payload), key: row.Key}, "offset %d", row.Offset)
@@ -308,7 +308,7 @@ func (r *compactionRun) ack() {
 		txns, statuses = append(txns, f.txn), append(statuses, "completed")
 	}
 	r.note("ack %d of %d by %s", n, len(g.held), name)
-	rows, err := r.conn.Query(r.ctx, `SELECT a.success FROM queen.log_ack_v1(ARRAY[$1::uuid], ARRAY[$2], ARRAY[$3], ARRAY[$4::integer], $5, $6) a`, r.partitionID, name, g.lease, n, txns, statuses)
+	rows, err := r.conn.Query(r.ctx, `SELECT a.success FROM queen.log_ack_v2(ARRAY[$1::uuid], ARRAY[$2], ARRAY[$3], ARRAY[$4::integer], $5, $6) a`, r.partitionID, name, g.lease, n, txns, statuses)
 	require.NoError(r.t, err)
 	success, err := pgx.CollectRows(rows, pgx.RowTo[bool])
 	require.NoError(r.t, err)
@@ -331,7 +331,7 @@ func (r *compactionRun) endLeases() {
 // deletePrefix lets a size limit take the oldest segments.
 func (r *compactionRun) deletePrefix() {
 	most := int64(1 + r.rng.IntN(40))
-	row, err := r.q.RetentionStep(r.ctx, generated.RetentionStepParams{PartitionID: r.partitionID, MaxMessages: &most, MaxRows: int32(1 + r.rng.IntN(5))})
+	row, err := r.q.retentionStep(r.ctx, retentionStepParams{PartitionID: r.partitionID, MaxMessages: &most, MaxRows: int32(1 + r.rng.IntN(5))})
 	require.NoError(r.t, err)
 	r.note("keep at most %d: %+v", most, row)
 	r.logStart = *row.LogStart

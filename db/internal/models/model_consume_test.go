@@ -123,15 +123,15 @@ func deref(s *string) string {
 var hour = int32(3600)
 
 func (r *modelRun) popSet(q queries, a modelPop) ([]popped, error) {
-	rows, err := q.Pop(r.ctx, generated.PopParams{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
+	rows, err := q.PopV2(r.ctx, generated.PopV2Params{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
 		MaxPartitions: int32(a.cap), LeaseSeconds: &hour, AutoAck: a.autoAck, SubscriptionMode: &a.mode, SubscriptionFrom: &a.from, TenantID: enginetest.Tenant,
 		Conflation: a.conflation})
 	var got []popped
-	for _, row := range rows {
-		if len(row.Payloads) == 0 {
-			got = append(got, popped{policy: row.Conflation})
-			continue
-		}
+	if len(rows) > 0 {
+		got = append(got, popped{policy: &rows[0].Conflation})
+	}
+	delivered, err := slicesOf(rows, err)
+	for _, row := range delivered {
 		require.Equal(r.t, row.LastOffset-row.FirstOffset+1, int64(len(row.Payloads)))
 		for k, payload := range row.Payloads {
 			m := popped{part: row.PartitionID, name: row.Partition, lease: row.LeaseID, offset: row.FirstOffset + int64(k),
@@ -157,7 +157,7 @@ func (r *modelRun) popSet(q queries, a modelPop) ([]popped, error) {
 }
 
 func (r *modelRun) popMessages(q queries, a modelPop) ([]popped, error) {
-	rows, err := q.PopMessages(r.ctx, generated.PopMessagesParams{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
+	rows, err := q.PopMessagesV2(r.ctx, generated.PopMessagesV2Params{Queue: a.queue, Partition: a.part, ConsumerGroup: &a.group, Batch: int32(a.batch),
 		MaxPartitions: int32(a.cap), LeaseSeconds: &hour, AutoAck: a.autoAck, SubscriptionMode: a.mode, SubscriptionFrom: &a.from})
 	var got []popped
 	for _, row := range rows {
@@ -221,19 +221,14 @@ func (q *modelQueue) sub(group string) (modelSub, bool) {
 	return sub, ok
 }
 
-// checkPolicy checks and removes the row that reports the conflation policy. It is present when the group conflates or
-// the pop requested a different policy.
+// checkPolicy checks and removes the entry with the conflation policy, which only popSet reports.
 func (r *modelRun) checkPolicy(q *modelQueue, a modelPop, got []popped) []popped {
-	sub, known := q.sub(a.group)
-	policy := sub.conflates || !known && a.conflation
-	if told := len(got) > 0 && got[0].policy != nil; told || !a.perMessage {
-		require.Equal(r.t, policy || a.conflation, told, "whether the policy is reported")
-		if told {
-			require.Equal(r.t, policy, *got[0].policy, "the policy of the group")
-			return got[1:]
-		}
+	if a.perMessage {
+		return got
 	}
-	return got
+	sub, known := q.sub(a.group)
+	require.Equal(r.t, sub.conflates || !known && a.conflation, *got[0].policy, "the policy of the group")
+	return got[1:]
 }
 
 // takeFrom delivers from one partition and checks what the database delivered.
@@ -276,12 +271,12 @@ func (r *modelRun) browse() {
 			queue = name
 		}
 	}
-	listed, err := r.q.ListMessages(r.ctx, generated.ListMessagesParams{Queue: &queue, Partition: &p.name, Since: &since, Until: &until, MaxRows: 20, TenantID: enginetest.Tenant})
+	listed, err := r.q.ListMessagePreviews(r.ctx, generated.ListMessagePreviewsParams{Queue: &queue, Partition: &p.name, Since: &since, Until: &until, MaxRows: 20, TenantID: enginetest.Tenant})
 	require.NoError(r.t, err)
 	require.Len(r.t, listed, int(min(20, max(0, p.head()-p.logStart+1))), "messages of %s/%s", queue, p.name)
 	for i, row := range listed {
 		require.Equal(r.t, p.head()-int64(i), row.Offset, "newest first")
-		requireBrowsed(r.t, p, row)
+		requireBrowsed(r.t, p, generated.MessageRow(row))
 	}
 	if len(listed) == 0 {
 		return

@@ -61,13 +61,13 @@ func (r *modelRun) replay() modelCall {
 // redrive is one step of a bulk replay, of a queue or of all.
 func (r *modelRun) redrive() modelCall {
 	m := &moves{letters: r.deadLettersByID()}
-	arg := generated.RedriveDeadLettersStepParams{MaxRows: int32(2 + r.rng.IntN(5)), TenantID: enginetest.Tenant}
+	arg := generated.RedriveMatchingStepParams{MaxRows: int32(2 + r.rng.IntN(5)), TenantID: enginetest.Tenant}
 	if r.chance(50) {
 		queue := r.queue()
 		arg.Queue = &queue
 	}
 	return r.moving(fmt.Sprintf("redrive of %d", arg.MaxRows), m, func(q queries) ([]generated.ReplayRow, error) {
-		return q.RedriveDeadLettersStep(r.ctx, arg)
+		return q.RedriveMatchingStep(r.ctx, arg)
 	})
 }
 

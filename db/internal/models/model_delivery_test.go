@@ -264,7 +264,7 @@ func (r *deliveryRun) requireOverLimit(g *promisedGroup, missed []*promisedMessa
 
 // popOnce pops, checks what came, and completes or returns it. It reports whether anything came.
 func (r *deliveryRun) popOnce(g *promisedGroup, queue string, batch int32, complete bool) bool {
-	rows := slices.DeleteFunc(r.popRows(g, queue, batch), func(row generated.PopRow) bool { return len(row.Payloads) == 0 })
+	rows := r.popRows(g, queue, batch)
 	r.note("%s pops %s: %d segments, completes %t", g.name, queue, len(rows), complete)
 	ack := generated.AckUptoParams{Ok: complete}
 	for rest := rows; len(rest) > 0; {
@@ -286,25 +286,25 @@ func (r *deliveryRun) popOnce(g *promisedGroup, queue string, batch int32, compl
 	return len(rows) > 0
 }
 
-func (r *deliveryRun) popRows(g *promisedGroup, queue string, batch int32) (rows []generated.PopRow) {
+func (r *deliveryRun) popRows(g *promisedGroup, queue string, batch int32) (rows []generated.SliceRow) {
 	var err error
 	now := r.clock.Now()
 	if g.namespace == "" {
 		r.promise.queue(queue, now)
 		r.promise.subscribe(g, queue, now)
-		rows, err = r.q.Pop(r.ctx, generated.PopParams{
+		rows, err = slicesOf(r.q.PopV2(r.ctx, generated.PopV2Params{
 			Queue: queue, ConsumerGroup: &g.name, Batch: batch, LeaseSeconds: new(int32(60)), SubscriptionMode: &g.mode,
 			Conflation: g.conflates, TenantID: enginetest.Tenant,
-		})
+		}))
 	} else {
 		g.hasLabel = true
 		for name := range r.promise.queues {
 			r.promise.subscribe(g, name, now)
 		}
-		rows, err = r.q.PopDiscovery(r.ctx, generated.PopDiscoveryParams{
+		rows, err = slicesOf(r.q.PopDiscoveryV2(r.ctx, generated.PopDiscoveryV2Params{
 			Namespace: g.namespace, ConsumerGroup: &g.name, Batch: batch, LeaseSeconds: new(int32(60)), SubscriptionMode: &g.mode,
 			TenantID: enginetest.Tenant,
-		})
+		}))
 	}
 	require.NoError(r.t, err)
 	return rows

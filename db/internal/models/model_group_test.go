@@ -21,7 +21,7 @@ func (r *modelRun) someTime() (time.Time, string) {
 
 // seek moves the cursors of a group on a queue or on one partition.
 func (r *modelRun) seek() modelCall {
-	arg := generated.SeekConsumerGroupParams{Queue: r.queue(), ConsumerGroup: r.group(), ToEnd: r.chance(40), TenantID: enginetest.Tenant}
+	arg := generated.SeekGroupInStepsParams{Queue: r.queue(), ConsumerGroup: r.group(), ToEnd: r.chance(40), TenantID: enginetest.Tenant}
 	wish := modelSub{mode: "new"}
 	if !arg.ToEnd {
 		at, text := r.someTime()
@@ -35,7 +35,7 @@ func (r *modelRun) seek() modelCall {
 	return modelCall{
 		text: fmt.Sprintf("seek %s %s part %s to %s", arg.ConsumerGroup, arg.Queue, deref(arg.Partition), deref(arg.Since)),
 		run: func(q queries) error {
-			_, err := q.SeekConsumerGroup(r.ctx, arg)
+			_, err := q.SeekGroupInSteps(r.ctx, arg)
 			if missing = enginetest.SQLState(err) == "QN404"; missing {
 				return nil
 			}
@@ -67,7 +67,7 @@ func (p *modelPart) seek(group string, wish modelSub) {
 
 // deleteGroup deletes a group from one queue or from all.
 func (r *modelRun) deleteGroup() modelCall {
-	arg := generated.DeleteConsumerGroupParams{ConsumerGroup: r.group(), DeleteMetadata: r.chance(60), TenantID: enginetest.Tenant}
+	arg := generated.DeleteGroupInStepsParams{ConsumerGroup: r.group(), DeleteMetadata: r.chance(60), TenantID: enginetest.Tenant}
 	if r.chance(60) {
 		queue := r.queue()
 		arg.Queue = &queue
@@ -75,7 +75,7 @@ func (r *modelRun) deleteGroup() modelCall {
 	var result []byte
 	return modelCall{
 		text: fmt.Sprintf("delete group %s on %s, metadata %t", arg.ConsumerGroup, deref(arg.Queue), arg.DeleteMetadata),
-		run:  func(q queries) (err error) { result, err = q.DeleteConsumerGroup(r.ctx, arg); return err },
+		run:  func(q queries) (err error) { result, err = q.DeleteGroupInSteps(r.ctx, arg); return err },
 		apply: func() {
 			var got struct{ DeletedPartitions int }
 			require.NoError(r.t, json.Unmarshal(result, &got))
@@ -221,7 +221,7 @@ func (q *modelQueue) merge(bag map[string]any) {
 
 // checkOptions checks that a queue's options reflect exactly the edits made.
 func (r *modelRun) checkOptions(queue string) {
-	raw, err := r.q.GetQueue(r.ctx, queue, enginetest.Tenant)
+	raw, err := r.q.GetQueueUpTo(r.ctx, generated.GetQueueUpToParams{Queue: queue, TenantID: enginetest.Tenant})
 	require.NoError(r.t, err)
 	var got struct{ Options json.RawMessage }
 	require.NoError(r.t, json.Unmarshal(raw, &got))
@@ -245,10 +245,10 @@ func (m *model) part(queue, part string) *modelPart {
 	return nil
 }
 
-// transact is a call of log_transaction_v1: pushes and acks, all or nothing.
+// transact is a call of log_transaction_v2: pushes and acks, all or nothing.
 func (r *modelRun) transact() modelCall {
 	pushes, acks := r.drawPushGroups(), r.drawTransactionAcks()
-	arg := generated.TransactionParams{TenantID: enginetest.Tenant, RequireLease: r.chance(10), LockTimeoutMs: 10000, Payloads: []string{}}
+	arg := generated.TransactionV2Params{TenantID: enginetest.Tenant, RequireLease: r.chance(10), LockTimeoutMs: 10000, Payloads: []string{}}
 	text := "transaction"
 	_, arg.ProducerSub = r.drawOrigin()
 	for i, g := range pushes {
@@ -274,12 +274,12 @@ func (r *modelRun) transact() modelCall {
 	if len(acks) > 0 && r.chance(30) {
 		arg.RequiredLeases = []string{r.pick(acks[0].lease, "some lease")}
 	}
-	var rows []generated.TransactionRow
+	var rows []generated.TransactionResultRow
 	var rejected string
 	return modelCall{
 		text: text + fmt.Sprintf(" required %q", arg.RequiredLeases),
 		run: func(q queries) (err error) {
-			rows, err = q.Transaction(r.ctx, arg)
+			rows, err = q.TransactionV2(r.ctx, arg)
 			if rejected = enginetest.SQLState(err); rejected == "QN409" || rejected == "23505" {
 				return nil
 			}
@@ -358,7 +358,7 @@ func (r *modelRun) storePushGroup(g modelGroup) {
 
 // transact applies the transaction, or returns the SQLSTATE that rejects it, after which the model is invalid. Without
 // store, frames get arbitrary ids.
-func (m *model) transact(pushes []modelGroup, acks []transactionAcks, arg generated.TransactionParams, store func(modelGroup)) (rejected string, results [][]modelAckResult) {
+func (m *model) transact(pushes []modelGroup, acks []transactionAcks, arg generated.TransactionV2Params, store func(modelGroup)) (rejected string, results [][]modelAckResult) {
 	for _, g := range pushes {
 		p := m.ensure(g.queue).ensure(g.part)
 		head := p.head()
@@ -425,8 +425,8 @@ func transactionLease(c *modelCursor, lease string, acks []transactionAcks, requ
 }
 
 // checkTransaction compares the rows of a transaction with the model, which has already applied it.
-func (r *modelRun) checkTransaction(pushes []modelGroup, results [][]modelAckResult, rows []generated.TransactionRow) {
-	var pushed, acked []generated.TransactionRow
+func (r *modelRun) checkTransaction(pushes []modelGroup, results [][]modelAckResult, rows []generated.TransactionResultRow) {
+	var pushed, acked []generated.TransactionResultRow
 	for _, row := range rows {
 		if row.Kind == "push" {
 			pushed = append(pushed, row)
@@ -434,7 +434,7 @@ func (r *modelRun) checkTransaction(pushes []modelGroup, results [][]modelAckRes
 			acked = append(acked, row)
 		}
 	}
-	slices.SortFunc(acked, func(a, b generated.TransactionRow) int { return int(a.Item - b.Item) })
+	slices.SortFunc(acked, func(a, b generated.TransactionResultRow) int { return int(a.Item - b.Item) })
 	at := 0
 	for _, g := range pushes {
 		p := r.m.part(g.queue, g.part)

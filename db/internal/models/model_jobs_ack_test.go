@@ -78,7 +78,7 @@ func (r *jobsRun) runAck(q queries, a jobAck) (rows []generated.AckRow, err erro
 	case "SQL":
 		return r.ackRows(q, `SELECT * FROM queen.ack_v1($1, $2, $3, $4, $5)`, l.reader.id, arg.TransactionIds, l.id, l.reader.group, a.statuses[0])
 	case "transaction":
-		done, err := q.Transaction(r.ctx, generated.TransactionParams{Payloads: []string{}, AckPartitionIds: arg.PartitionIds, AckGroups: arg.ConsumerGroups,
+		done, err := q.TransactionV2(r.ctx, generated.TransactionV2Params{Payloads: []string{}, AckPartitionIds: arg.PartitionIds, AckGroups: arg.ConsumerGroups,
 			AckLeaseIds: []string{l.id}, AckCounts: arg.Counts, AckTransactionIds: arg.TransactionIds, AckStatuses: a.statuses,
 			AckErrors: arg.Errors, LockTimeoutMs: 10000, TenantID: enginetest.Tenant})
 		for _, row := range done {

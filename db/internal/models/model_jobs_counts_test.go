@@ -103,7 +103,7 @@ func (r *jobReader) passed() int64 {
 
 func (r *jobsRun) checkStates(p *jobPartition, group string) {
 	since, until := time.Unix(0, 0), time.Now().AddDate(1, 0, 0)
-	rows, err := r.q.ListMessages(r.ctx, generated.ListMessagesParams{
+	rows, err := r.q.ListMessagePreviews(r.ctx, generated.ListMessagePreviewsParams{
 		Queue: new(jobsQueue), Partition: &p.name, ConsumerGroup: &group, Since: &since, Until: &until, MaxRows: 200, TenantID: enginetest.Tenant,
 	})
 	require.NoError(r.t, err)

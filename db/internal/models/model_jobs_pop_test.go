@@ -74,7 +74,7 @@ func (r *jobsRun) popJobs(a jobPop, delivered *bool) modelCall {
 	}
 }
 
-func (r *jobsRun) runPop(q queries, a jobPop) (rows []generated.SliceRow, err error) {
+func (r *jobsRun) runPop(q queries, a jobPop) ([]generated.SliceRow, error) {
 	seconds := int32(a.leaseTime.Seconds())
 	if !a.plain {
 		arg := generated.ClaimParams{Queue: jobsQueue, ConsumerGroup: a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseMode: a.mode,
@@ -86,25 +86,20 @@ func (r *jobsRun) runPop(q queries, a jobPop) (rows []generated.SliceRow, err er
 		}
 		return q.Claim(r.ctx, arg)
 	}
-	popped, err := r.plainPop(q, a, seconds)
-	for _, p := range popped {
-		rows = append(rows, generated.SliceRow{PartitionID: p.PartitionID, Skipped: p.Skipped, LeaseID: p.LeaseID, DeliveryAttempt: p.DeliveryAttempt,
-			FirstOffset: p.FirstOffset, LastOffset: p.LastOffset, TransactionIds: p.TransactionIds})
-	}
-	return rows, err
+	return r.plainPop(q, a, seconds)
 }
 
-func (r *jobsRun) plainPop(q queries, a jobPop, seconds int32) ([]generated.PopRow, error) {
+func (r *jobsRun) plainPop(q queries, a jobPop, seconds int32) ([]generated.SliceRow, error) {
 	if a.byLabel {
-		return q.PopDiscovery(r.ctx, generated.PopDiscoveryParams{Namespace: r.options.Namespace, ConsumerGroup: &a.group, Batch: a.batch,
-			MaxPartitions: a.limit, LeaseSeconds: &seconds, AutoAck: a.mode == "none", SubscriptionMode: new("all"), TenantID: enginetest.Tenant})
+		return slicesOf(q.PopDiscoveryV2(r.ctx, generated.PopDiscoveryV2Params{Namespace: r.options.Namespace, ConsumerGroup: &a.group, Batch: a.batch,
+			MaxPartitions: a.limit, LeaseSeconds: &seconds, AutoAck: a.mode == "none", SubscriptionMode: new("all"), TenantID: enginetest.Tenant}))
 	}
-	arg := generated.PopParams{Queue: jobsQueue, ConsumerGroup: &a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseSeconds: &seconds,
+	arg := generated.PopV2Params{Queue: jobsQueue, ConsumerGroup: &a.group, Batch: a.batch, MaxPartitions: a.limit, LeaseSeconds: &seconds,
 		AutoAck: a.mode == "none", TenantID: enginetest.Tenant}
 	if a.partition != "" {
 		arg.Partition = &a.partition
 	}
-	return q.Pop(r.ctx, arg)
+	return slicesOf(q.PopV2(r.ctx, arg))
 }
 
 func (r *jobsRun) checkNothingReady(a jobPop) {

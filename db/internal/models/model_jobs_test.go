@@ -194,8 +194,8 @@ func (r *jobsRun) deadLetterJob(t *task) modelCall {
 }
 
 func (r *jobsRun) redriveJob() {
-	arg := generated.RedriveDeadLettersStepParams{MaxRows: 1, OnlyGroup: r.chance(50), TenantID: enginetest.Tenant}
-	rows, err := r.q.RedriveDeadLettersStep(r.ctx, arg)
+	arg := generated.RedriveMatchingStepParams{MaxRows: 1, OnlyGroup: r.chance(50), TenantID: enginetest.Tenant}
+	rows, err := r.q.RedriveMatchingStep(r.ctx, arg)
 	require.NoError(r.t, err)
 	if len(rows) == 0 || rows[0].Result != "moved" { // retention may have deleted the payload
 		return

@@ -285,9 +285,9 @@ func (r *pairsRun) storeChildren(p *progress, s *jobSpawn) {
 		require.NoError(r.t, r.callWithLease(p, "log_spawn_jobs_v1", `, p_name => $5, p_position => 0, p_last => true, p_queue => 'q',
 			p_payloads => $6, p_items => $6, p_options => $7`, new(any), s.name, payloads, options))
 	}
-	var rows []generated.EnqueuedJob
+	var rows []generated.EnqueuedJobV2
 	for _, child := range r.listChildren(p.job, s) {
-		rows = append(rows, generated.EnqueuedJob{Reference: child.Reference})
+		rows = append(rows, generated.EnqueuedJobV2{Reference: child.Reference})
 	}
 	r.recordEnqueued(s.children, rows)
 }

@@ -135,13 +135,13 @@ func (r *pairsRun) enqueueWith(call string, jobs []*enqueued, optionsOf func(*en
 	}
 	rows, _ := r.conn.Query(r.ctx, `SELECT to_jsonb(j) FROM queen.`+call+` j`, append([]any{payloads, options}, args...)...)
 	answers, err := pgx.CollectRows(rows, pgx.RowTo[struct {
-		generated.EnqueuedJob
-		Canceling *bool // released functions do not have it
+		generated.EnqueuedJobV2
+		Canceling *bool // enqueue_many_v1 does not have it
 	}])
 	require.NoError(r.t, err)
-	var results []generated.EnqueuedJob
+	var results []generated.EnqueuedJobV2
 	for _, answer := range answers {
-		results = append(results, answer.EnqueuedJob)
+		results = append(results, answer.EnqueuedJobV2)
 	}
 	r.recordEnqueued(jobs, results)
 	for i, j := range jobs {

@@ -183,7 +183,7 @@ func (r *modelRun) findPushes(groups []modelGroup, started time.Time) [][]genera
 			continue
 		}
 		require.NoError(r.t, err)
-		found[i], err = r.q.FindPush(r.ctx, generated.FindPushParams{PartitionID: id, Nonce: g.nonce, StartedAt: started})
+		found[i], err = r.q.findPush(r.ctx, id, g.nonce, started)
 		require.NoError(r.t, err)
 		any = any || len(found[i]) > 0
 	}

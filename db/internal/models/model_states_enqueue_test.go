@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	generated "regent.local/regent/db"
@@ -50,17 +51,19 @@ func (r *statesRun) drawOptions(j *enqueued, unordered bool) map[string]any {
 func (r *statesRun) enqueueMany() {
 	var unordered bool
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT NOT ordered FROM queen.queues WHERE name = 'q'`).Scan(&unordered))
-	first, arg := len(r.jobs), generated.EnqueueJobsParams{Queue: "q"}
+	first := len(r.jobs)
+	var payloads []string
 	var options []map[string]any
 	for range 1 + r.rng.IntN(5) {
 		j := r.drawJob()
-		options, arg.Payloads = append(options, r.drawOptions(j, unordered)), append(arg.Payloads, json.RawMessage(fmt.Sprint(j.number)))
+		options, payloads = append(options, r.drawOptions(j, unordered)), append(payloads, fmt.Sprint(j.number))
 	}
-	arg.Options, _ = json.Marshal(options)
-	r.note("enqueue the jobs from %d on: %s", first, arg.Options)
+	encoded, _ := json.Marshal(options)
+	r.note("enqueue the jobs from %d on: %s", first, encoded)
 	tx, err := r.other.Begin(r.ctx)
 	require.NoError(r.t, err)
-	rows, err := generated.New(tx).EnqueueJobs(r.ctx, arg)
+	result, _ := tx.Query(r.ctx, `SELECT * FROM queen.enqueue_many_v1('q', $1::text[]::json[], $2)`, payloads, encoded)
+	rows, err := pgx.CollectRows(result, pgx.RowToStructByNameLax[generated.EnqueuedJobV2])
 	require.NoError(r.t, err)
 	if r.chance(15) {
 		r.note("roll back")
@@ -73,7 +76,7 @@ func (r *statesRun) enqueueMany() {
 }
 
 // recordEnqueued predicts which jobs of a call are duplicates. The stored messages are read only afterward.
-func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJob) {
+func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJobV2) {
 	require.Len(r.t, rows, len(jobs))
 	var stored []*enqueued
 	replaced := r.releaseReplaced(jobs)

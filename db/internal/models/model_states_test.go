@@ -274,16 +274,9 @@ func (r *statesRun) readLog(partitions ...string) {
 }
 
 func (r *statesRun) applyRetention() {
-	if r.rng.IntN(3) > 0 {
-		r.exec(`SELECT queen.log_sweep_step_v1(s.phase, s.partition_id)
-			FROM (SELECT phase, queue_id, array_agg(partition_id) AS ids FROM queen.log_retention_due_v1(p_resume => true) GROUP BY 1, 2) d,
-				queen.log_sweep_many_step_v1(d.phase, d.queue_id, d.ids) s, generate_series(1, 2) WHERE s.state <> 'done'`)
-	} else { // as a server of an earlier release does
-		r.exec(`SELECT queen.log_retention_step_v1(d.partition_id, d.age_before, d.completed_before)
-			FROM queen.log_retention_due_v1(p_resume => true) d, generate_series(1, 2) WHERE d.phase = 1`)
-		r.exec(`SELECT queen.log_purge_hashes_step_v1(d.partition_id, d.before)
-			FROM queen.log_retention_due_v1() d, generate_series(1, 2) WHERE d.phase = 2`)
-	}
+	r.exec(`SELECT queen.log_sweep_step_v1(s.phase, s.partition_id)
+		FROM (SELECT phase, queue_id, array_agg(partition_id) AS ids FROM queen.log_retention_due_v1(p_resume => true) GROUP BY 1, 2) d,
+			queen.log_sweep_many_step_v1(d.phase, d.queue_id, d.ids) s, generate_series(1, 2) WHERE s.state <> 'done'`)
 	for partition, log := range r.logs {
 		var stored []int
 		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ARRAY(SELECT generate_series(s.base_offset, s.end_offset)

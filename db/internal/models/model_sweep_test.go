@@ -6,8 +6,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
-
-	generated "regent.local/regent/db"
 )
 
 // modelRules are the cutoffs and the limit of one step, as a sweep gives them.
@@ -34,21 +32,21 @@ func (r *modelRun) sweep() {
 	if r.chance(30) {
 		rules.messages = 1 + r.rng.Int64N(p.head()-p.logStart+3)
 	}
-	arg := generated.RetentionStepParams{PartitionID: p.id, AgeBefore: rules.age, CompletedBefore: rules.completed, MaxMessages: &rules.messages, MaxRows: int32(rules.maxRows)}
+	arg := retentionStepParams{PartitionID: p.id, AgeBefore: rules.age, CompletedBefore: rules.completed, MaxMessages: &rules.messages, MaxRows: int32(rules.maxRows)}
 	if rules.completed != nil && r.chance(50) {
 		rules.idle = r.ageGroups(p)
 		before := time.Now().Add(-time.Hour)
 		arg.IdleBefore, arg.IdleGroups = &before, append(sortedKeys(rules.idle), r.group(), "unknown")
 	}
 	r.note("sweep %s: age %v, completed %v, %d messages, %d rows, idle %v", p.name, rules.age, rules.completed, rules.messages, rules.maxRows, arg.IdleGroups)
-	got, err := r.q.RetentionStep(r.ctx, arg)
+	got, err := r.q.retentionStep(r.ctx, arg)
 	require.NoError(r.t, err)
 	reclaimed, from := p.reclaim(rules.maxRows), p.logStart
 	live, slowest := len(p.live()), p.slowest()
 	p.moveStart(p.boundary(rules))
 	taken := live - len(p.live())
 	require.LessOrEqual(r.t, taken, rules.maxRows)
-	require.Equal(r.t, generated.RetentionStepRow{
+	require.Equal(r.t, retentionStepRow{
 		Segments: int32(taken), Frames: p.logStart - from, Bytes: got.Bytes, Unread: p.logStart - min(max(from, slowest+1), p.logStart),
 		Reclaimed: int32(reclaimed), LogStart: &p.logStart, Done: taken == 0 && reclaimed < rules.maxRows,
 	}, got)
@@ -99,7 +97,7 @@ func (r *modelRun) purgeHashes() {
 // purgeStep runs one step and reports whether it was the last.
 func (r *modelRun) purgeStep(p *modelPart, before time.Time, maxRows int) (done bool) {
 	first, _ := slices.BinarySearch(p.bases, p.txnsStart)
-	got, err := r.q.PurgeHashesStep(r.ctx, generated.PurgeHashesStepParams{PartitionID: p.id, Before: before, MaxRows: int32(maxRows)})
+	got, err := r.q.purgeHashesStep(r.ctx, p.id, before, maxRows)
 	require.NoError(r.t, err)
 	bounds := append(slices.Clone(p.bases), p.head()+1)
 	from, _ := slices.BinarySearch(bounds, p.txnsFrom)
@@ -111,7 +109,7 @@ func (r *modelRun) purgeStep(p *modelPart, before time.Time, maxRows int) (done 
 	}
 	start := p.txnsStart
 	p.txnsStart = max(start, bounds[first+taken])
-	require.Equal(r.t, generated.RetentionStepRow{
+	require.Equal(r.t, retentionStepRow{
 		Segments: int32(taken), Frames: p.txnsStart - start, Reclaimed: int32(reclaimed), LogStart: &p.logStart, Done: taken == 0 && reclaimed < maxRows,
 	}, got)
 	return got.Done

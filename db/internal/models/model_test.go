@@ -400,11 +400,3 @@ func (r *modelRun) compareDead() {
 	}
 	require.ElementsMatch(r.t, want, got, "dead letters")
 }
-
-// queries adds the connection to the generated wrappers, for the calls that have no wrapper.
-type queries struct {
-	*generated.Queries
-	db generated.DBTX
-}
-
-func newQueries(db generated.DBTX) queries { return queries{generated.New(db), db} }

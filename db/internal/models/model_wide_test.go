@@ -114,16 +114,16 @@ func (r *wideRun) operate() {
 	case roll < 30:
 		r.do(`SELECT "offset" FROM queen.push_v1('$queue', '1', '%s')`, part)
 	case roll < 45:
-		r.do(`SELECT %s FROM queen.log_pop_v1('$queue', NULL, '%s', 1000, 0, p_auto_ack => true, p_subscription_mode => %s)`,
+		r.do(`SELECT %s FROM queen.log_pop_v2('$queue', NULL, '%s', 1000, 0, p_auto_ack => true, p_subscription_mode => %s)`,
 			delivered, group, start)
 	case roll < 53:
 		r.do(`SELECT count(*) FROM queen.log_subscribe_v1('$queue', '%s', %s)`, group, start)
 	case roll < 61:
-		r.do(`SELECT %s FROM queen.log_pop_v1('$queue', '%s', '%s', 1, p_lease_seconds => 86000, p_auto_ack => %t,
+		r.do(`SELECT %s FROM queen.log_pop_v2('$queue', '%s', '%s', 1, p_lease_seconds => 86000, p_auto_ack => %t,
 			p_subscription_mode => %s)`, delivered, part, group, r.rng.IntN(2) == 0, start)
 	case roll < 75:
 		r.do(`SELECT s.frames, s.unread FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id,
-			queen.log_retention_step_v1(p.id, %s => '%s') s WHERE q.name = '$queue' AND p.name = '%s'`,
+			queen._retention_step(p.id, %s => '%s') s WHERE q.name = '$queue' AND p.name = '%s'`,
 			[]string{"p_age_before", "p_completed_before"}[r.rng.IntN(2)], at, part)
 	case roll < 80:
 		r.do(`SELECT queen.seek_consumer_group_v1('$queue', '%s', %s, p_dry_run => true) ->> 'preview'`, group, target)

@@ -422,8 +422,8 @@ func (c *stressClient) consume() error {
 	ctx := context.Background()
 	group, second := c.name, int32(1)
 	mode := "all"
-	rows, err := generated.New(c.conn).Pop(ctx, generated.PopParams{Queue: stressQueue, ConsumerGroup: &group, Batch: int32(1 + c.rng.IntN(40)),
-		MaxPartitions: int32(c.rng.IntN(3)), LeaseSeconds: &second, AutoAck: c.rng.IntN(4) == 0, SubscriptionMode: &mode, TenantID: enginetest.Tenant})
+	rows, err := slicesOf(generated.New(c.conn).PopV2(ctx, generated.PopV2Params{Queue: stressQueue, ConsumerGroup: &group, Batch: int32(1 + c.rng.IntN(40)),
+		MaxPartitions: int32(c.rng.IntN(3)), LeaseSeconds: &second, AutoAck: c.rng.IntN(4) == 0, SubscriptionMode: &mode, TenantID: enginetest.Tenant}))
 	if err != nil || len(rows) == 0 {
 		return err
 	}
@@ -471,7 +471,7 @@ func (c *stressClient) gap(part int, first int64) {
 
 // checkDeliveryStart checks that a leased delivery starts right after the cursor, unless a deletion left a gap. An
 // autoAck pop has already moved the cursor.
-func (c *stressClient) checkDeliveryStart(part int, row generated.PopRow) error {
+func (c *stressClient) checkDeliveryStart(part int, row generated.SliceRow) error {
 	if row.LeaseID == "" {
 		return nil
 	}
@@ -610,7 +610,7 @@ func deleteStep(conn *pgx.Conn, rng *randv2.Rand, client int) error {
 // popAndAck is a consumer of several partitions; each call is a transaction.
 func popAndAck(conn *pgx.Conn, queue, group, status string) error {
 	ctx := context.Background()
-	messages, err := generated.New(conn).PopMessages(ctx, generated.PopMessagesParams{Queue: queue, Batch: 5, ConsumerGroup: &group, SubscriptionMode: "all"})
+	messages, err := generated.New(conn).PopMessagesV2(ctx, generated.PopMessagesV2Params{Queue: queue, Batch: 5, ConsumerGroup: &group, SubscriptionMode: "all"})
 	if err != nil || len(messages) == 0 {
 		return err
 	}

@@ -267,7 +267,7 @@ func TestAckBatchesInOppositeOrders(t *testing.T) {
 			ids = []uuid.UUID{partitions[3], partitions[2], partitions[1], partitions[0]}
 		}
 		for range 50 {
-			sql := `SELECT queen.log_ack_v1($1, '{g,g,g,g}', '{NULL,NULL,NULL,NULL}', '{1,1,1,1}', '{m,m,m,m}', '{completed,completed,completed,completed}')`
+			sql := `SELECT queen.log_ack_v2($1, '{g,g,g,g}', '{NULL,NULL,NULL,NULL}', '{1,1,1,1}', '{m,m,m,m}', '{completed,completed,completed,completed}')`
 			if client > 1 {
 				sql = `SELECT queen.log_ack_upto_v1($1, '{g,g,g,g}', '{x,x,x,x}', '{0,0,0,0}')`
 			}
@@ -330,7 +330,7 @@ func TestAckSkipsLockedCursors(t *testing.T) {
 	r := newAckRace(t)
 	const ack = `SELECT a.item || ' ' || coalesce(a.error, 'ok')
 		FROM queen.log_consumers c
-		CROSS JOIN LATERAL queen.log_ack_v1(
+		CROSS JOIN LATERAL queen.log_ack_v2(
 			ARRAY[c.partition_id, c.partition_id, c.partition_id], ARRAY['g', 'nobody', 'g'], ARRAY[c.worker_id, '', c.worker_id],
 			ARRAY[1, 1, 1], ARRAY['m0', 'm0', 'm1'], ARRAY['completed', 'completed', 'completed'], p_skip_locked => true) a
 		WHERE c.consumer_group = 'g' ORDER BY 1`

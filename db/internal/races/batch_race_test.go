@@ -37,6 +37,7 @@ func TestBatchedPopsAndAcks(t *testing.T) {
 		push.Queues, push.Partitions, push.Counts = append(push.Queues, "q"), append(push.Partitions, fmt.Sprint("p", i)), append(push.Counts, 1)
 		push.Payloads = append(push.Payloads, "{}")
 	}
+	enginetest.ExecAll(t, db.Conn(t), `SELECT queen.log_subscribe_v1('q', 'g', 'all')`)
 	feeder := generated.New(db.Conn(t))
 	var done atomic.Int64
 	var all sync.WaitGroup
@@ -72,9 +73,13 @@ func TestBatchedPopsAndAcks(t *testing.T) {
 
 // step pops and acknowledges. Occasionally it releases a partition instead.
 func (c *batchClient) step(ctx context.Context) error {
-	group, mode := "g", "all"
-	rows, err := c.q.Pop(ctx, generated.PopParams{Queue: "q", ConsumerGroup: &group, SubscriptionMode: &mode, Batch: 1 + c.rng.Int32N(3),
-		MaxPartitions: 2 + c.rng.Int32N(9), Apart: c.batched, TenantID: enginetest.Tenant})
+	const group = "g"
+	claim := generated.ClaimParams{Queue: "q", ConsumerGroup: group, Batch: 1 + c.rng.Int32N(3), MaxPartitions: 2 + c.rng.Int32N(9),
+		LeaseMode: "shared", TenantID: enginetest.Tenant}
+	if c.batched {
+		claim.LeaseMode = "separate"
+	}
+	rows, err := c.q.Claim(ctx, claim)
 	if err != nil || len(rows) == 0 {
 		return err
 	}

@@ -12,7 +12,7 @@ const (
 	popLast = `SELECT "offset" FROM queen.pop_v1('q', 100, 'g', 'p', p_conflation => true)`
 	ackLast = `SELECT conflated FROM queen.ack_v1((SELECT id FROM queen.log_partitions WHERE name = 'p'),
 		(SELECT array_agg(transaction_id) FROM queen.read_v1('q', 'p', $1, 1)), NULL, 'g')`
-	policy = `SELECT conflation::text || coalesce(nullif(conflation_conflict, false)::text, '') FROM queen.log_pop_v1('q', NULL, 'g', p_subscription_mode => 'all', p_conflation => $1)`
+	policy = `SELECT conflation::text || coalesce(nullif(conflation_conflict, false)::text, '') FROM queen.log_pop_v2('q', NULL, 'g', p_subscription_mode => 'all', p_conflation => $1)`
 )
 
 // A conflating pop never covers a message it did not see, so at least one delivery starts after the last push commits.
@@ -58,7 +58,7 @@ func TestFirstRegistrationDecides(t *testing.T) {
 			r.B.Exec(t, policy, !first)
 			require.Zero(t, enginetest.Scalar[int](t, r.DB, "SELECT count(*)::int FROM queen.consumer_groups_metadata"))
 			if first {
-				require.Empty(t, r.B.Rows(), "an ordinary pop reports no policy")
+				r.Got(r.B, "false")
 			} else {
 				r.Got(r.B, "true")
 			}

@@ -54,11 +54,11 @@ func TestFirstPopOfNewMessagesPassesDormantPartitions(t *testing.T) {
 	r.Wants(r.A, `SELECT count(*) FROM queen.pop_v1('q', 1, 'g', 'p5')`, int64(0))
 
 	// Retention deletes a message that the group should have received.
-	r.Exec(`SELECT queen.log_retention_step_v1(id, now() + interval '1 s') FROM queen.log_partitions WHERE name IN ('p4', 'p6')`)
+	r.Exec(`SELECT queen._retention_step(id, now() + interval '1 s') FROM queen.log_partitions WHERE name IN ('p4', 'p6')`)
 	r.Wants(r.A, popAsNew, `late:"open"`, `p1:"after"`, `p2:"open"`, `p3:"after"`)
 	r.Exec(`SELECT queen.push_v1('q', '1', 'p4'), queen.push_v1('q', '1', 'p6')`)
 	r.Wants(r.A, `SELECT partition || ':' || coalesce(skipped, 0)
-		FROM queen.log_pop_v1('q', NULL, 'g', 10, 0) ORDER BY 1`, "p4:1", "p6:0")
+		FROM queen.log_pop_v2('q', NULL, 'g', 10, 0) ORDER BY 1`, "p4:1", "p6:0")
 	r.Wants(r.A, countCursors, int64(7))
 	r.Check()
 }
@@ -92,7 +92,7 @@ func TestDormantPartitionsHaveNothingPending(t *testing.T) {
 
 func TestCleanupGoesOnAfterAGroupHasSubscribed(t *testing.T) {
 	r := dormantQueue(t, 1100)
-	r.Exec(`SELECT queen.log_retention_step_v1(id, now()) FROM queen.log_partitions, generate_series(1, 2)
+	r.Exec(`SELECT queen._retention_step(id, now()) FROM queen.log_partitions, generate_series(1, 2)
 		WHERE name IN ('p1', 'p2')`) // the second call deletes what the first has hidden
 	r.Wants(r.A, popAsNew)
 	r.Wants(r.A, `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`, int32(2))
@@ -133,7 +133,7 @@ func TestFirstPopCostsTheSameInAnyNumberOfDormantPartitions(t *testing.T) {
 const (
 	subscribeToAll = `SELECT count(*) FROM queen.log_subscribe_v1('q', 'g')`
 	// expire deletes the messages of a partition, and returns whether the step has finished and how many were unread.
-	expire = `SELECT s.unread || ' ' || s.done FROM queen.log_partitions p, queen.log_retention_step_v1(p.id, now()) s
+	expire = `SELECT s.unread || ' ' || s.done FROM queen.log_partitions p, queen._retention_step(p.id, now()) s
 		WHERE p.name = '%s'`
 )
 
@@ -147,7 +147,7 @@ func TestFirstPopOfAllMessagesCreatesCursorsAsNeeded(t *testing.T) {
 		UNION ALL SELECT sum(pending)::bigint FROM queen.partition_status
 		UNION ALL SELECT lag FROM queen.group_stats`, int64(1099), int64(1099), int64(1099))
 	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p,
-		queen.log_retention_step_v1(p.id, p_completed_before => now()) s WHERE p.name = 'p2'`, int32(0))
+		queen._retention_step(p.id, p_completed_before => now()) s WHERE p.name = 'p2'`, int32(0))
 
 	// Only what is deleted after the subscription counts as skipped, and that does not postpone the cleanup.
 	for _, partition := range []string{"p1", "p2", "p2", "p3"} { // the second call deletes what the first has hidden
@@ -156,7 +156,7 @@ func TestFirstPopOfAllMessagesCreatesCursorsAsNeeded(t *testing.T) {
 	r.Wants(r.A, `SELECT worked FROM queen.log_cleanup_partitions_step_v1()`, int32(2))
 	r.Exec(`SELECT queen.push_v1('q', '2', p) FROM unnest('{p1,p2,p3}'::text[]) p`)
 	r.Wants(r.A, `SELECT n || ':' || coalesce(skipped, 0)
-		FROM unnest('{p1,p2,p3}'::text[]) n, queen.log_pop_v1('q', n, 'g', 1, p_auto_ack => true)`, "p1:0", "p2:1", "p3:1")
+		FROM unnest('{p1,p2,p3}'::text[]) n, queen.log_pop_v2('q', n, 'g', 1, p_auto_ack => true)`, "p1:0", "p2:1", "p3:1")
 	r.Wants(r.A, `SELECT count(DISTINCT x.partition) FROM generate_series(1, 3) i,
 		queen.pop_v1('q', 1000 + 0 * i, 'g', p_max_partitions => 0, p_auto_ack => true) x`, int64(1097))
 	r.Check()
@@ -176,7 +176,7 @@ func TestRetentionLeavesAPartitionWhoseCursorIsBeingCreated(t *testing.T) {
 		r.B.Exec(t, enginetest.RollBack)
 		r.Wants(r.A, fmt.Sprintf(expire, partition), "1 false")
 		r.Exec(`SELECT queen.push_v1('q', '2', $1)`, partition)
-		r.Wants(r.A, fmt.Sprintf(`SELECT skipped FROM queen.log_pop_v1('q', '%s', 'g', 1)`, partition), int64(1))
+		r.Wants(r.A, fmt.Sprintf(`SELECT skipped FROM queen.log_pop_v2('q', '%s', 'g', 1)`, partition), int64(1))
 	}
 }
 
@@ -210,8 +210,8 @@ func TestFirstPopCreatesTheCursorsOfRecentPartitionsTogether(t *testing.T) {
 func TestConsumersOfAWideQueueRaceWithRetention(t *testing.T) {
 	r := dormantQueue(t, 1100)
 	r.Wants(r.A, subscribeToAll, int64(1))
-	const pop = `SELECT count(*) + coalesce(sum(skipped), 0)::bigint
-		FROM queen.log_pop_v1('q', NULL, 'g', 40, 40, p_auto_ack => true)`
+	const pop = `SELECT count(partition_id) + coalesce(sum(skipped), 0)::bigint
+		FROM queen.log_pop_v2('q', NULL, 'g', 40, 40, p_auto_ack => true)`
 	var seen atomic.Int64
 	drain := func() error {
 		for n := int64(1); n > 0; seen.Add(n) {
@@ -279,7 +279,7 @@ func TestCursorFromRetentionIgnoresTheOutcomesOfADeletedGroup(t *testing.T) {
 	r.Exec(`SELECT queen.nack_v1(partition_id, '{job}', lease_id, 'g', 'dlq', 'broken') FROM queen.pop_v1('q', 1, 'g', 'p1')`)
 	r.Exec(`SELECT queen.delete_dead_letters_v1('q'), queen.delete_consumer_group_v1('g')`)
 	r.Wants(r.A, subscribeToAll, int64(1))
-	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p, queen.log_retention_step_v1(p.id, p_max_messages => 1) s
+	r.Wants(r.A, `SELECT s.frames::int FROM queen.log_partitions p, queen._retention_step(p.id, p_max_messages => 1) s
 		WHERE p.name = 'p1'`, int32(1))
 	r.Exec(`SELECT queen.pop_v1('q', 1, 'g', 'p1', p_auto_ack => true)`)
 	r.Wants(r.A, `SELECT state FROM queen.get_job_v1(queen.reference_v1('q', 'p1', 'job', 1), 'g')`, "completed")

@@ -277,7 +277,7 @@ func TestGroupsUnderLoad(t *testing.T) {
 	}, func(int) { r.Check() })
 	r.Exec(seekBack)
 	want := enginetest.Column[string](t, r.DB, `SELECT p.name || ':' || s.base_offset || '-' || s.end_offset FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id ORDER BY 1`)
-	got := enginetest.Column[string](t, r.DB, `SELECT partition || ':' || first_offset || '-' || last_offset FROM queen.log_pop_v1('q', NULL, 'g', 10000, 0) ORDER BY 1`)
+	got := enginetest.Column[string](t, r.DB, `SELECT partition || ':' || first_offset || '-' || last_offset FROM queen.log_pop_v2('q', NULL, 'g', 10000, 0) ORDER BY 1`)
 	require.Equal(t, want, got)
 	r.Check()
 }

@@ -38,7 +38,7 @@ var waysWithID = map[string]string{
 	"a server's batch": `SELECT queen.log_push_v1('{q,q}', '{Default,Default}', '{1,1}', '{1,2}', ARRAY[random()::text, $1])`,
 	"a server's jobs":  `SELECT queen.log_enqueue_v2('q', '{1}', jsonb_build_object('transactionId', $1::text), false, NULL, -1, NULL)`,
 	"a spool's replay": `SELECT queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 1, '{q}', '{Default}', '{1}', '{1}', ARRAY[$1], p_reference_times => ARRAY[now()])`,
-	"a transaction":    `SELECT queen.log_transaction_v1('{q}', '{Default}', '{1}', '{1}', ARRAY[$1], '{}', '{}', '{}', '{}', '{}', '{}')`,
+	"a transaction":    `SELECT queen.log_transaction_v2('{q}', '{Default}', '{1}', '{1}', ARRAY[$1], '{}', '{}', '{}', '{}', '{}', '{}')`,
 	"a timer that is due": `SELECT queen.log_fire_timers_step_v1()
 		FROM queen.enqueue_v2('q', '1', jsonb_build_object('transactionId', $1::text, 'delayMs', 0), '{}')`,
 }
@@ -182,7 +182,7 @@ func TestACallThatWaitsForAnIDHoldsNoReservedPartition(t *testing.T) {
 	t.Parallel()
 	for name, call := range map[string]string{
 		"push":        `SELECT queen.log_push_v1('{q}', '{Default}', '{2}', '{1,2}', ARRAY[queen._new_job_id('q'), 'x'])`,
-		"transaction": `SELECT queen.log_transaction_v1('{q}', '{Default}', '{2}', '{1,2}', ARRAY[queen._new_job_id('q'), 'x'], '{}', '{}', '{}', '{}', '{}', '{}')`,
+		"transaction": `SELECT queen.log_transaction_v2('{q}', '{Default}', '{2}', '{1,2}', ARRAY[queen._new_job_id('q'), 'x'], '{}', '{}', '{}', '{}', '{}', '{}')`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			const withoutID = `SELECT queen.push_v1('q', '1', 'Default', queen._new_job_id('q'))`

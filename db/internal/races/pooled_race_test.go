@@ -93,7 +93,7 @@ func TestAnOpenTransactionThatHasEnqueuedDelaysNothing(t *testing.T) {
 		{`SELECT status FROM queen.push_v1('q', '1', p_key => 'k')`, "queued"},
 		{`SELECT status FROM queen.push_v1('q', '1', 'named')`, "queued"},
 		{`SELECT string_agg(status, ' ') FROM queen.log_push_v1('{q}', '{Default}', '{1}', '{1}', p_skip_locked => true)`, "queued"},
-		{`SELECT count(*) FROM queen.log_transaction_v1('{q}', '{Default}', '{2}', '{1,2}', '{NULL,x}', '{}', '{}', '{}', '{}', '{}', '{}')`, int64(2)},
+		{`SELECT count(*) FROM queen.log_transaction_v2('{q}', '{Default}', '{2}', '{1,2}', '{NULL,x}', '{}', '{}', '{}', '{}', '{}', '{}')`, int64(2)},
 		{`SELECT replayed FROM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 9, '{q}', '{Default}', '{2}', '{1,2}', '{NULL,y}')`, true},
 		{`SELECT count(*) FROM generate_series(1, 20) i, queen.schedule_v1('q', i::text::json, now())`, int64(20)},
 		{`SELECT count(*) > 0 FROM queen.log_fire_timers_step_v1()`, true},

@@ -55,7 +55,7 @@ func TestOnlyOneOfFiftyPopsGetsTheMessage(t *testing.T) {
 		case 1:
 			sql = enginetest.PopWide
 		case 2:
-			sql = `SELECT first_offset FROM queen.log_pop_v1('q', NULL, 'g', 10, 4)`
+			sql = `SELECT first_offset FROM queen.log_pop_v2('q', NULL, 'g', 10, 4) WHERE partition_id IS NOT NULL`
 		}
 		tag, err := conn.Exec(context.Background(), sql)
 		won.Add(tag.RowsAffected())

@@ -24,7 +24,7 @@ func TestReclaimAgainstOpenTransactions(t *testing.T) {
 		"registration":                   {nil, enginetest.PopWide},
 		"first contact":                  {nil, enginetest.PopAll},
 		"pop of a known group":           {[]string{enginetest.PopWide, enginetest.EndLeases}, enginetest.PopWide},
-		"ack that creates a dead letter": {[]string{enginetest.PopAll}, `SELECT queen.log_ack_v1(ARRAY[c.partition_id], ARRAY['g'], ARRAY[c.worker_id], ARRAY[1], ARRAY[(SELECT m.transaction_id FROM queen.read_v1('q', 'p') m LIMIT 1)], '{dlq}') FROM queen.log_consumers c`},
+		"ack that creates a dead letter": {[]string{enginetest.PopAll}, `SELECT queen.log_ack_v2(ARRAY[c.partition_id], ARRAY['g'], ARRAY[c.worker_id], ARRAY[1], ARRAY[(SELECT m.transaction_id FROM queen.read_v1('q', 'p') m LIMIT 1)], '{dlq}') FROM queen.log_consumers c`},
 		"seek":                           {nil, seekEnd},
 		"registration in the future":     {[]string{enginetest.PopWide}, `SELECT queen.configure_queue_v1('other')`},
 	} {

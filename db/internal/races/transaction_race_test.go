@@ -17,7 +17,7 @@ import (
 // transact is a transaction that pushes a message to each partition of queue q
 // that $1 names, and completes for group g the first open message of each that $2
 // names. Both are in the order given.
-const transact = `SELECT kind FROM queen.log_transaction_v1(
+const transact = `SELECT kind FROM queen.log_transaction_v2(
 	array_fill('q'::text, ARRAY[cardinality($1::text[])]), $1::text[], array_fill(1, ARRAY[cardinality($1::text[])]),
 	array_fill('1'::text, ARRAY[cardinality($1::text[])]), NULL,
 	ARRAY(SELECT p.id FROM unnest($2::text[]) WITH ORDINALITY u (name, ord) JOIN queen.log_partitions p USING (name) ORDER BY ord),
@@ -212,7 +212,7 @@ func TestIdleTransactionDelaysOnlyItsOwnPartitions(t *testing.T) {
 	r.B.Exec(t, transact, ids("b"), ids("a"))
 	r.Got(r.B, "push", "ack")
 	r.B.Exec(t, "SET lock_timeout = '50ms'")
-	r.B.Go(`SELECT kind FROM queen.log_transaction_v1('{q,q}', '{b,a}', '{1,1}', '{1,1}', NULL, '{}', '{}', '{}', '{}', '{}', '{}', p_lock_timeout_ms => 20)`)
+	r.B.Go(`SELECT kind FROM queen.log_transaction_v2('{q,q}', '{b,a}', '{1,1}', '{1,1}', NULL, '{}', '{}', '{}', '{}', '{}', '{}', p_lock_timeout_ms => 20)`)
 	r.Fails(r.B, "55P03")
 	r.A.Exec(t, enginetest.Commit)
 	require.Equal(t, "a3/0 b4/-1", enginetest.Scalar[string](t, r.DB, heads))
@@ -223,7 +223,7 @@ func TestIdleTransactionDelaysOnlyItsOwnPartitions(t *testing.T) {
 // the first rolls back, the second succeeds.
 func TestOnlyOneOfTwoEqualTransactionsCommits(t *testing.T) {
 	t.Parallel()
-	const same = `SELECT message_id::text FROM queen.log_transaction_v1('{q,z}', '{p,p}', '{1,1}', '{1,1}', '{x,y}', '{}', '{}', '{}', '{}', '{}', '{}')`
+	const same = `SELECT message_id::text FROM queen.log_transaction_v2('{q,z}', '{p,p}', '{1,1}', '{1,1}', '{x,y}', '{}', '{}', '{}', '{}', '{}', '{}')`
 	for name, end := range map[string]string{"committed": enginetest.Commit, "rolled back": enginetest.RollBack} {
 		t.Run(name, func(t *testing.T) {
 			r := enginetest.NewRace(t)

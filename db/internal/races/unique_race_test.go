@@ -1,7 +1,6 @@
 package races
 
 import (
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"testing"
@@ -9,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	generated "regent.local/regent/db"
 	"regent.local/regent/db/dbtest"
 	"regent.local/regent/db/internal/enginetest"
 )
@@ -113,7 +111,7 @@ func concurrentBulkEnqueuesStoreEachKeyOnce(t *testing.T) {
 	r := enginetest.NewRace(t, defineQ)
 	enginetest.Together(t, r.DB, clients, enginetest.Sized(4, 100), func(conn *pgx.Conn, client, round int) error {
 		rng := rand.New(rand.NewPCG(uint64(client), uint64(round)))
-		arg := generated.EnqueueJobsParams{Queue: "q"}
+		var payloads []string
 		var options []map[string]any
 		for _, key := range rng.Perm(keys) {
 			o := map[string]any{"unique": true, "transactionId": fmt.Sprint(round, "/", client, "/", key)}
@@ -123,10 +121,9 @@ func concurrentBulkEnqueuesStoreEachKeyOnce(t *testing.T) {
 			case 1:
 				o["partition"] = fmt.Sprint(rng.IntN(4))
 			}
-			options, arg.Payloads = append(options, o), append(arg.Payloads, json.RawMessage(fmt.Sprint(key)))
+			options, payloads = append(options, o), append(payloads, fmt.Sprint(key))
 		}
-		arg.Options, _ = json.Marshal(options)
-		_, err := generated.New(conn).EnqueueJobs(t.Context(), arg)
+		_, err := conn.Exec(t.Context(), `SELECT queen.enqueue_many_v1('q', $1::text[]::json[], $2)`, payloads, options)
 		return err
 	}, func(int) {
 		r.A.Exec(t, `SELECT queen.log_fire_timers_step_v1()`)

@@ -35,34 +35,6 @@ COMMENT ON VIEW queen.pushed_message IS
 'The result of pushing one message: queued, or duplicate with the id and offset of the original. The id is the nil '
 'UUID if the original has been deleted.';
 
-CREATE OR REPLACE VIEW queen.pop_row AS
-SELECT
-    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
-    ''::text AS partition,
-    ''::text AS lease_id,
-    NULL::timestamptz AS lease_expires_at,
-    0::integer AS delivery_attempt,
-    'epoch'::timestamptz AS created_at,
-    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
-    0::bigint AS segment_base,
-    0::bigint AS first_offset,
-    0::bigint AS last_offset,
-    ARRAY[]::text[] AS payloads,
-    NULL::text[] AS transaction_ids,
-    NULL::text[] AS keys,
-    NULL::text[] AS trace_ids,
-    NULL::text[] AS producer_subs,
-    NULL::bigint[] AS offsets,
-    NULL::boolean AS conflation,
-    NULL::boolean AS conflation_conflict,
-    NULL::bigint AS skipped
-WHERE false;
-COMMENT ON VIEW queen.pop_row IS
-'A slice of one segment. Frame i has the offset first_offset + i, or offsets[i] after compaction, and the id id_base '
-'+ (offset - segment_base). lease_id is empty with autoAck. skipped, on the first slice of a partition, counts the '
-'offsets that retention deleted unread. If the group conflates or the pop asked it to, a first row without payloads '
-'reports the setting in effect.';
-
 CREATE OR REPLACE VIEW queen.popped_message AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS id,

@@ -24,8 +24,7 @@ SELECT
 WHERE false;
 COMMENT ON VIEW queen.retention_due_row IS
 'A partition that is due for retention: in phase 1 by age or size, in phase 2 for its deduplication index, and in phase 3 by '
-'maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. Alternatively pass the row''s rules to log_retention_step_v1, or before '
-'to log_purge_hashes_step_v1 and log_evict_max_wait_step_v1. All cutoffs are relative to the time in column at.';
+'maxWaitTimeSeconds. Pass it to log_sweep_many_step_v1. All cutoffs are relative to the time in column at.';
 
 CREATE OR REPLACE VIEW queen.sweep_row AS
 SELECT

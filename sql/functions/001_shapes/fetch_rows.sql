@@ -1,24 +1,4 @@
 -- Row types for reads by offset and lists of changed partitions. The views only define columns and are never queried.
-CREATE OR REPLACE VIEW queen.fetch_row AS
-SELECT
-    0::integer AS entry,
-    0::bigint AS high_watermark,
-    0::bigint AS log_start,
-    NULL::text AS error,
-    'epoch'::timestamptz AS created_at,
-    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
-    0::bigint AS segment_base,
-    0::bigint AS first_offset,
-    ARRAY[]::text[] AS payloads,
-    NULL::text[] AS transaction_ids,
-    NULL::bigint[] AS offsets,
-    NULL::text[] AS keys
-WHERE false;
-COMMENT ON VIEW queen.fetch_row IS
-'A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no '
-'payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and '
-'id id_base + (offset - segment_base).';
-
 CREATE OR REPLACE VIEW queen.fetch_row_v2 AS
 SELECT
     0::integer AS entry,
@@ -35,7 +15,10 @@ SELECT
     NULL::text[] AS keys,
     NULL::text[] AS headers
 WHERE false;
-COMMENT ON VIEW queen.fetch_row_v2 IS 'A fetch_row with the headers of each message as JSON text.';
+COMMENT ON VIEW queen.fetch_row_v2 IS
+'A slice of one segment for the request entry with the zero-based index entry. The first row of each entry has no '
+'payloads, only the log bounds or an error. Message i has offset first_offset + i (offsets[i] after compaction) and '
+'id id_base + (offset - segment_base). Its headers are JSON text.';
 
 CREATE OR REPLACE VIEW queen.changed_row AS
 SELECT

@@ -1,15 +1,4 @@
 -- Row types for push recovery, pause flags and spool replay. The views only define columns and are never queried.
-CREATE OR REPLACE VIEW queen.found_push_row AS
-SELECT
-    0::integer AS grp,
-    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
-    0::integer AS frames,
-    NULL::text[] AS transaction_ids
-WHERE false;
-COMMENT ON VIEW queen.found_push_row IS
-'A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id '
-'transaction_ids[k + 1], or its message id if that is null.';
-
 CREATE OR REPLACE VIEW queen.found_push_row_v2 AS
 SELECT
     0::integer AS grp,
@@ -20,8 +9,9 @@ SELECT
     false AS spread
 WHERE false;
 COMMENT ON VIEW queen.found_push_row_v2 IS
-'A found_push_row with the keys of its messages, unless it has been compacted. If spread is true, the rows of the '
-'group are in the order of their partitions rather than that of the items.';
+'A segment stored by a push whose commit outcome was unknown. Message k has id id_base + k and transaction id '
+'transaction_ids[k + 1], or its message id if that is null. A compacted segment has no keys. If spread is true, the rows '
+'of the group are in the order of their partitions rather than that of the items.';
 
 CREATE OR REPLACE VIEW queen.maintenance_row AS
 SELECT

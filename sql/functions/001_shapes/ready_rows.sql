@@ -14,20 +14,6 @@ COMMENT ON VIEW queen.pending_partition_row IS
 'due_in_seconds is the same, but at most 0.2 for a lease whose end log_list_changes_v2 may not report. '
 'caught_up means that only open messages are pending, so that a write makes the partition ready.';
 
-CREATE OR REPLACE VIEW queen.changes_row AS
-SELECT
-    ''::text AS position,
-    false AS complete,
-    ARRAY[]::uuid[] AS queue_ids,
-    ARRAY[]::uuid[] AS partition_ids,
-    ARRAY[]::bigint[] AS end_offsets,
-    ARRAY[]::uuid[] AS changed_tenant_ids,
-    ARRAY[]::text[] AS changed_queues
-WHERE false;
-COMMENT ON VIEW queen.changes_row IS
-'What was committed since an earlier position: new segments in the first three arrays, and queues whose options or '
-'groups changed in the last two. If complete is false, anything may have changed.';
-
 CREATE OR REPLACE VIEW queen.changes_row_v2 AS
 SELECT
     ''::text AS position,

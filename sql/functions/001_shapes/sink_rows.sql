@@ -19,24 +19,6 @@ COMMENT ON VIEW queen.sink_window_row IS
 '(finish the recorded intent). version is that of the pointer. The columns from format to manifest are set only '
 'for resume. rewound means that repair_clock_v1 has moved the pointer back since the previous window.';
 
-CREATE OR REPLACE VIEW queen.sink_segment_row AS
-SELECT
-    ''::text AS partition,
-    0::bigint AS base_offset,
-    'epoch'::timestamptz AS created_at,
-    '00000000-0000-0000-0000-000000000000'::uuid AS id_base,
-    NULL::text[] AS payloads,
-    NULL::text[] AS transaction_ids,
-    NULL::text[] AS keys,
-    NULL::text[] AS trace_ids,
-    NULL::text[] AS producer_subs,
-    NULL::bigint[] AS offsets,
-    NULL::uuid[] AS message_ids
-WHERE false;
-COMMENT ON VIEW queen.sink_segment_row IS
-'A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction). A row with null payloads '
-'ends a full page: continue from its partition and base_offset.';
-
 CREATE OR REPLACE VIEW queen.sink_segment_row_v2 AS
 SELECT
     ''::text AS partition,
@@ -52,7 +34,9 @@ SELECT
     NULL::uuid[] AS message_ids,
     NULL::text[] AS headers
 WHERE false;
-COMMENT ON VIEW queen.sink_segment_row_v2 IS 'A sink_segment_row with the headers of each message as JSON text.';
+COMMENT ON VIEW queen.sink_segment_row_v2 IS
+'A segment in a window. Message i has offset base_offset + i (offsets[i] after compaction), and its headers are JSON text. '
+'A row with null payloads ends a full page: continue from its partition and base_offset.';
 
 CREATE OR REPLACE VIEW queen.sink_loss_row AS
 SELECT

@@ -22,7 +22,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_abandon_push_v1(bigint) IS
 'Prevents the call of log_push_v1 with this p_call_id from committing, unless it already has. Commit before you look '
-'for its messages with log_find_pushes_v1.';
+'for its messages with log_find_pushes_v2.';
 
 -- Raises QN503 if a push has been abandoned, and otherwise delays log_abandon_push_v1 until the transaction ends.
 -- It is the last step of a push, so that a push that waits for a partition does not delay its own abandonment.

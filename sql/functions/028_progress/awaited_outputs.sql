@@ -15,7 +15,8 @@ $$;
 
 /*
  * Awaits the outputs of a worker's jobs up to p_last, or with NULL of its whole lease, unless that lease has stored them.
- * Call it before the ack. It does nothing for a task that only earlier releases have defined. A NULL p_tenant_id matches any.
+ * Call it before the ack. It does nothing for a task none of whose definitions has the member jobs, which every
+ * worker's has. A NULL p_tenant_id matches any.
  *
  * Locks:     new key-value rows.
  */

@@ -12,7 +12,7 @@
  *
  * With p_unordered_batch and separate leases, p_max_partitions counts leases, and an unordered partition can have
  * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
- * message, because earlier servers and workers take the messages of a partition for one ordered batch.
+ * message, because a consumer may take the messages of a partition for one ordered batch.
  *
  * Locks:     as _pop.
  * Isolation: READ COMMITTED only.

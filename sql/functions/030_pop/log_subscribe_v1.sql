@@ -1,5 +1,5 @@
 -- Calls _subscribe for a server, which then pops with log_claim_v1. Returns no row if the group could not be registered
--- now. Locks, isolation and errors are those of log_pop_v1.
+-- now. Locks, isolation and errors are those of log_pop_v2.
 CREATE OR REPLACE FUNCTION queen.log_subscribe_v1(
     p_queue text,
     p_consumer_group text,

@@ -3,7 +3,7 @@
  * transaction, the other changes in that transaction are committed at most once per message.
  *
  * If the setting regent.output_follows names the lease, it first reserves the output, and if it is none, no output follows.
- * Unlike a parameter, a setting does not abort the application's transaction on an older schema.
+ * It is a setting because a function in the SQL reference gains no parameter.
  *
  * Locks:     as _reserve_output; the cursor, FOR UPDATE; waits as ack_v1.
  * Isolation: READ COMMITTED only.

@@ -26,4 +26,5 @@ BEGIN
     RETURN ('[' || array_to_string(v_results, ', ') || ']')::json;
 END $$;
 COMMENT ON FUNCTION queen.log_kv_apply_v2(json, jsonb, uuid) IS
-'Like log_kv_apply_v1, but takes and returns json, which needs far less memory for many large values.';
+'Like kv_apply_v1, with a server''s limits on sizes and keys. It takes and returns json, which needs far less memory '
+'for many large values.';

@@ -60,7 +60,7 @@ BEGIN
             to_json(r.queue), string_agg(s.member, ', '))
         FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0
         UNION ALL
-        -- These are the released defaults of set_schedule_v1 and of the command line, so the caller may not have chosen them.
+        -- These are the defaults of set_schedule_v1 and of the command line, so the caller may not have chosen them.
         SELECT format('%1$s has changed from %2$s to %3$s; in SQL, pass p_%1$s => NULL to keep it', v.name, v.before, v.after)
         FROM (VALUES ('timezone', r_declared.timezone, r.timezone), ('catch_up', r_declared.catch_up, r.catch_up)) v (name, before, after)
         WHERE v.after IN ('UTC', 'latest') AND v.before <> v.after);

@@ -1,8 +1,8 @@
 /*
  * Applies key-value operations, timer operations, pushes and acks, in this order and all or nothing. p_kv and
- * p_kv_limits are the arguments of log_kv_apply_v1, and p_timers is that of log_apply_timers_v1.
+ * p_kv_limits are the arguments of log_kv_apply_v2, and p_timers is that of log_apply_timers_v1.
  *
- * Locks:     key-value rows, timer rows, then as log_transaction_v1.
+ * Locks:     key-value rows, timer rows, then as _push_and_ack.
  * Isolation: READ COMMITTED only.
  * Raises:    as the three functions.
  */
@@ -40,7 +40,7 @@ BEGIN
     IF p_kv IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
         RETURN NEXT ROW('kv', 0, true, NULL, false, NULL, NULL, false, false, false, NULL, NULL, NULL,
-            queen.log_kv_apply_v1(p_kv, p_kv_limits, p_tenant_id), NULL)::queen.transaction_result_row;
+            queen._kv_apply(queen._tenant(p_tenant_id), p_kv, p_kv_limits), NULL)::queen.transaction_result_row;
     END IF;
     IF p_timers IS NOT NULL THEN
         RETURN QUERY
@@ -51,7 +51,7 @@ BEGIN
     RETURN QUERY
     SELECT t.kind, t.item, t.success, t.message_id, t.duplicate, t.partition_id, t."offset", t.lease_released, t.dlq, t.noop,
            NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb, t.referenced_partition
-    FROM queen.log_transaction_v1(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
+    FROM queen._push_and_ack(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
         p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
         p_required_leases, p_require_lease, p_keys, p_trace_ids, p_nonces, p_lock_timeout_ms, p_tenant_id, p_sealed,
         p_producer_sub, p_headers) t;
@@ -59,4 +59,5 @@ END $$;
 COMMENT ON FUNCTION queen.log_transaction_v2(text[], text[], integer[], text[], text[], uuid[], text[], text[],
     integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text, jsonb,
     jsonb, json, text[]) IS
-'Like log_transaction_v1, with key-value and timer operations in the same transaction.';
+'Atomically applies key-value and timer operations, and pushes and acknowledges messages across any queues, partitions and '
+'groups. Pushes and acks are grouped as in log_push_v1 and log_ack_v2. If it raises an error, nothing has changed.';

@@ -32,11 +32,11 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT coalesce(nullif(queen._error_signature(p_error), ''), '<none>')
 $$;
 
--- Reports whether an error has a signature, which a script may have from an earlier release. The function is inlined.
+-- Reports whether an error has a signature. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._has_cause(p_error text, p_signature text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN strpos(coalesce(p_error, ''), split_part(split_part(p_signature, '<', 1), ' ', 1) COLLATE "C") > 0 -- a quick test of the first word
-        THEN queen._former_signature(p_error) = nullif(p_signature, '') OR queen._dead_letter_cause(p_error) = p_signature ELSE false END
+        THEN queen._dead_letter_cause(p_error) = p_signature ELSE false END
 $$;
 
 -- Selects the next dead letters of a redrive or purge, oldest first.

@@ -27,7 +27,7 @@ BEGIN
         IF (r.timer).queue IS NOT NULL THEN
             RETURN r;
         END IF;
-        -- A server of release 6 or earlier does not pass the time of its references, so its spooled jobs have a later one.
+        -- A spool file of release 6 or earlier lacks the time of its references, so the outcomes of its jobs have a later one.
         SELECT o.partition_id, o."offset", CASE WHEN o.state = 'canceled' THEN o.ended_at END INTO r.partition_id, r."offset", r.canceled_at
         FROM queen.log_timer_outcomes o
         WHERE o.job_hash = queen._job_hash(p_tenant_id, r_ref.queue, r_ref.partition, r_ref.transaction_id)
@@ -82,7 +82,8 @@ BEGIN
                 (SELECT s.updated_at FROM queen.system_state s WHERE s.key = 'inexact_references')));
 END $$;
 
--- Records that a server has returned references without passing their time. Locks a row of system_state, after all others.
+-- Records that messages from a spool file of release 6 or earlier, which lacks the time of their references, have been
+-- stored. Locks a row of system_state, after all others.
 CREATE OR REPLACE FUNCTION queen._note_inexact_references() RETURNS void
 LANGUAGE sql VOLATILE AS $$
     INSERT INTO queen.system_state (key, value) VALUES ('inexact_references', '{}')

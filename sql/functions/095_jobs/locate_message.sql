@@ -15,7 +15,7 @@ DECLARE
     r_part queen.log_partitions;
 BEGIN
     -- An id that is used again can go to another partition, and can even get the same offset there. A reference with an offset
-    -- names its partition if that is in the id pool, unless it comes from a server of release 7 or earlier. One without means
+    -- names its partition if that is in the id pool, unless release 7 or an earlier one has issued it. One without means
     -- the newest job.
     IF cardinality(v_parts) > 1 AND queen._reserved_number(r_ref.queue, v_id) IS NULL THEN
         v_parts := ARRAY(

@@ -2,9 +2,7 @@
  * Returns what a server needs to choose between the plain unique keys of an encrypted queue and their keyed hashes, which
  * begin with regent-hmac. held has those of p_keys that a job holds.
  *
- * Every server stores its metrics when it starts and then each minute, which shows whether an older one still runs.
- *
- * Bounds:    five minutes of system_metrics, the task's own schedules, and as _holds_key for p_keys and up to 40 other keys.
+ * Bounds:    the task's own schedules, and as _holds_key for p_keys and up to 40 other keys.
  * Raises:    QN400 unless p_keys is a list; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_get_key_hashing_v1(p_queue text, p_keys text[], p_tenant_id uuid) RETURNS json
@@ -25,9 +23,6 @@ BEGIN
         WHERE d.tenant_id = v_tenant AND d.queue = p_queue), NULL);
     RETURN json_build_object(
         'secrets', (SELECT s.value FROM queen.system_state s WHERE s.key = 'unique_key_secrets/' || v_tenant),
-        'olderServers', EXISTS (
-            SELECT FROM queen.system_metrics m
-            WHERE m."timestamp" BETWEEN now() - interval '5 minutes' AND clock_timestamp() AND m.hashes_keys IS NULL),
         'declared', v_declared,
         'plainRemain', (
             SELECT count(*) >= c_sample OR bool_or(queen._holds_key(v_tenant, p.reference)) IS TRUE

@@ -1,6 +1,6 @@
 /*
  * Returns why none of a task's workers can start a job, or NULL fields if one can or none is listed. It names the worker
- * that will probably be the first to have room. Workers of earlier releases give no reason, and so count as free.
+ * that will probably be the first to have room. A worker whose report gives no reason counts as free.
  *
  * Bounds:    the tenant's workers.
  */

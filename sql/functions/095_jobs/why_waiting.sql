@@ -60,7 +60,7 @@ BEGIN
         WHEN j."offset" > c.committed + 2 THEN format(', after up to %s earlier jobs.', j."offset" - c.committed - 1) ELSE '.' END);
 END $$;
 
--- Workers of release 5 and plain consumers do not report themselves, so a lease or a recent pop counts too, as in
+-- Plain consumers do not report themselves, so a lease or a recent pop counts too, as in
 -- _task_states. Where workers do report, only a pop of the last seconds does, because the rest is usually from one that has stopped.
 CREATE OR REPLACE FUNCTION queen._task_has_worker(q queen.queues, p_group text, p_popped_at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$

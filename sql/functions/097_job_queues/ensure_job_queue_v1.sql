@@ -16,8 +16,7 @@ CREATE OR REPLACE FUNCTION queen.ensure_job_queue_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    -- Older clients call this with every job in a transaction, so it saves the call of _tenant.
-    v_tenant uuid := CASE WHEN p_tenant_id IS NULL THEN queen._current_tenant() ELSE queen._tenant(p_tenant_id) END;
+    v_tenant uuid := queen._tenant(p_tenant_id);
     v_created boolean;
     r_queue queen.queues;
 BEGIN

@@ -5,8 +5,8 @@
  * operator has retired stays so until it lapses, or until a worker that has started since then has it while no active
  * definition has a worker. 098_workers/lapse_removed_tasks.sql lets the last definition of a task lapse.
  *
- * Workers of release 5 are seen only when they start. Their definitions rank below those of workers that report
- * themselves, and without any such worker the last start wins.
+ * A caller of define_job_queue_v1 that does not report itself, such as a script or a consumer in SQL, is seen only in that
+ * call. Its definition ranks below those of workers that report themselves, and without any such worker the last call wins.
  */
 
 CREATE OR REPLACE FUNCTION queen._lapse_period() RETURNS interval
@@ -47,14 +47,11 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the definition in force. It needs order if any active one does, because their workers still rely on it.
--- A server of release 6 drops the member jobs from a worker's reports, so that comes from an otherwise equal definition.
 CREATE OR REPLACE FUNCTION queen._definition_in_force(p_tenant_id uuid, p_queue text)
 RETURNS TABLE (number integer, may_change_limits boolean, definition jsonb)
 LANGUAGE sql STABLE AS $$
     SELECT t.number, t.may_change_limits,
         t.definition || jsonb_build_object('ordered', bool_or(t.definition -> 'ordered' = 'true') OVER ())
-            || jsonb_strip_nulls(jsonb_build_object('jobs', first_value(t.definition -> 'jobs') OVER (
-                PARTITION BY t.definition - 'jobs' ORDER BY t.definition ? 'jobs' DESC, t.reported_at IS NULL, t.number DESC)))
     FROM queen.task_definitions t
     WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.state = 'active'
     ORDER BY t.reported_at IS NULL, t.number DESC LIMIT 1

@@ -1,7 +1,7 @@
 /*
  * Previews retention with the same computation as the retention steps. Lists at most 1000 partitions, those with the
  * oldest messages; the totals cover all that were examined. Compaction and dead letters have members of their own, because
- * released programs ask for a confirmation if the totals grow.
+ * the command line and the console ask for a confirmation if the totals grow.
  *
  * Isolation: any.
  * Bounds:    p_max_partitions (1 to 100000) partitions, p_max_rows (1 to 100000) segments in each; as _preview_compaction

@@ -4,7 +4,7 @@
  * A partition that one transaction after another locks would never be free for log_sweep_many_step_v1, so this step can
  * wait for it. It holds no other partition meanwhile, and so cannot deadlock.
  *
- * Locks:     as log_retention_step_v1 or log_purge_hashes_step_v1. Waits up to 1 s with p_wait, and otherwise 1 ms.
+ * Locks:     as _retention_step or log_purge_hashes_step_v1. Waits up to 1 s with p_wait, and otherwise 1 ms.
  * Isolation: READ COMMITTED only.
  * Bounds:    as those steps.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 at another isolation level, or for an

@@ -3,6 +3,10 @@
  * locks the partition, advances the log start and records the hidden range in retention_history. Those rows are left
  * for the next step, so that no push waits for a DELETE. If the log start cannot move, it calls _empty_finished.
  *
+ * A NULL cutoff or limit disables its rule. p_age_before applies to all messages. p_completed_before applies to those that
+ * every group has consumed, ignoring the groups in p_idle_groups that have been inactive since p_idle_before. p_max_bytes
+ * and p_max_messages delete segments until the rest fits, but never the newest.
+ *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
  *            rows; then the partition row. After deleting rows it uses SKIP LOCKED, because a session that deletes
  *            the partition holds that row while it waits for them. Then as _keep_passed_positions.
@@ -12,14 +16,14 @@
  */
 CREATE OR REPLACE FUNCTION queen._retention_step(
     p_partition_id uuid,
-    p_age_before timestamptz,
-    p_completed_before timestamptz,
-    p_max_bytes bigint,
-    p_max_messages bigint,
-    p_idle_groups text[],
-    p_idle_before timestamptz,
-    p_max_rows integer,
-    p_age_rule text
+    p_age_before timestamptz DEFAULT NULL,
+    p_completed_before timestamptz DEFAULT NULL,
+    p_max_bytes bigint DEFAULT NULL,
+    p_max_messages bigint DEFAULT NULL,
+    p_idle_groups text[] DEFAULT NULL,
+    p_idle_before timestamptz DEFAULT NULL,
+    p_max_rows integer DEFAULT 1000,
+    p_age_rule text DEFAULT 'retention'
 ) RETURNS queen.retention_step_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -46,7 +46,7 @@ BEGIN
             -- Storing the counts of a queue costs about as much as reading ten rows.
             (10 + coalesce(r.size, coalesce(s.child_count + s.dead_letter_messages + s.open_messages / 10, 0)
                 + coalesce(g.cursors, 0)))::float8 AS size,
-            -- An earlier release did not store the size.
+            -- Statistics that an earlier release has stored lack the size.
             (c.id IS NOT NULL OR s.outdated OR s.size_bytes IS NULL OR r.is_new OR q.id = ANY (v_waiting)
                 OR s.pushed_per_second + s.ingested_per_second + s.processed_per_second > 0) IS TRUE AS changed
         FROM queen.queues q

@@ -2,8 +2,7 @@
  * Normalizes an error message, so that the errors of one cause have the same text. It replaces what differs from job to
  * job, and keeps the codes that tell causes apart. Ids are replaced first, because they can contain anything else.
  *
- * After a word that announces a code, any other number becomes <number> instead of <n>. No signature can therefore be the
- * _former_signature of an error with a code, and a filter can accept both without selecting two causes.
+ * After a word that announces a code, any other number becomes <number> instead of <n>.
  *
  * Bounds:    reads 2000 characters and returns at most 120.
  */
@@ -65,15 +64,4 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_word COLLATE "C" ~ '^(?:[A-Z]?[a-z]+|[A-Z]+)?[0-9]*$|^[0-9]+[a-z]+$' THEN false
         WHEN p_word COLLATE "C" ~ '[0-9][a-zA-Z]+[0-9]|^[0-9]|[a-z][A-Z][a-z]?[A-Z][a-z]?[A-Z][a-z]?[A-Z][a-z](?![a-z])' THEN true
         ELSE length(regexp_replace(p_word COLLATE "C", '[A-Z]?(?=[a-z]*[aeiouy])[a-z]{2,}', '', 'g')) * 2 > length(p_word) END
-$$;
-
--- Returns the signature that releases before 0.8.0 gave an error. Scripts may have it in a filter.
-CREATE OR REPLACE FUNCTION queen._former_signature(p_error text) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT left(btrim(regexp_replace(regexp_replace(regexp_replace(regexp_replace(left(coalesce(p_error, ''), 2000),
-        E'[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|\\m[0-9a-fA-F]{16,}\\M', '<id>',
-        'g'),
-        E'\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?(Z|[+-]\\d\\d:?\\d\\d)?)?', '<date>', 'g'),
-        E'\\d+', '<n>', 'g'),
-        E'\\s+', ' ', 'g')), 120)
 $$;

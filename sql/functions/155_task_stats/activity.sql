@@ -53,7 +53,7 @@ END $$;
 /*
  * Returns the tasks of a tenant, or of all for NULL, with their workers and stored counts.
  *
- * Workers of release 5 and consumers in SQL do not report themselves, so a task is without a worker only if its group also
+ * Consumers in SQL and other plain consumers do not report themselves, so a task is without a worker only if its group also
  * holds no lease and has been inactive. A server marks a group whose pops are waiting as active once a minute. A task whose
  * jobs are not due yet needs no worker.
  *

@@ -50,7 +50,7 @@ BEGIN
         END LOOP;
     END LOOP;
     ASSERT v_bad = '', 'got ' || v_bad;
-    ASSERT cardinality(v_tried) > 200 AND v_tried @> ARRAY['log_push_v1', 'log_ack_v1', 'log_partitions_changed_v1', 'log_fetch_v1', 'record_trace_v1'], 'all were tried: ' || v_tried::text;
+    ASSERT cardinality(v_tried) > 200 AND v_tried @> ARRAY['log_push_v1', 'log_ack_v2', 'log_partitions_changed_v1', 'log_fetch_v2', 'record_trace_v1'], 'all were tried: ' || v_tried::text;
 END $$;
 
 ROLLBACK;

@@ -30,7 +30,7 @@ BEGIN
         $c$queen.push_v1('q', '1', %L)$c$,
         $c$queen.push_many_v1('q', '{1,2}', ARRAY['Default', %L])$c$,
         $c$queen.log_push_v1('{q}', ARRAY[%L], '{1}', '{1}', p_skip_locked => true)$c$,
-        $c$queen.log_transaction_v1('{q}', ARRAY[%L], '{1}', '{1}', NULL, '{}', '{}', '{}', '{}', '{}', '{}')$c$,
+        $c$queen.log_transaction_v2('{q}', ARRAY[%L], '{1}', '{1}', NULL, '{}', '{}', '{}', '{}', '{}', '{}')$c$,
         $c$queen.schedule_v2('q', '1', now(), p_partition => %L)$c$,
         $c$queen.set_schedule_v1('q', 's', '@daily', '1', p_partition => %L)$c$,
         $c$queen.replay_dead_letter_v1(d.id, 'q', %L) FROM queen.list_dead_letters_v1('failing') d$c$]

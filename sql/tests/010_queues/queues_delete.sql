@@ -112,7 +112,7 @@ BEGIN
     ASSERT (SELECT a.error = 'consumer not found' FROM queen.log_ack_upto_v1(ARRAY[v_partition_id], ARRAY['g'], ARRAY[v_lease], ARRAY[0]) a), 'nor by position';
     ASSERT (SELECT e.renewed = 0 FROM queen.log_extend_lease_v1(v_lease) e), 'no lease to extend';
     BEGIN
-        PERFORM queen.log_transaction_v1(NULL, NULL, NULL, NULL, NULL, ARRAY[v_partition_id], ARRAY['g'], ARRAY[v_lease], ARRAY[1], ARRAY['a'], ARRAY['completed'], NULL);
+        PERFORM queen.log_transaction_v2(NULL, NULL, NULL, NULL, NULL, ARRAY[v_partition_id], ARRAY['g'], ARRAY[v_lease], ARRAY[1], ARRAY['a'], ARRAY['completed'], NULL);
     EXCEPTION WHEN SQLSTATE 'QN409' THEN v_error := sqlerrm;
     END;
     ASSERT v_error = 'QTXN: consumer not found', 'no ack in a transaction: ' || coalesce(v_error, 'none');

@@ -22,12 +22,12 @@ DECLARE
 BEGIN
     PERFORM queen.log_push_v1('{q}', '{p}', '{10}', array_fill('1'::text, '{10}'));
     v_id := (SELECT p.id FROM queen.log_partitions p);
-    SELECT x.lease_id INTO v_lease FROM queen.log_pop_v1('q', 'p', 'g', 1, p_lease_seconds => 600) x LIMIT 1;
+    SELECT x.lease_id INTO v_lease FROM queen.log_pop_v2('q', 'p', 'g', 1, p_lease_seconds => 600) x LIMIT 1;
     ASSERT pg_temp.active('g') AND pg_temp.leased('g') BETWEEN 500 AND 600, 'a pop records activity and the lease end';
     ASSERT (SELECT count(*) = 1 FROM queen.group_activity), 'one row per group';
     UPDATE queen.group_activity SET last_active_at = clock_timestamp() + interval '1 minute', popped_at = clock_timestamp() + interval '1 minute';
     SELECT string_agg(a.ctid::text, ' ') INTO v_row FROM queen.group_activity a;
-    PERFORM queen.log_pop_v1('q', 'p', 'g', 1, p_lease_seconds => 60), queen.log_extend_lease_v1(v_lease, 60), queen.log_ack_upto_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{-1}');
+    PERFORM queen.log_pop_v2('q', 'p', 'g', 1, p_lease_seconds => 60), queen.log_extend_lease_v1(v_lease, 60), queen.log_ack_upto_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{-1}');
     ASSERT (SELECT string_agg(a.ctid::text, ' ') FROM queen.group_activity a) = v_row, 'written at most once a second';
     PERFORM queen.log_extend_lease_v1(v_lease, 9999);
     ASSERT pg_temp.leased('g') BETWEEN 9900 AND 9999, 'a longer lease is recorded at once';
@@ -41,44 +41,44 @@ BEGIN
     ASSERT NOT pg_temp.active('g'), 'an unknown lease records no activity';
     PERFORM queen.log_ack_upto_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{0}');
     ASSERT pg_temp.active('g'), 'a positional ack';
-    SELECT x.lease_id INTO v_lease FROM queen.log_pop_v1('q', 'p', 'g', 1) x LIMIT 1;
+    SELECT x.lease_id INTO v_lease FROM queen.log_pop_v2('q', 'p', 'g', 1) x LIMIT 1;
     PERFORM pg_temp.age();
-    PERFORM queen.log_ack_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}', '{nobody}', '{completed}');
+    PERFORM queen.log_ack_v2(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}', '{nobody}', '{completed}');
     ASSERT pg_temp.active('g'), 'an ack, even of what is not there';
     PERFORM pg_temp.age();
-    PERFORM queen.log_ack_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}',
+    PERFORM queen.log_ack_v2(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}',
         (SELECT ARRAY[queen._frame_id(s.id_base, c.committed + 1 - s.base_offset)::text] FROM queen.log_consumers c
          JOIN queen.log_segments s ON s.partition_id = v_id AND c.committed + 1 BETWEEN s.base_offset AND s.end_offset
          WHERE c.partition_id = v_id AND c.consumer_group = 'g'), '{completed}');
     ASSERT pg_temp.active('g') AND (SELECT c.worker_id IS NULL FROM queen.log_consumers c WHERE c.partition_id = v_id AND c.consumer_group = 'g'), 'an ack of the whole batch';
     UPDATE queen.log_consumers c SET committed = 0, batch_end = 1, worker_id = v_lease, lease_expires_at = now() + interval '1 h' WHERE c.partition_id = v_id AND c.consumer_group = 'g';
     PERFORM pg_temp.age();
-    PERFORM queen.log_ack_v1(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}', '{nobody}', '{completed}', p_tenant_id => '00000000-0000-0000-0000-0000000000aa');
+    PERFORM queen.log_ack_v2(ARRAY[v_id], '{g}', ARRAY[v_lease], '{1}', '{nobody}', '{completed}', p_tenant_id => '00000000-0000-0000-0000-0000000000aa');
     ASSERT NOT pg_temp.active('g'), 'not of a foreign tenant';
-    PERFORM queen.log_transaction_v1(p_queues => '{}', p_partitions => '{}', p_counts => '{}', p_payloads => '{}', p_transaction_ids => '{}',
+    PERFORM queen.log_transaction_v2(p_queues => '{}', p_partitions => '{}', p_counts => '{}', p_payloads => '{}', p_transaction_ids => '{}',
         p_ack_partition_ids => ARRAY[v_id], p_ack_groups => '{g}', p_ack_lease_ids => ARRAY[v_lease], p_ack_counts => '{1}',
         p_ack_transaction_ids => ARRAY(SELECT queen._frame_id(s.id_base, 1)::text FROM queen.log_segments s), p_ack_statuses => '{completed}');
     ASSERT pg_temp.active('g'), 'an ack in a transaction';
 
     PERFORM pg_temp.age();
-    PERFORM queen.log_pop_v1('q', 'p', 'g', 1, p_auto_ack => true);
+    PERFORM queen.log_pop_v2('q', 'p', 'g', 1, p_auto_ack => true);
     ASSERT pg_temp.active('g') AND pg_temp.leased('g') <= 0, 'a pop with autoAck, which leases nothing';
-    PERFORM queen.log_pop_v1('q', 'p', 'g', 100, p_auto_ack => true);
+    PERFORM queen.log_pop_v2('q', 'p', 'g', 100, p_auto_ack => true);
     PERFORM pg_temp.age();
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('q', NULL, 'g', 1)) AND pg_temp.active('g'), 'an empty pop';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v2('q', NULL, 'g', 1) WHERE partition_id IS NOT NULL) AND pg_temp.active('g'), 'an empty pop';
     PERFORM pg_temp.age();
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('q', 'nowhere', 'g', 1)) AND pg_temp.active('g'), 'on any partition of the queue';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v2('q', 'nowhere', 'g', 1) WHERE partition_id IS NOT NULL) AND pg_temp.active('g'), 'on any partition of the queue';
     PERFORM pg_temp.age();
     PERFORM queen.pop_v1('q', 1, 'g');
     ASSERT pg_temp.active('g'), 'the convenience function';
-    PERFORM queen.log_pop_v1('q', 'p');
+    PERFORM queen.log_pop_v2('q', 'p');
     ASSERT pg_temp.active('__QUEUE_MODE__'), 'the queue mode is a group';
     PERFORM pg_temp.age();
     PERFORM queen.seek_consumer_group_v1('q', 'g', true);
     ASSERT pg_temp.active('g') AND NOT pg_temp.active('__QUEUE_MODE__'), 'a seek, of that group alone; it deletes nothing';
     PERFORM queen.configure_queue_v1('q', '{"namespace": "n"}');
     PERFORM pg_temp.age();
-    PERFORM queen.log_pop_discovery_v1('n', '', 'g');
+    PERFORM queen.log_pop_discovery_v2('n', '', 'g');
     ASSERT pg_temp.active('g'), 'a pop by discovery';
     PERFORM pg_temp.age();
     PERFORM queen.log_touch_groups_v1('{q,missing}', '{NULL,NULL}', '{NULL,NULL}', '{g,g}', '{NULL,NULL}');
@@ -88,7 +88,7 @@ BEGIN
     ASSERT pg_temp.active('__QUEUE_MODE__') AND NOT pg_temp.active('g'), 'by labels';
     PERFORM queen.log_touch_groups_v1('{}', '{}', '{}', '{}', '{}');
     PERFORM pg_temp.age();
-    PERFORM queen.log_push_v1('{q}', '{p}', '{1}', '{1}'), queen.log_queue_depth_v1('q'), queen.list_consumer_groups_v1(), queen.log_pending_v1('{q}', '{NULL}', '{g}', '{NULL}'), queen.log_fetch_v1('{q}', '{p}', '{0}');
+    PERFORM queen.log_push_v1('{q}', '{p}', '{1}', '{1}'), queen.log_queue_depth_v1('q'), queen.list_consumer_groups_v1(), queen.log_pending_v1('{q}', '{NULL}', '{g}', '{NULL}'), queen.log_fetch_v2('{q}', '{p}', '{0}');
     ASSERT NOT pg_temp.active('g') AND NOT pg_temp.active('__QUEUE_MODE__'), 'pushes and reads record no activity';
 
     -- Rows that are left over.
@@ -118,12 +118,12 @@ BEGIN
     PERFORM queen.push_v1(q, '1', p_transaction_id => 't') FROM unnest('{one,two}'::text[]) q;
     PERFORM queen.pop_v1(q, 1, g) FROM unnest('{one,two}'::text[]) q, unnest('{x,y}'::text[]) g;
     PERFORM pg_temp.age();
-    PERFORM queen.log_ack_v1(array_agg(c.partition_id), array_agg(c.consumer_group::text COLLATE "default"), array_agg(c.worker_id COLLATE "default"),
+    PERFORM queen.log_ack_v2(array_agg(c.partition_id), array_agg(c.consumer_group::text COLLATE "default"), array_agg(c.worker_id COLLATE "default"),
         array_agg(1), array_agg('t'::text), array_agg('completed'::text), p_skip_locked => true)
     FROM queen.log_consumers c WHERE c.consumer_group IN ('x', 'y');
     ASSERT pg_temp.active('x', 'one') AND pg_temp.active('y', 'one') AND pg_temp.active('x', 'two') AND pg_temp.active('y', 'two'), 'a batch';
     PERFORM pg_temp.age();
-    PERFORM queen.log_pop_lanes_v1('one', ARRAY[gen_random_uuid()], 'x');
+    PERFORM queen.log_claim_v1('one', 'x', ARRAY[gen_random_uuid()]);
     ASSERT pg_temp.active('x', 'one') AND NOT pg_temp.active('y', 'one'), 'a woken pop that finds nothing';
 END $$;
 

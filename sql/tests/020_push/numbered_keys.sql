@@ -35,7 +35,7 @@ BEGIN
     PERFORM queen.push_many_v2('many', a.payloads::json[], NULL, a.ids, a.keys, a.headers::jsonb[]);
     PERFORM queen.log_push_v1('{plain,server}', '{p,Default}', '{1,24}', '0'::text || a.payloads,
         p_keys => 'a'::text || a.keys, p_headers => NULL::text || a.headers, p_skip_locked => true);
-    PERFORM queen.log_transaction_v1('{transaction}', '{Default}', '{24}', a.payloads, a.ids, '{}', '{}', '{}', '{}',
+    PERFORM queen.log_transaction_v2('{transaction}', '{Default}', '{24}', a.payloads, a.ids, '{}', '{}', '{}', '{}',
         '{}', '{}', p_keys => a.keys, p_headers => a.headers);
     PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 1, '{spool}', '{Default}', '{24}', a.payloads, a.ids,
         a.keys, p_headers => a.headers);

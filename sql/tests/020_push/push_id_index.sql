@@ -92,7 +92,7 @@ BEGIN
     PERFORM pg_temp.push('large', '{z}'), pg_temp.push('large', ARRAY(SELECT md5(i::text) FROM generate_series(1, 6000) i));
     PERFORM pg_temp.push('large', ARRAY(SELECT md5(i::text) FROM generate_series(6001, 12000) i));
     v_id := (pg_temp.part('large')).id;
-    ASSERT queen.log_purge_many_hashes_step_v1(ARRAY[v_id], '{infinity}') = '{0}';
+    ASSERT NOT EXISTS (SELECT FROM queen._purge_few_hashes(ARRAY[v_id], '{infinity}') h WHERE h.hash_rows > 0);
     PERFORM queen.log_purge_hashes_step_v1(v_id, 'infinity', 20) FROM generate_series(1, 2);
     ASSERT pg_temp.hashes('large') = 2000, pg_temp.hashes('large');
     PERFORM queen.delete_queue_v1('large');

@@ -52,11 +52,11 @@ BEGIN
         WHERE m.status = 'duplicate' AND m.partition = v_first[m.item + 1].partition) = 80;
 
     -- In a transaction, a repeat within the call is a duplicate, and an id that was stored before aborts it.
-    ASSERT (SELECT count(*) FILTER (WHERE t.duplicate) = 1 AND count(*) = 41 FROM queen.log_transaction_v1('{txn}',
+    ASSERT (SELECT count(*) FILTER (WHERE t.duplicate) = 1 AND count(*) = 41 FROM queen.log_transaction_v2('{txn}',
         '{Default}', '{41}', v_payloads::text[] || '1'::text, v_ids || 'id3'::text, '{}', '{}', '{}', '{}', '{}', '{}') t);
     FOR i IN 1..8 LOOP
         BEGIN
-            PERFORM queen.log_transaction_v1('{txn}', '{Default}', '{21}', v_payloads[1:21]::text[],
+            PERFORM queen.log_transaction_v2('{txn}', '{Default}', '{21}', v_payloads[1:21]::text[],
                 ARRAY(SELECT 'other' || n FROM generate_series(1, 20) n) || v_ids[i], '{}', '{}', '{}', '{}', '{}', '{}');
             ASSERT false, 'the stored id was accepted';
         EXCEPTION WHEN unique_violation THEN

@@ -56,7 +56,7 @@ BEGIN
     PERFORM pg_temp.is((SELECT success FROM queen.ack_lease_v1(v_stale, 'g')), false, 'ack_lease_v1');
     PERFORM pg_temp.is((SELECT success FROM queen.log_ack_upto_v1(ARRAY[v_id], '{g}', ARRAY[v_stale], '{0}')), false, 'log_ack_upto_v1');
     ASSERT starts_with(pg_temp.refusal(format('SELECT queen.ack_offset_v1(%L, 0, %L, $g$g$g$)', v_id, v_stale)), 'QN409 '), 'ack_offset_v1';
-    ASSERT starts_with(pg_temp.refusal(format($s$SELECT queen.log_transaction_v1('{}', '{}', '{}', '{}', '{}', ARRAY[%L::uuid], '{g}',
+    ASSERT starts_with(pg_temp.refusal(format($s$SELECT queen.log_transaction_v2('{}', '{}', '{}', '{}', '{}', ARRAY[%L::uuid], '{g}',
         ARRAY[%L], '{1}', '{0}', '{completed}')$s$, v_id, v_stale)), 'QN409 p_ack_transaction_ids[0] '), 'a transaction';
     PERFORM pg_temp.is(pg_temp.ack('stale', 'zzzzzzzz-zzzz-8zzz-zzzz-zzzzzzzzzzzz', '1c'), 'invalid', 'a malformed lease id');
 END $$;
@@ -156,7 +156,7 @@ BEGIN
 
     PERFORM pg_temp.jobs('gone', 4), pg_temp.pop('gone', 2), pg_temp.elapse('gone', '1 hour');
     UPDATE queen.log_partitions SET log_start = 3 WHERE id = pg_temp.partition_id('gone');
-    PERFORM pg_temp.is((SELECT first_offset || ' ' || skipped FROM queen.log_pop_v1('gone', 'p', 'g')), '3 3', 'deleted open messages are skipped');
+    PERFORM pg_temp.is((SELECT first_offset || ' ' || skipped FROM queen.log_pop_v2('gone', 'p', 'g')), '3 3', 'deleted open messages are skipped');
 END $$;
 
 ROLLBACK;

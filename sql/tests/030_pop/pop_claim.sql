@@ -1,5 +1,5 @@
 -- The functions that a server uses for many partitions at once: log_claim_v1, log_complete_v1, log_extend_leases_v1,
--- log_list_pending_v1 and log_check_partitions_v1.
+-- log_list_pending_v2 and log_check_partitions_v1.
 BEGIN;
 \ir ../lib/ack.sql
 
@@ -34,7 +34,7 @@ $$;
 CREATE FUNCTION pg_temp.pending() RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(p.name || CASE WHEN r.leased THEN ' leased' WHEN r.ready_in_seconds > 0 THEN ' later'
         ELSE ' ready' END, '; ' ORDER BY p.name), '')
-    FROM queen.log_list_pending_v1('q', 'g', 100) r
+    FROM queen.log_list_pending_v2('{q}', '{g}', '{t}', 100, '{NULL}') r
     JOIN queen.log_partitions p ON p.id = r.partition_id
 $$;
 

@@ -2,12 +2,13 @@
 BEGIN;
 
 \ir ../lib/ack.sql
--- What a pop returns: the policy row as policy or policy!conflict, then payload@attempt of every message.
+-- What a pop returns: the policy as policy or policy!conflict if anyone wants conflation, then payload@attempt of every message.
 CREATE FUNCTION pg_temp.pop(p_queue text, p_ask boolean DEFAULT true, p_batch integer DEFAULT 100, p_group text DEFAULT 'g', p_partition text DEFAULT 'p',
     p_max integer DEFAULT NULL, p_auto boolean DEFAULT false, p_mode text DEFAULT 'all') RETURNS text LANGUAGE sql AS $$
-    SELECT coalesce(string_agg(CASE WHEN r.payloads = '{}' THEN r.conflation::text || CASE WHEN r.conflation_conflict THEN '!' ELSE '' END
-        ELSE array_to_string(r.payloads, ',') || '@' || r.delivery_attempt END, ' ' ORDER BY r.ordinality), '')
-    FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max, NULL, p_auto, p_mode, p_conflation => p_ask) WITH ORDINALITY r
+    SELECT concat_ws(' ',
+        CASE WHEN p_ask OR bool_or(r.conflation) THEN bool_or(r.conflation)::text || CASE WHEN bool_or(r.conflation_conflict) THEN '!' ELSE '' END END,
+        string_agg(array_to_string(r.payloads, ',') || '@' || r.delivery_attempt, ' ' ORDER BY r.ordinality))
+    FROM queen.log_pop_v2(p_queue, p_partition, p_group, p_batch, p_max, NULL, p_auto, p_mode, p_conflation => p_ask) WITH ORDINALITY r
 $$;
 CREATE FUNCTION pg_temp.lease_of(p_queue text, p_group text DEFAULT 'g') RETURNS text LANGUAGE sql AS $$
     SELECT c.worker_id FROM queen.log_consumers c WHERE c.partition_id = pg_temp.partition_id(p_queue) AND c.consumer_group = p_group
@@ -130,7 +131,7 @@ BEGIN
     FOR i IN 1..70 LOOP
         PERFORM queen.push_many_v1('wide', '{1,2}'::json[], ARRAY['p' || i]);
     END LOOP;
-    ASSERT (SELECT (count(*), count(DISTINCT r.lease_id), sum(cardinality(r.payloads))) FROM queen.log_pop_v1('wide', NULL, 'a', 200, p_conflation => true) r WHERE r.payloads <> '{}')
+    ASSERT (SELECT (count(*), count(DISTINCT r.lease_id), sum(cardinality(r.payloads))) FROM queen.log_pop_v2('wide', NULL, 'a', 200, p_conflation => true) r WHERE r.payloads <> '{}')
         = (64::bigint, 1::bigint, 64::bigint), 'at most 64';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wide', 5, 'b', p_conflation => true)) = 5, 'the batch';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wide', 200, 'c', p_max_partitions => 3, p_conflation => true)) = 3, 'given';

@@ -1,6 +1,7 @@
--- log_pop_v1: what one claim delivers, leases and leaves behind.
+-- log_pop_v2: what one claim delivers, leases and leaves behind.
 BEGIN;
 
+\ir ../lib/pop.sql
 CREATE FUNCTION pg_temp.partition_id(p_queue text, p_partition text DEFAULT 'p') RETURNS uuid LANGUAGE sql AS $$
     SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = p_queue AND p.name = p_partition
 $$;
@@ -14,12 +15,13 @@ BEGIN
         PERFORM queen.log_push_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[p_count], ARRAY(SELECT (coalesce(v_head, -1) + k)::text FROM generate_series(1, p_count) k));
     END LOOP;
 END $$;
-CREATE FUNCTION pg_temp.shape(r queen.pop_row[]) RETURNS text LANGUAGE sql AS $$
+CREATE FUNCTION pg_temp.shape(r queen.pop_row_v2[]) RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(v.partition || ':' || v.first_offset || '-' || v.last_offset, ' ' ORDER BY v.partition COLLATE "C", v.first_offset), '') FROM unnest(r) v
 $$;
 CREATE FUNCTION pg_temp.pop(p_queue text, p_batch integer, p_group text DEFAULT 'g', p_lease integer DEFAULT NULL, p_auto boolean DEFAULT false, p_partition text DEFAULT 'p', p_max integer DEFAULT 1)
-RETURNS queen.pop_row[] LANGUAGE sql AS $$
-    SELECT coalesce(array_agg(r), '{}') FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, p_max, p_lease, p_auto, 'all') r
+RETURNS queen.pop_row_v2[] LANGUAGE sql AS $$
+    SELECT coalesce(array_agg(r), '{}') FROM queen.log_pop_v2(p_queue, p_partition, p_group, p_batch, p_max, p_lease, p_auto, 'all') r
+    WHERE r.partition_id IS NOT NULL
 $$;
 -- Claims from the given partitions, each under its own lease.
 CREATE FUNCTION pg_temp.claim(r_queue queen.queues, p_batch integer, p_max integer, p_ids uuid[]) RETURNS SETOF queen.slice_row LANGUAGE sql AS $$
@@ -41,7 +43,7 @@ $$;
 -- Batch, cut inside a segment, resume mid-segment; every column of every slice.
 DO $$
 DECLARE
-    r queen.pop_row[];
+    r queen.pop_row_v2[];
     c queen.log_consumers;
     v_seg queen.log_segments;
 BEGIN
@@ -78,7 +80,7 @@ END $$;
 -- Attempts count deliveries of the same start; an expired lease is taken over.
 DO $$
 DECLARE
-    r queen.pop_row[];
+    r queen.pop_row_v2[];
     v_lease text;
 BEGIN
     PERFORM pg_temp.push('try', 5);
@@ -99,7 +101,7 @@ END $$;
 -- autoAck commits within the pop and leaves no lease, even after an expired one.
 DO $$
 DECLARE
-    r queen.pop_row[];
+    r queen.pop_row_v2[];
     c queen.log_consumers;
 BEGIN
     PERFORM pg_temp.push('auto', 2, 3);
@@ -140,7 +142,7 @@ END $$;
 -- Several partitions share one budget and one lease id; caps; members of the lease.
 DO $$
 DECLARE
-    r queen.pop_row[];
+    r queen.pop_row_v2[];
     v_parts uuid[];
 BEGIN
     PERFORM pg_temp.push('multi', 1, 3, part) FROM unnest('{a,b,c,d}'::text[]) part;
@@ -304,16 +306,16 @@ END $$;
 -- With p_apart, each partition gets its own lease and budget.
 DO $$
 DECLARE
-    r queen.pop_row[];
+    r queen.slice_row[];
 BEGIN
     PERFORM pg_temp.push('apart', 2, 3, i::text) FROM generate_series(1, 7) i;
-    SELECT array_agg(v ORDER BY v.partition, v.first_offset) INTO r FROM queen.log_pop_v1('apart', NULL, 'g', 4, 5, 30, false, 'all', p_apart => true) v;
+    SELECT array_agg(v ORDER BY v.partition, v.first_offset) INTO r FROM pg_temp.claim_separately('apart', 'g', 4, 5) v;
     ASSERT (SELECT count(DISTINCT v.partition_id) = 5 AND count(DISTINCT v.lease_id) = 5 AND count(DISTINCT (v.partition_id, v.lease_id)) = 5 FROM unnest(r) v), 'a lease for each';
     ASSERT (SELECT bool_and(x.frames = 4) FROM (SELECT sum(cardinality(v.payloads)) AS frames FROM unnest(r) v GROUP BY v.partition_id) x), 'a budget for each';
     ASSERT NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id IN (SELECT v.lease_id FROM unnest(r) v)), 'a lease on one partition has no members';
     ASSERT (SELECT bool_and(e.expires_at > clock_timestamp() + interval '50 seconds')
             FROM unnest(r) v CROSS JOIN LATERAL queen.log_extend_lease_v1(v.lease_id, 60) e), 'each is extended by itself';
-    SELECT array_agg(v) INTO r FROM queen.log_pop_v1('apart', NULL, 'g', 4, 5, 30, false, 'all', p_apart => true) v;
+    SELECT array_agg(v) INTO r FROM pg_temp.claim_separately('apart', 'g', 4, 5) v;
     ASSERT (SELECT count(DISTINCT v.partition_id) = 2 FROM unnest(r) v), 'the two that are left';
     ASSERT NOT EXISTS (
         SELECT FROM queen.queues q
@@ -377,19 +379,13 @@ BEGIN
     INSERT INTO queen.consumer_watermarks (queue_id, consumer_group, held)
     SELECT q.id, 'g', ARRAY[pg_temp.partition_id('rounds', '1')] FROM queen.queues q WHERE q.name = 'rounds';
     FOR i IN 1 .. 6 LOOP
-        ASSERT (SELECT count(*) = 2 FROM queen.log_pop_v1('rounds', NULL, 'g', 1, 4, 30, false, 'all', p_apart => true)), 'two of 9 MB are over 16 MiB';
+        ASSERT (SELECT count(*) = 2 FROM pg_temp.claim_separately('rounds', 'g', 1, 4)), 'two of 9 MB are over 16 MiB';
         PERFORM pg_temp.expire('rounds');
     END LOOP;
 
-    PERFORM pg_temp.push('again twice', 6, 2, i::text) FROM generate_series(1, 2) i;
-    FOR i IN 1 .. 6 LOOP
-        SELECT string_agg(v.partition || ':' || v.first_offset || v.lease_id, ' ' ORDER BY v.partition) INTO v_dealt
-        FROM queen.log_pop_v1('again twice', NULL, 'g', 1, 4, 30, true, 'all', p_apart => true) v;
-        ASSERT v_dealt = format('1:%s 2:%1$s', i - 1), 'one each, not ' || v_dealt;
-    END LOOP;
     FOR i IN -1 .. 0 LOOP
         ASSERT (SELECT count(*) = 7 AND count(DISTINCT v.partition_id) = 7 AND count(DISTINCT v.lease_id) = 7
-                FROM queen.log_pop_v1('apart', NULL, 'nobody' || i, 1, i, 30, false, 'all', p_apart => true) v), 'zero or negative is no cap: ' || i;
+                FROM pg_temp.claim_separately('apart', 'nobody' || i, 1, i) v), 'zero or negative is no cap: ' || i;
     END LOOP;
 END $$;
 
@@ -413,13 +409,13 @@ BEGIN
     ASSERT (SELECT w.last_empty_scan_at > now() - interval '2 minutes' AND w.held = ARRAY[v_part] FROM queen.consumer_watermarks w JOIN queen.queues q ON q.id = w.queue_id WHERE q.name = 'sought'), 'passed by the watermark';
 END $$;
 
--- A call with p_apart equals one call per partition: within a segment, after an expired lease, after compaction, and
+-- A claim with separate leases equals one call per partition: within a segment, after an expired lease, after compaction, and
 -- for new and emptied partitions.
-CREATE FUNCTION pg_temp.apart(p_group text, p_together boolean) RETURNS SETOF queen.pop_row LANGUAGE sql AS $$
-    SELECT r.* FROM queen.log_pop_v1('twin', NULL, p_group, 3, 50, 30, false, 'all', p_apart => true) r WHERE p_together
+CREATE FUNCTION pg_temp.apart(p_group text, p_together boolean) RETURNS SETOF queen.pop_row_v2 LANGUAGE sql AS $$
+    SELECT false, false, r.* FROM pg_temp.claim_separately('twin', p_group, 3, 50) r WHERE p_together
     UNION ALL
-    SELECT r.* FROM unnest(ARRAY(SELECT i::text FROM generate_series(1, 9) i)) p (name) CROSS JOIN LATERAL queen.log_pop_v1('twin', p.name, p_group, 3, 1, 30, false, 'all') r
-    WHERE NOT p_together
+    SELECT r.* FROM unnest(ARRAY(SELECT i::text FROM generate_series(1, 9) i)) p (name) CROSS JOIN LATERAL queen.log_pop_v2('twin', p.name, p_group, 3, 1, 30, false, 'all') r
+    WHERE NOT p_together AND r.partition_id IS NOT NULL
 $$;
 DO $$
 DECLARE
@@ -460,13 +456,13 @@ BEGIN
 END $$;
 
 -- Successive queue-wide pops from one partition.
-CREATE FUNCTION pg_temp.again(p_queue text, p_budget integer, p_auto boolean DEFAULT false) RETURNS queen.pop_row LANGUAGE sql AS $$
+CREATE FUNCTION pg_temp.again(p_queue text, p_budget integer, p_auto boolean DEFAULT false) RETURNS queen.pop_row_v2 LANGUAGE sql AS $$
     SELECT (pg_temp.pop(p_queue, p_budget, p_auto => p_auto, p_partition => NULL))[1]
 $$;
 DO $$
 DECLARE
-    r queen.pop_row;
-    first queen.pop_row;
+    r queen.pop_row_v2;
+    first queen.pop_row_v2;
     c queen.log_consumers;
     v_part uuid;
     v_queue uuid;
@@ -518,7 +514,7 @@ BEGIN
     UPDATE queen.queues q SET delayed_processing = 0, window_buffer = 3600 WHERE q.id = v_queue;
     ASSERT pg_temp.pop('again', 4, p_partition => NULL) = '{}';
     UPDATE queen.queues q SET window_buffer = 0, min_pop_wait_time = 1 WHERE q.id = v_queue;
-    ASSERT (SELECT (x.payloads, x.lease_id) = ('{}'::text[], '') FROM queen.log_pop_v1('again', NULL, 'g', 4, p_hold => true) x);
+    ASSERT NOT EXISTS (SELECT FROM queen.log_claim_v1('again', 'g', p_batch => 4, p_may_wait => true));
     UPDATE queen.queues q SET min_pop_wait_time = 0 WHERE q.id = v_queue;
     ASSERT (pg_temp.cursor('again')).worker_id IS NULL AND (pg_temp.cursor('again')).committed = 11, 'none of them leased';
     -- Completing a batch requires its active lease and an existing queue.
@@ -528,7 +524,7 @@ BEGIN
     ASSERT NOT (SELECT a.success FROM queen.log_ack_upto_v1(ARRAY[v_part], '{g}', ARRAY[r.lease_id], '{13}') a), 'nothing is acked in a deleted queue';
     ASSERT (SELECT (x.committed, x.worker_id, x.batch_end) = (11, r.lease_id, 13) FROM queen.log_consumers x WHERE x.partition_id = v_part AND x.consumer_group = 'g'), 'untouched';
     PERFORM pg_temp.expire('again');
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('again', NULL, 'g', 2, p_waited_ms => 1)) = 0, 'nor delivered';
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('again', NULL, 'g', 2, p_waited_ms => 1)) = 0, 'nor delivered';
     UPDATE queen.queues q SET deleted_at = NULL WHERE q.id = v_queue;
     r := pg_temp.again('again', 2);
     ASSERT r.delivery_attempt = 2 AND pg_temp.ack('again', 13, r.lease_id) AND NOT pg_temp.ack('again', 13, r.lease_id), 'once';
@@ -610,22 +606,28 @@ BEGIN
     UPDATE queen.log_segments s SET payloads = ARRAY['0', NULL, NULL, '3', '4', NULL, '6', '7', '8', NULL]
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
     WHERE q.name = 'holes' AND p.name = 'p' AND s.partition_id = p.id AND s.base_offset = 0;
-    PERFORM queen.log_pop_v1('holes', NULL, g, 1, 1, 1, false, 'all') FROM unnest('{one,wide,named,apart}'::text[]) g;
+    PERFORM queen.log_pop_v2('holes', NULL, g, 1, 1, 1, false, 'all') FROM unnest('{one,wide,named,apart}'::text[]) g;
     FOR r IN SELECT g, budget FROM unnest('{one,wide,named,apart}'::text[]) g, generate_series(1, 5) budget LOOP
         UPDATE queen.log_consumers c SET committed = -1, worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.consumer_group = r.g;
         v_seen := '';
         FOR i IN 1 .. 12 LOOP
             v_seen := v_seen || coalesce((
                 SELECT string_agg(array_to_string(x.payloads, ' '), ' ' ORDER BY x.first_offset) || ' '
-                FROM queen.log_pop_v1('holes', CASE WHEN r.g = 'named' THEN 'p' END, r.g, r.budget, CASE WHEN r.g IN ('wide', 'apart') THEN 9 ELSE 1 END, 1,
-                    r.g <> 'apart' AND r.g <> 'wide', 'all', p_apart => r.g = 'apart') x
+                FROM (
+                    SELECT s.partition, s.first_offset, s.payloads
+                    FROM queen.log_pop_v2('holes', CASE WHEN r.g = 'named' THEN 'p' END, r.g, r.budget, CASE WHEN r.g = 'wide' THEN 9 ELSE 1 END, 1,
+                        r.g <> 'wide', 'all') s
+                    WHERE r.g <> 'apart'
+                    UNION ALL
+                    SELECT s.partition, s.first_offset, s.payloads FROM pg_temp.claim_separately('holes', r.g, r.budget, 9, 1) s WHERE r.g = 'apart'
+                ) x
                 WHERE x.partition = 'p'), '');
             UPDATE queen.log_consumers c SET committed = coalesce(c.batch_end, c.committed), worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.consumer_group = r.g;
         END LOOP;
         ASSERT v_seen = '0 3 4 6 7 8 10 11 ', format('%s by %s at a time got %s', r.g, r.budget, v_seen);
     END LOOP;
     SELECT string_agg(array_to_string(x.payloads, ' '), ' ') INTO v_seen
-    FROM queen.log_fetch_v1('{holes}', '{p}', '{1}') x;
+    FROM queen.log_fetch_v2('{holes}', '{p}', '{1}') x;
     ASSERT btrim(v_seen) = '3 4 6 7 8 10 11', 'a fetch, too: ' || v_seen;
 END $$;
 

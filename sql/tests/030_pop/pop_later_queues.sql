@@ -7,7 +7,7 @@ CREATE FUNCTION pg_temp.push(p_queue text, p_payload json, p_partition text DEFA
 $$;
 CREATE FUNCTION pg_temp.pop(p_group text, p_partition text DEFAULT NULL, p_mode text DEFAULT 'new') RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(array_to_string(payloads, ' ') || coalesce(' skipped ' || skipped, ''), ' '), '')
-    FROM queen.log_pop_v1('q', p_partition, p_group, 100, 100, p_auto_ack => true, p_subscription_mode => p_mode)
+    FROM queen.log_pop_v2('q', p_partition, p_group, 100, 100, p_auto_ack => true, p_subscription_mode => p_mode)
 $$;
 CREATE FUNCTION pg_temp.by_label(p_group text, p_namespace text DEFAULT 'shop', p_task text DEFAULT NULL) RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(payload::text, ' ' ORDER BY payload::text), '')
@@ -18,7 +18,7 @@ CREATE FUNCTION pg_temp.sweep() RETURNS numeric LANGUAGE sql AS $$
     SELECT sum(s.frames)
     FROM queen.log_retention_cutoffs_v1(NULL, clock_timestamp() + interval '1 minute') c
     JOIN queen.log_partitions p ON p.queue_id = c.queue_id,
-        queen.log_retention_step_v1(p.id, c.age_before, c.completed_before) s
+        queen._retention_step(p.id, c.age_before, c.completed_before) s
 $$;
 -- Groups g and h consume q, which is then deleted.
 CREATE FUNCTION pg_temp.arrange(p_partition text DEFAULT NULL) RETURNS void LANGUAGE sql AS $$

@@ -11,7 +11,7 @@ CREATE FUNCTION pg_temp.maybe(p_queue text, p_partition text, p_group text) RETU
     SELECT EXISTS (SELECT FROM queen.log_pending_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[p_group], '{NULL}'))
 $$;
 CREATE FUNCTION pg_temp.take(p_queue text, p_group text, p_batch integer, p_auto boolean DEFAULT true, p_partition text DEFAULT NULL) RETURNS bigint LANGUAGE sql AS $$
-    SELECT coalesce(sum(cardinality(r.payloads)), 0) FROM queen.log_pop_v1(p_queue, p_partition, p_group, p_batch, 0, NULL, p_auto, 'all') r
+    SELECT coalesce(sum(cardinality(r.payloads)), 0) FROM queen.log_pop_v2(p_queue, p_partition, p_group, p_batch, 0, NULL, p_auto, 'all') r
 $$;
 
 -- The probe may report false positives, but no false negatives.
@@ -86,10 +86,10 @@ BEGIN
         FOREACH v_form IN ARRAY '{queue,pinned,mode,labels}'::text[] LOOP
             v_name := CASE v_form WHEN 'pinned' THEN v_form END;
             v_group := CASE v_form WHEN 'mode' THEN '__QUEUE_MODE__' ELSE v_form END;
-            v_probe := CASE v_form WHEN 'labels' THEN 'SELECT EXISTS (SELECT FROM queen.log_pending_discovery_v1(ARRAY[$1], ''{NULL}'', ARRAY[$3], ''{NULL}'') WHERE $2 IS NULL)'
+            v_probe := CASE v_form WHEN 'labels' THEN 'SELECT s <= 0 FROM queen.log_seconds_until_ready_v1(''{NULL}'', ARRAY[$2], ARRAY[$1], ''{NULL}'', ARRAY[$3], ''{NULL}'') s'
                 ELSE 'SELECT EXISTS (SELECT FROM queen.log_pending_v1(ARRAY[$1], ARRAY[$2], ARRAY[$3], ''{NULL}''))' END;
-            v_pop := CASE v_form WHEN 'labels' THEN 'SELECT count(*) FROM queen.log_pop_discovery_v1($1, NULL, $3, p_waited_ms => 1) WHERE $2 IS NULL'
-                ELSE 'SELECT count(*) FROM queen.log_pop_v1($1, $2, $3, p_waited_ms => 1)' END;
+            v_pop := CASE v_form WHEN 'labels' THEN 'SELECT count(partition_id) FROM queen.log_pop_discovery_v2($1, NULL, $3, p_waited_ms => 1) WHERE $2 IS NULL'
+                ELSE 'SELECT count(partition_id) FROM queen.log_pop_v2($1, $2, $3, p_waited_ms => 1)' END;
             EXECUTE v_pop INTO v_got USING v_gate, v_name, v_group; -- waiting since before the message
             PERFORM pg_temp.push(v_gate, 1, v_form);
             EXECUTE v_probe INTO v_yes USING v_gate, v_name, v_group;

@@ -1,6 +1,7 @@
 -- The partition scan of a queue-wide pop, and its watermark.
 BEGIN;
 
+\ir ../lib/pop.sql
 -- A queue of p_count partitions that group g has read to its end, all last written p_age ago.
 CREATE FUNCTION pg_temp.make(p_queue text, p_count integer, p_age interval) RETURNS uuid LANGUAGE plpgsql AS $$
 DECLARE
@@ -24,7 +25,7 @@ CREATE FUNCTION pg_temp.write(p_queue text, p_age interval, VARIADIC p_partition
     FROM queen.queues q WHERE q.id = p.queue_id AND q.name = p_queue AND p.name = ANY (p_partitions)
 $$;
 CREATE FUNCTION pg_temp.pop(p_queue text, p_cap integer) RETURNS text LANGUAGE sql AS $$
-    SELECT coalesce(string_agg(r.partition, ' ' ORDER BY r.partition::integer), '') FROM queen.log_pop_v1(p_queue, NULL, 'g', 1, p_cap, 60, false, 'all', p_apart => true) r
+    SELECT coalesce(string_agg(r.partition, ' ' ORDER BY r.partition::integer), '') FROM pg_temp.claim_separately(p_queue, 'g', 1, p_cap, 60) r
 $$;
 CREATE FUNCTION pg_temp.free(p_queue text) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL
@@ -102,10 +103,10 @@ DECLARE
     v_group text;
 BEGIN
     PERFORM queen.configure_queue_v1('shut', '{"delayedProcessing": 3600}');
-    PERFORM count(*) FROM unnest('{g,h}'::text[]) g, LATERAL queen.log_pop_v1('shut', NULL, g, 5);
+    PERFORM count(*) FROM unnest('{g,h}'::text[]) g, LATERAL queen.log_pop_v2('shut', NULL, g, 5);
     PERFORM queen.push_many_v1('shut', '{1,2,3}', '{p}');
     FOREACH v_group IN ARRAY '{g,h}'::text[] LOOP
-        ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('shut', NULL, v_group, 5)), 'not due';
+        ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v2('shut', NULL, v_group, 5) WHERE partition_id IS NOT NULL), 'not due';
         ASSERT (SELECT c.committed FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id
                 WHERE q.name = 'shut' AND c.consumer_group = v_group) = -1, 'the cursor of ' || v_group;
     END LOOP;
@@ -116,8 +117,8 @@ DO $$
 BEGIN
     PERFORM queen.log_push_v1(array_fill('whole'::text, ARRAY[500]), ARRAY(SELECT i::text FROM generate_series(1, 500) i), array_fill(1, ARRAY[500]), array_fill('1'::text, ARRAY[500]));
     PERFORM queen._register_unless_busy(queen._new_pop(NULL, 'g', p_subscription_mode => 'all'), 'whole', false);
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 200, 100, 60, false, 'all')) = 100, 'the cap';
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('whole', NULL, 'g', 10000, 0, 60, false, 'all')) = 400, 'all that is left';
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('whole', NULL, 'g', 200, 100, 60, false, 'all')) = 100, 'the cap';
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('whole', NULL, 'g', 10000, 0, 60, false, 'all')) = 400, 'all that is left';
 END $$;
 
 -- The watermark can stop within a second and resume there. At each step, pops and the probe find all pending

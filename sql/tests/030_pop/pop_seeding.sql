@@ -1,4 +1,4 @@
--- log_pop_v1: where a group's cursors start, and what a pop creates.
+-- log_pop_v2: where a group's cursors start, and what a pop creates.
 BEGIN;
 
 CREATE FUNCTION pg_temp.partition_id(p_queue text, p_partition text DEFAULT 'p') RETURNS uuid LANGUAGE sql AS $$
@@ -15,7 +15,7 @@ CREATE FUNCTION pg_temp.pop(p_queue text, p_group text, p_mode text DEFAULT NULL
     SELECT coalesce(string_agg(v.word, ' ' ORDER BY v.word COLLATE "C"), '')
     FROM (
         SELECT r.partition || ':' || min(r.first_offset) || '-' || max(r.last_offset) AS word
-        FROM queen.log_pop_v1(p_queue, p_partition, p_group, 1000, 0, NULL, false, p_mode, p_from) r
+        FROM queen.log_pop_v2(p_queue, p_partition, p_group, 1000, 0, NULL, false, p_mode, p_from) r
         GROUP BY r.partition
     ) v
 $$;
@@ -145,8 +145,8 @@ END $$;
 -- The queue of another tenant is not there; __QUEUE_MODE__ is an ordinary group with its own cursor.
 DO $$
 BEGIN
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('s', 'a', 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa')), 'foreign, pinned';
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v1('s', NULL, 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa')), 'foreign, queue-wide';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v2('s', 'a', 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa') WHERE partition_id IS NOT NULL), 'foreign, pinned';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_pop_v2('s', NULL, 'g', 10, p_tenant_id => '00000000-0000-0000-0000-0000000000aa') WHERE partition_id IS NOT NULL), 'foreign, queue-wide';
     ASSERT (SELECT count(*) = 2 FROM queen.queues q WHERE q.name = 's'), 'it got a queue of its own';
     ASSERT pg_temp.pop('s', NULL) = 'a:0-5 b:0-3' AND pg_temp.pop('s', '__QUEUE_MODE__') = '', 'queue mode is one group';
 END $$;
@@ -164,7 +164,7 @@ BEGIN
     LOOP
         v_field := '';
         BEGIN
-            PERFORM queen.log_pop_v1(r.queue, r.part, r.grp);
+            PERFORM queen.log_pop_v2(r.queue, r.part, r.grp);
         EXCEPTION WHEN SQLSTATE 'QN400' THEN
             GET STACKED DIAGNOSTICS v_field = COLUMN_NAME;
         END;
@@ -177,17 +177,17 @@ DO $$
 DECLARE
     v_ago timestamptz := clock_timestamp() - interval '9 minutes 45 s';
 BEGIN
-    PERFORM FROM queen.log_pop_v1('gone', NULL, 'g', p_waited_ms => 0);
-    PERFORM FROM queen.log_pop_v1('gone', NULL, 'g', p_waited_ms => 100);
+    PERFORM FROM queen.log_pop_v2('gone', NULL, 'g', p_waited_ms => 0);
+    PERFORM FROM queen.log_pop_v2('gone', NULL, 'g', p_waited_ms => 100);
     PERFORM FROM queen.pop_v1('gone', p_waited_ms => 100);
     ASSERT NOT EXISTS (SELECT FROM queen.queues WHERE name = 'gone'), 'a repeat makes no queue';
-    PERFORM FROM queen.log_pop_v1('gone', NULL, 'g');
+    PERFORM FROM queen.log_pop_v2('gone', NULL, 'g');
     ASSERT EXISTS (SELECT FROM queen.queues WHERE name = 'gone'), 'the first call does';
 
     PERFORM pg_temp.push('wait', 'a', 3);
     UPDATE queen.log_segments s SET created_at = v_ago + make_interval(mins => s.base_offset::integer) WHERE s.partition_id = pg_temp.partition_id('wait', 'a');
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('wait', 'a', 'late', p_subscription_mode => 'new', p_waited_ms => 0)) = 0, '0: from now';
-    ASSERT (SELECT array_agg(r.first_offset) FROM queen.log_pop_v1('wait', 'a', 'g', p_subscription_mode => ' New ', p_waited_ms => 510000) r) = '{1,2}',
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('wait', 'a', 'late', p_subscription_mode => 'new', p_waited_ms => 0)) = 0, '0: from now';
+    ASSERT (SELECT array_agg(r.first_offset) FROM queen.log_pop_v2('wait', 'a', 'g', p_subscription_mode => ' New ', p_waited_ms => 510000) r) = '{1,2}',
         'from 9 minutes ago';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'h', 'a', p_subscription_mode => 'new', p_waited_ms => 570000)) = 3, 'from 10 minutes ago, application function';
     ASSERT (SELECT count(*) FROM queen.pop_v1('wait', 5, 'i', 'a', p_subscription_from => 'now', p_waited_ms => 450000)) = 1, 'now is new';
@@ -198,15 +198,17 @@ BEGIN
     -- A queue that was made during the wait, by a call that took long to get here.
     PERFORM pg_temp.push('slow.way', 'a', 1);
     UPDATE queen.log_segments s SET created_at = clock_timestamp() - interval '20 s' WHERE s.partition_id = pg_temp.partition_id('slow.way', 'a');
-    ASSERT (SELECT count(*) FROM queen.log_pop_discovery_v1('slow', NULL, 'g', p_subscription_mode => 'new', p_waited_ms => 1)) = 1, 'nothing of it is skipped';
-    -- p_hold takes nothing from a queue with a minPopWaitTime, but what is pushed from then on is new to the group.
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_discovery_v2('slow', NULL, 'g', p_subscription_mode => 'new', p_waited_ms => 1)) = 1, 'nothing of it is skipped';
+    -- p_may_wait takes nothing from a queue with a minPopWaitTime, but what is pushed from then on is new to the group.
     PERFORM queen.configure_queue_v1('wait', '{"minPopWaitTime": 5}');
-    ASSERT (SELECT array_agg((cardinality(r.payloads), r.conflation)::text) FROM queen.log_pop_v1('wait', NULL, 'n', p_subscription_mode => 'all', p_hold => true) r) = '{"(0,)"}', 'held, and told';
+    ASSERT (SELECT s.min_pop_wait_time FROM queen.log_subscribe_v1('wait', 'n', 'all') s) = 5, 'the server is told';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_claim_v1('wait', 'n', p_may_wait => true)), 'held';
     ASSERT NOT EXISTS (SELECT FROM queen.log_consumers c WHERE c.consumer_group = 'n' AND c.worker_id IS NOT NULL), 'nothing is taken';
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('wait', NULL, 'n', p_subscription_mode => 'all')) = 3, 'by the next call';
-    PERFORM FROM queen.log_pop_v1('wait', NULL, 'o', p_subscription_mode => 'new', p_hold => true);
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('wait', NULL, 'n', p_subscription_mode => 'all')) = 3, 'by the next call';
+    PERFORM FROM queen.log_subscribe_v1('wait', 'o', 'new');
+    PERFORM FROM queen.log_claim_v1('wait', 'o', p_may_wait => true);
     PERFORM pg_temp.push('wait', 'a', 1);
-    ASSERT (SELECT count(*) FROM queen.log_pop_v1('wait', NULL, 'o', p_subscription_mode => 'new', p_waited_ms => 0)) = 1, 'pushed while it held back';
+    ASSERT (SELECT count(partition_id) FROM queen.log_pop_v2('wait', NULL, 'o', p_subscription_mode => 'new', p_waited_ms => 0)) = 1, 'pushed while it held back';
 END $$;
 
 ROLLBACK;

@@ -16,7 +16,7 @@ BEGIN
     END LOOP;
     PERFORM pg_temp.push(p_queue, 'large', ARRAY['1', to_json(repeat('x', 70000))::text, '2']), pg_temp.push(p_queue, 'large', '{3}');
     PERFORM pg_temp.push(p_queue, 'leased', '{1}'), pg_temp.push(p_queue, 'done', '{1}'), pg_temp.push(p_queue, 'new', '{1,2}');
-    PERFORM queen.log_pop_v1(p_queue, n, 'g', 1, 1, 600, false, 'all') FROM unnest('{one,several,lost,compacted,cut,hole,large,leased,done}'::text[]) n;
+    PERFORM queen.log_pop_v2(p_queue, n, 'g', 1, 1, 600, false, 'all') FROM unnest('{one,several,lost,compacted,cut,hole,large,leased,done}'::text[]) n;
     UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL,
         committed = CASE p.name WHEN 'several' THEN 2 WHEN 'done' THEN 0 ELSE -1 END
     FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
@@ -36,7 +36,7 @@ CREATE FUNCTION pg_temp.take(p_queue text, p_batch integer, p_cap integer) RETUR
     SELECT string_agg(format('%s %s %s #%s %s %s', r.partition, r.first_offset, r.last_offset, r.delivery_attempt,
         array_to_string(ARRAY(SELECT left(f, 9) FROM unnest(r.payloads) f), ','), row(r.transaction_ids, r.keys, r.offsets, r.segment_base)),
         E'\n' ORDER BY r.partition, r.first_offset)
-    FROM queen.log_pop_v1(p_queue, NULL, 'g', p_batch, p_cap, 600, false, 'all') r
+    FROM queen.log_pop_v2(p_queue, NULL, 'g', p_batch, p_cap, 600, false, 'all') r WHERE r.partition_id IS NOT NULL
 $$;
 CREATE FUNCTION pg_temp.cursors(p_queue text) RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(concat_ws(' ', p.name, c.committed, coalesce(c.batch_end::text, '-'), c.worker_id IS NULL, c.lease_expires_at > clock_timestamp(),
@@ -81,7 +81,7 @@ BEGIN
     FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.name IN ('lost', 'hole', 'cut');
     FOR r IN SELECT * FROM (VALUES (5, 100, NULL, 5), (4, 9, NULL, 4), (100, 3, 3, NULL), (100, 0, 8, NULL), (1, 5, 1, 1)) v (batch, cap, parts, frames) LOOP
         SELECT count(DISTINCT t.partition_id) AS parts, sum(cardinality(t.payloads)) AS frames, count(DISTINCT t.lease_id) AS leases, min(t.lease_id) AS lease_id INTO r_got
-        FROM queen.log_pop_v1('together', NULL, 'g', r.batch, r.cap, 600, false, 'all') t;
+        FROM queen.log_pop_v2('together', NULL, 'g', r.batch, r.cap, 600, false, 'all') t;
         ASSERT (SELECT l.renewed = r_got.parts FROM queen.log_extend_lease_v1(r_got.lease_id, 60) l), 'the lease is found by its id: ' || r_got;
         ASSERT r_got.leases = 1 AND r_got.parts = coalesce(r.parts, r_got.parts) AND r_got.frames = coalesce(r.frames, r_got.frames), format('%s gave %s', r, r_got);
         PERFORM pg_temp.free();
@@ -98,13 +98,13 @@ BEGIN
 
     -- A pop locks few cursors that it does not use, because other consumers would skip them.
     PERFORM pg_temp.push('deep', i::text, '{1,2,3,4,5,6,7,8,9}') FROM generate_series(1, 40) i;
-    PERFORM FROM queen.log_pop_v1('deep', NULL, 'g', 400, 40, 600, false, 'all');
+    PERFORM FROM queen.log_pop_v2('deep', NULL, 'g', 400, 40, 600, false, 'all');
     CREATE TEMP TABLE written ON COMMIT DROP AS SELECT * FROM queen.log_consumers;
     DELETE FROM queen.log_consumers;
     INSERT INTO queen.log_consumers SELECT * FROM written; -- which nobody has locked
     PERFORM pg_temp.free();
     ASSERT (SELECT count(*) = 40 FROM pg_temp.untouched()), 'nobody has locked them since: ' || (SELECT count(*) FROM pg_temp.untouched());
-    PERFORM FROM queen.log_pop_v1('deep', NULL, 'g', 7, 40, 600, false, 'all');
+    PERFORM FROM queen.log_pop_v2('deep', NULL, 'g', 7, 40, 600, false, 'all');
     ASSERT (SELECT count(*) BETWEEN 32 AND 39 FROM pg_temp.untouched()), 'locked were ' || (SELECT 40 - count(*) FROM pg_temp.untouched());
     ASSERT (SELECT sum(c.batch_end - c.committed) = 7 FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id
             JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'deep' AND c.worker_id IS NOT NULL), 'leased is what was delivered';
@@ -122,8 +122,8 @@ DECLARE
     r record;
 BEGIN
     PERFORM pg_temp.push('over', i::text, '{1,2}') FROM generate_series(1, 3) i;
-    PERFORM FROM queen.log_pop_v1('over', NULL, 'g', 1, 1, 1, false, 'all');
-    SELECT count(*) AS n, count(DISTINCT t.partition_id) AS parts INTO r FROM queen.log_pop_v1('over', NULL, 'g', 100, 0, 1, false, 'all') t;
+    PERFORM FROM queen.log_pop_v2('over', NULL, 'g', 1, 1, 1, false, 'all');
+    SELECT count(*) AS n, count(DISTINCT t.partition_id) AS parts INTO r FROM queen.log_pop_v2('over', NULL, 'g', 100, 0, 1, false, 'all') t;
     ASSERT r.n = 3 AND r.parts = 3, 'each once: ' || r;
 END $$;
 

@@ -3,7 +3,7 @@ BEGIN;
 \ir ../lib/ack.sql
 
 CREATE FUNCTION pg_temp.skipped(p_batch integer, p_group text DEFAULT 'g') RETURNS bigint[] LANGUAGE sql AS $$
-    SELECT ARRAY(SELECT skipped FROM queen.log_pop_v1('q', NULL, p_group, p_batch, p_auto_ack => true))
+    SELECT ARRAY(SELECT skipped FROM queen.log_pop_v2('q', NULL, p_group, p_batch, p_auto_ack => true) WHERE partition_id IS NOT NULL)
 $$;
 
 DO $$

@@ -28,8 +28,7 @@ BEGIN
         ($c$payload FROM queen.read_v1('later')$c$, '1'),
         ($c$payload FROM queen.read_v1('plain', NULL)$c$, 'QN404 p_queue'),
         ($c$unnest(payloads) FROM queen.log_fetch_v2('{plain,later}', '{NULL,NULL}', '{0,0}')$c$, 'QN400 partition'),
-        ($c$unnest(payloads) FROM queen.log_fetch_v2('{plain,later}', '{NULL,Default}', '{0,0}')$c$, '1 1'),
-        ($c$unnest(payloads) FROM queen.log_fetch_v1('{plain}', '{NULL}', '{0}')$c$, 'QN400 partition')
+        ($c$unnest(payloads) FROM queen.log_fetch_v2('{plain,later}', '{NULL,Default}', '{0,0}')$c$, '1 1')
     ) c (call, expected) LOOP
         ASSERT pg_temp.outcome(r.call) = r.expected, r.call || ': ' || pg_temp.outcome(r.call);
     END LOOP;

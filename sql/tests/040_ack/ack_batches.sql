@@ -1,6 +1,7 @@
--- log_ack_v1 with many cursors per call: every cursor and item gets the same result as in a call of its own.
+-- log_ack_v2 with many cursors per call: every cursor and item gets the same result as in a call of its own.
 BEGIN;
 
+\ir ../lib/pop.sql
 CREATE FUNCTION pg_temp.fill(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     FOR i IN 1..14 LOOP
@@ -15,7 +16,7 @@ END $$;
 CREATE FUNCTION pg_temp.take(p_queue text) RETURNS TABLE (id uuid, name text, lease text, ids text[]) LANGUAGE sql AS $$
     SELECT r.partition_id, r.partition, max(r.lease_id),
            array_agg(coalesce(f.id, queen._frame_id(r.id_base, r.first_offset - r.segment_base + f.ord - 1)::text) ORDER BY r.first_offset, f.ord)
-    FROM queen.log_pop_v1(p_queue, p_consumer_group => 'g', p_batch => 2, p_max_partitions => 100, p_subscription_mode => 'all', p_apart => true) r
+    FROM pg_temp.claim_separately(p_queue, 'g', 2, 100, NULL) r
     CROSS JOIN LATERAL unnest(r.payloads, r.transaction_ids) WITH ORDINALITY f (payload, id, ord)
     GROUP BY 1, 2
 $$;
@@ -34,7 +35,7 @@ BEGIN
             SELECT array_agg(w.id ORDER BY w.id) AS ids, array_agg('g'::text) AS groups, array_agg(w.lease ORDER BY w.id) AS leases, array_agg(cardinality(w.ids) ORDER BY w.id) AS counts
             FROM work w) g
         CROSS JOIN LATERAL (SELECT array_agg(i ORDER BY w.id, o) AS ids, array_agg('completed'::text) AS statuses FROM work w CROSS JOIN LATERAL unnest(w.ids) WITH ORDINALITY u (i, o)) t
-        CROSS JOIN LATERAL queen.log_ack_v1(g.ids, g.groups, g.leases, g.counts, t.ids, t.statuses, p_tenant_id => p_tenant, p_skip_locked => true) a);
+        CROSS JOIN LATERAL queen.log_ack_v2(g.ids, g.groups, g.leases, g.counts, t.ids, t.statuses, p_tenant_id => p_tenant, p_skip_locked => true) a);
 END $$;
 
 DO $$
@@ -81,7 +82,7 @@ BEGIN
               FROM work w WHERE w.queue = 'together') g
         CROSS JOIN LATERAL (SELECT array_agg(i.id ORDER BY w.ord, i.nth) AS ids, array_agg(i.status ORDER BY w.ord, i.nth) AS statuses
               FROM work w CROSS JOIN LATERAL unnest(w.ids, w.statuses) WITH ORDINALITY i (id, status, nth) WHERE w.queue = 'together') t
-        CROSS JOIN LATERAL queen.log_ack_v1(g.ids, g.groups, g.leases, g.counts, t.ids, t.statuses, p_skip_locked => true) a
+        CROSS JOIN LATERAL queen.log_ack_v2(g.ids, g.groups, g.leases, g.counts, t.ids, t.statuses, p_skip_locked => true) a
         JOIN (SELECT w.ord, i.nth, row_number() OVER (ORDER BY w.ord, i.nth) - 1 AS item
               FROM work w CROSS JOIN LATERAL generate_series(1, cardinality(w.ids)) i (nth) WHERE w.queue = 'together') x ON x.item = a.item;
 
@@ -89,7 +90,7 @@ BEGIN
         FOR r IN SELECT * FROM work w WHERE w.queue = 'alone' AND w.ids <> '{}' ORDER BY w.ord LOOP
             v_alone := concat_ws(E'\n', v_alone, (
                 SELECT string_agg(concat_ws(' ', r.ord, a.item + 1, a.success, coalesce(a.error, '-'), a.lease_released, a.dlq, a.noop, a.conflated), E'\n' ORDER BY a.item)
-                FROM queen.log_ack_v1(ARRAY[r.id], '{g}', ARRAY[r.lease], ARRAY[cardinality(r.ids)], r.ids, r.statuses) a));
+                FROM queen.log_ack_v2(ARRAY[r.id], '{g}', ARRAY[r.lease], ARRAY[cardinality(r.ids)], r.ids, r.statuses) a));
         END LOOP;
         ASSERT v_together = v_alone, format(E'round %s: the same verdicts:\n%s\n\nalone:\n%s', v_round, v_together, v_alone);
         ASSERT v_together LIKE '1 1 t - t f f%' OR v_round > 1, 'the first was carried out: ' || v_together;
@@ -100,7 +101,7 @@ BEGIN
 
     -- A batch that spans segments is also completed in one step, if acknowledged in delivery order.
     PERFORM queen.log_push_v1(ARRAY['parts'], ARRAY['a'], ARRAY[cardinality(x)], x, x) FROM (VALUES ('{1}'::text[]), ('{2,3}'), ('{4,5}')) v (x);
-    PERFORM queen.log_pop_v1('parts', p_consumer_group => 'g', p_batch => 4, p_subscription_mode => 'all');
+    PERFORM queen.log_pop_v2('parts', p_consumer_group => 'g', p_batch => 4, p_subscription_mode => 'all');
     SELECT queen._whole_batches(ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,3,2,4}', '{completed}') AS swapped,
            queen._whole_batches(ARRAY[c.partition_id], '{g}', ARRAY[c.worker_id], '{4}', '{1,2,3,4}', '{completed}') AS whole, c.worker_id
     INTO r FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'parts';

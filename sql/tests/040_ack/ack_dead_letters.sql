@@ -5,9 +5,9 @@ BEGIN;
 CREATE FUNCTION pg_temp.letter(p_queue text, p_offset bigint) RETURNS queen.log_dlq LANGUAGE sql AS $$
     SELECT * FROM queen.log_dlq d WHERE d.partition_id = pg_temp.partition_id(p_queue) AND d."offset" = p_offset
 $$;
--- Dead-letters one id through log_ack_v1.
+-- Dead-letters one id through log_ack_v2.
 CREATE FUNCTION pg_temp.file(p_queue text, p_id text, p_reason text) RETURNS boolean LANGUAGE sql AS $$
-    SELECT a.dlq AND a.success FROM queen.log_ack_v1(ARRAY[pg_temp.partition_id(p_queue)], '{g}', ARRAY[pg_temp.lease(p_queue, 1)], '{1}', ARRAY[p_id], '{dlq}', ARRAY[p_reason]) a
+    SELECT a.dlq AND a.success FROM queen.log_ack_v2(ARRAY[pg_temp.partition_id(p_queue)], '{g}', ARRAY[pg_temp.lease(p_queue, 1)], '{1}', ARRAY[p_id], '{dlq}', ARRAY[p_reason]) a
 $$;
 
 -- A dead letter records the payload, ids, retry count, group and time, with or without a client transaction id.
@@ -51,7 +51,7 @@ BEGIN
     UPDATE queen.queues SET retry_limit = 0 WHERE name = 'why';
     FOR r IN SELECT * FROM (VALUES (0, '{about 0,about 1}', 'about 0'), (1, '{NULL,about the other}', 'about the other'), (2, '{"",second}', 'second'), (3, '{"",""}', 'Retries exhausted'), (4, NULL, 'Retries exhausted')) v (n, reasons, want) LOOP
         v := pg_temp.lease('why', 2);
-        PERFORM queen.log_ack_v1(ARRAY[pg_temp.partition_id('why')], '{g}', ARRAY[v], '{2}', ARRAY[r.n, r.n + 1]::text[], '{failed,failed}', r.reasons::text[]);
+        PERFORM queen.log_ack_v2(ARRAY[pg_temp.partition_id('why')], '{g}', ARRAY[v], '{2}', ARRAY[r.n, r.n + 1]::text[], '{failed,failed}', r.reasons::text[]);
         ASSERT (pg_temp.letter('why', r.n)).error = r.want, format('%s wants %s, got %s', r.reasons, r.want, (pg_temp.letter('why', r.n)).error);
     END LOOP;
 END $$;

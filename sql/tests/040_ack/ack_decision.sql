@@ -1,4 +1,4 @@
--- log_ack_v1: the effect of every combination of statuses on the cursor.
+-- log_ack_v2: the effect of every combination of statuses on the cursor.
 BEGIN;
 
 \ir ../lib/ack.sql
@@ -209,12 +209,12 @@ BEGIN
     v_b := pg_temp.lease('qb', 3);
     v_ids := ARRAY[pg_temp.partition_id('qa'), pg_temp.partition_id('qb')];
     SELECT string_agg(concat_ws(':', a.item, a.success, a.error), ' ' ORDER BY a.item) INTO v_got
-    FROM queen.log_ack_v1(v_ids || v_ids || gen_random_uuid(), '{g,g,h,g,g}', ARRAY[v_b, v_b, v_a, NULL, NULL], '{1,2,1,1,1}', '{0,1,0,0,0,0}', '{completed,completed,completed,completed,completed,completed}') a;
+    FROM queen.log_ack_v2(v_ids || v_ids || gen_random_uuid(), '{g,g,h,g,g}', ARRAY[v_b, v_b, v_a, NULL, NULL], '{1,2,1,1,1}', '{0,1,0,0,0,0}', '{completed,completed,completed,completed,completed,completed}') a;
     ASSERT v_got = '0:f:invalid or expired lease 1:t 2:t 3:f:consumer not found 4:t 5:f:consumer not found', 'got ' || v_got;
     ASSERT pg_temp.row('qa') = '-1 2 L 0 0 1 0' AND pg_temp.row('qb') = '1 2 L 0 0 1 2', 'the wrong lease moved nothing';
-    ASSERT (SELECT string_agg(a.error, '') FROM queen.log_ack_v1(v_ids[1:1], '{g}', ARRAY[v_a], '{1}', '{0}', '{completed}', p_tenant_id => '00000000-0000-0000-0000-0000000000aa') a)
+    ASSERT (SELECT string_agg(a.error, '') FROM queen.log_ack_v2(v_ids[1:1], '{g}', ARRAY[v_a], '{1}', '{0}', '{completed}', p_tenant_id => '00000000-0000-0000-0000-0000000000aa') a)
         = 'partition not owned by tenant', 'another tenant';
-    ASSERT NOT EXISTS (SELECT FROM queen.log_ack_v1(v_ids[1:1], '{g}', ARRAY[v_a], '{0}', '{}', '{}')) AND NOT EXISTS (SELECT FROM queen.log_ack_v1('{}', '{}', '{}', '{}', '{}', '{}')), 'nothing in, nothing out';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_ack_v2(v_ids[1:1], '{g}', ARRAY[v_a], '{0}', '{}', '{}')) AND NOT EXISTS (SELECT FROM queen.log_ack_v2('{}', '{}', '{}', '{}', '{}', '{}')), 'nothing in, nothing out';
     FOR r IN SELECT * FROM (VALUES
         ('{g,g}', '{1}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{2}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{1}', '{0}', '{completed,failed}', NULL, 'p_counts'),
         ('{g}', '{1}', '{0}', '{completed}', '{a,b}', 'p_counts'), ('{g}', '{NULL}', '{0}', '{completed}', NULL, 'p_counts'), ('{g}', '{-1}', '{0}', '{completed}', NULL, 'p_counts'),
@@ -227,7 +227,7 @@ BEGIN
     LOOP
         v_field := '';
         BEGIN
-            PERFORM queen.log_ack_v1(v_ids[1:1], r.groups::text[], ARRAY[v_a], r.counts::integer[], r.ids::text[], r.statuses::text[], r.errors::text[]);
+            PERFORM queen.log_ack_v2(v_ids[1:1], r.groups::text[], ARRAY[v_a], r.counts::integer[], r.ids::text[], r.statuses::text[], r.errors::text[]);
         EXCEPTION WHEN SQLSTATE 'QN400' THEN
             GET STACKED DIAGNOSTICS v_field = COLUMN_NAME;
         END;
@@ -255,7 +255,7 @@ BEGIN
     PERFORM pg_temp.push('qshort', 2);
     v_lease := pg_temp.lease('qshort', 2);
     FOR i IN 1..2 LOOP
-        SELECT string_agg(concat_ws(':', a.success, a.error), ' ') INTO v_got FROM queen.log_ack_v1(ARRAY[pg_temp.partition_id('qshort')], '{g}', ARRAY[v_lease], '{2}', '{0,1}',
+        SELECT string_agg(concat_ws(':', a.success, a.error), ' ') INTO v_got FROM queen.log_ack_v2(ARRAY[pg_temp.partition_id('qshort')], '{g}', ARRAY[v_lease], '{2}', '{0,1}',
             '{completed,completed}', p_tenant_id => CASE WHEN i = 1 THEN '0198c0de-0000-7000-8000-000000000001'::uuid END) a;
         ASSERT v_got = CASE i WHEN 1 THEN 'f:partition not owned by tenant f:partition not owned by tenant' ELSE 'f:consumer not found f:consumer not found' END, v_got;
         ASSERT pg_temp.row('qshort') = '-1 1 L 0 0 1 0', 'nothing moved';

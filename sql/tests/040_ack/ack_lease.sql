@@ -43,7 +43,7 @@ BEGIN
     ASSERT pg_temp.ack('twice', v, '0c') = 'n' AND pg_temp.ack('twice', v_expired, '0c') = 'invalid';
     ASSERT pg_temp.ack('twice', v, '0f') = 'invalid' AND pg_temp.ack('twice', v, '1c') = 'invalid';
     ASSERT pg_temp.row('twice') = '0 1 L 0 1 1 1', 'the next lease is untouched';
-    PERFORM queen.log_transaction_v1('{}', '{}', '{}', '{}', '{}', ARRAY[pg_temp.partition_id('twice')], '{g}', ARRAY[v], '{1}', '{0}', '{completed}');
+    PERFORM queen.log_transaction_v2('{}', '{}', '{}', '{}', '{}', ARRAY[pg_temp.partition_id('twice')], '{g}', ARRAY[v], '{1}', '{0}', '{completed}');
     ASSERT false, 'the transaction was accepted';
 EXCEPTION WHEN SQLSTATE 'QN409' THEN
     ASSERT SQLERRM = 'QTXN: invalid or expired lease';

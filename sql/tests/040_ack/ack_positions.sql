@@ -117,12 +117,12 @@ DECLARE
     v_before timestamptz;
 BEGIN
     PERFORM queen.log_push_v1(array_fill('wide'::text, '{5}'), ARRAY(SELECT i::text FROM generate_series(1, 5) i), '{1,1,1,1,1}', '{1,2,3,4,5}', '{a,a,a,a,a}');
-    SELECT max(x.lease_id) INTO v FROM queen.log_pop_v1('wide', NULL, 'g', 100, 0) x;
+    SELECT max(x.lease_id) INTO v FROM queen.log_pop_v2('wide', NULL, 'g', 100, 0) x;
     v_before := clock_timestamp();
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 100);
     ASSERT r.renewed = 5 AND r.expires_at >= v_before + interval '100 s', 'five: ' || r::text;
     ASSERT (SELECT m.expires_at >= max(c.lease_expires_at) - (clock_timestamp() - v_before) FROM queen.log_lease_members m JOIN queen.log_consumers c ON c.worker_id = m.lease_id WHERE m.lease_id = v GROUP BY m.expires_at), 'the member row lives as long';
-    PERFORM queen.log_ack_v1(ARRAY[pg_temp.partition_id('wide', '1')], '{g}', ARRAY[v], '{1}', '{a}', '{completed}');
+    PERFORM queen.log_ack_v2(ARRAY[pg_temp.partition_id('wide', '1')], '{g}', ARRAY[v], '{1}', '{a}', '{completed}');
     UPDATE queen.log_consumers SET lease_expires_at = clock_timestamp() WHERE partition_id = pg_temp.partition_id('wide', '2') AND worker_id = v;
     SELECT * INTO r FROM queen.log_extend_lease_v1(v, 200);
     ASSERT r.renewed = 3, 'one is done, one ended: ' || r::text;

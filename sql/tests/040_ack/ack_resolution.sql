@@ -1,4 +1,4 @@
--- log_ack_v1: which offset a transaction id means, inside the leased span, below the cursor, and where hashes were
+-- log_ack_v2: which offset a transaction id means, inside the leased span, below the cursor, and where hashes were
 -- purged.
 BEGIN;
 

@@ -127,7 +127,7 @@ BEGIN
     PERFORM pg_temp.fill('c.rate', 30, 4);
     PERFORM queen.set_group_controls_v1('c.rate', 'g', '{"rateLimit": {"messages": 10, "perSeconds": 10000}}');
     ASSERT pg_temp.pop('c.rate', 3) = 3 AND pg_temp.pop('c.rate', 100) = 7 AND pg_temp.pop('c.rate', 100) = 0;
-    ASSERT queen.log_check_controls_v1('c.rate', 'g') BETWEEN 900 AND 1000 AND pg_temp.state('c.rate') = 'limited';
+    ASSERT (SELECT c.seconds FROM queen.log_check_controls_v2('c.rate', 'g') c) BETWEEN 900 AND 1000 AND pg_temp.state('c.rate') = 'limited';
     PERFORM pg_temp.pass(2500);
     ASSERT (SELECT count(*) FROM queen.pop_discovery_v1('c', NULL, 100, 'g', p_auto_ack => true)) = 2;
     PERFORM pg_temp.pass(500);
@@ -189,7 +189,7 @@ BEGIN
     UPDATE queen.group_activity SET last_active_at = now() - interval '1 day', leased_until = now() - interval '1 day'
     WHERE consumer_group = 'g';
     FOR i IN 1..2 LOOP
-        PERFORM queen.log_retention_step_v1(d.partition_id, d.age_before, d.completed_before, d.max_bytes,
+        PERFORM queen._retention_step(d.partition_id, d.age_before, d.completed_before, d.max_bytes,
             d.max_messages, d.idle_groups, d.idle_before)
         FROM queen.log_retention_due_v1(100) d WHERE d.phase = 1;
         ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1(p_stuck_seconds => 60) d WHERE d.check_name = 'stuck group');

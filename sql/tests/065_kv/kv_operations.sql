@@ -73,7 +73,7 @@ BEGIN
     v := pg_temp.op('getPrefix', '{"prefix":"a%","limit":2,"after":"a%3"}');
     ASSERT pg_temp.keys(v) = '["a%Z","a%é"]' AND v @> '{"truncated":false,"nextAfter":null}', v;
     ASSERT pg_temp.keys(pg_temp.op('getPrefix', '{"prefix":"a_","limit":1e30}')) = '["a_1"]';
-    v := queen.log_kv_apply_v1('[{"op":"getPrefix","ns":"n","prefix":"a"}, {"op":"getMany","ns":"n","keys":["b","z"]}]',
+    v := queen.log_kv_apply_v2('[{"op":"getPrefix","ns":"n","prefix":"a"}, {"op":"getMany","ns":"n","keys":["b","z"]}]',
         '{"readBytes":6}');
     ASSERT pg_temp.keys(v -> 0) = '["a%1","a%3"]' AND v -> 0 @> '{"truncated":true}', v;
     ASSERT v -> 1 = '{"index":1,"op":"getMany","rows":[],"missing":["z"],"truncated":true}', v;

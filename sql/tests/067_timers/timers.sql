@@ -59,7 +59,7 @@ BEGIN
         PERFORM pg_temp.fire();
         ASSERT ARRAY(SELECT id FROM queen.read_v1(v_queue, 'Default', 0)) = v_ids, 'read';
         ASSERT ARRAY(SELECT queen._frame_id(id_base, first_offset - segment_base)
-            FROM queen.log_fetch_v1(ARRAY[v_queue], '{Default}', '{2}', '{NULL}') WHERE payloads <> '{}') = v_ids[3:];
+            FROM queen.log_fetch_v2(ARRAY[v_queue], '{Default}', '{2}', '{NULL}') WHERE payloads <> '{}') = v_ids[3:];
         ASSERT ARRAY(SELECT id FROM queen.pop_v1(v_queue, 3, NULL, 'Default', p_auto_ack => true)) = v_ids[:3], 'pop';
         SELECT * INTO r FROM queen.pop_v1(v_queue, 1, NULL, 'Default');
         ASSERT (r.id, r."offset") = (v_ids[4], 3::bigint), 'a pop within the segment';

@@ -1,4 +1,4 @@
--- log_transaction_v1: pushes and acks, all or nothing.
+-- log_transaction_v2: pushes and acks, all or nothing.
 BEGIN;
 
 \ir ../lib/ack.sql
@@ -15,7 +15,7 @@ BEGIN
     SELECT string_agg(CASE t.kind WHEN 'push' THEN CASE WHEN t.duplicate THEN 'dup' ELSE 'new' END || t."offset"
             ELSE CASE WHEN NOT t.success THEN '-' WHEN t.noop THEN 'n' ELSE '+' END || CASE WHEN t.lease_released THEN 'R' ELSE '' END || CASE WHEN t.dlq THEN 'D' ELSE '' END END,
         ' ' ORDER BY t.kind DESC, t.item) INTO v_got
-    FROM queen.log_transaction_v1(
+    FROM queen.log_transaction_v2(
         (SELECT array_agg(g.q ORDER BY g.f) FROM (SELECT split_part(i, '/', 1) q, split_part(split_part(i, '/', 2), '=', 1) p, min(o) f FROM unnest(v_push) WITH ORDINALITY u (i, o) GROUP BY 1, 2) g),
         (SELECT array_agg(g.p ORDER BY g.f) FROM (SELECT split_part(i, '/', 1) q, split_part(split_part(i, '/', 2), '=', 1) p, min(o) f FROM unnest(v_push) WITH ORDINALITY u (i, o) GROUP BY 1, 2) g),
         (SELECT array_agg(g.n ORDER BY g.f) FROM (SELECT split_part(i, '/', 1) q, split_part(split_part(i, '/', 2), '=', 1) p, min(o) f, count(*)::integer n FROM unnest(v_push) WITH ORDINALITY u (i, o) GROUP BY 1, 2) g),
@@ -72,7 +72,7 @@ BEGIN
     ASSERT pg_temp.tx('out/p=x', ARRAY['r g ' || v || ' 0 completed'], p_tenant => gen_random_uuid()) = 'QN409 QTXN: partition not owned by tenant p_ack_transaction_ids[0]';
     ASSERT pg_temp.tx('out/p=x', ARRAY['r g ' || v || ' 0 done']) LIKE 'QN400%p_statuses', 'an unknown status';
     BEGIN
-        PERFORM queen.log_transaction_v1('{}', '{}', '{}', '{1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+        PERFORM queen.log_transaction_v2('{}', '{}', '{}', '{1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL);
         ASSERT false, 'a payload without a group is rejected, not dropped';
     EXCEPTION WHEN SQLSTATE 'QN400' THEN NULL;
     END;
@@ -104,7 +104,7 @@ BEGIN
     v := pg_temp.lease('sig', 2);
     ASSERT pg_temp.tx('sigout/p=4', ARRAY['sig g ' || v || ' 4 dlq']) LIKE '23505%' AND (SELECT count(*) FROM queen.log_dlq d WHERE d.partition_id = pg_temp.partition_id('sig')) = 2, 'undone with the rest';
     PERFORM pg_temp.expire('sig');
-    PERFORM queen.log_ack_v1(ARRAY[pg_temp.partition_id('sig')], '{g}', '{NULL}', '{1}', '{5}', '{completed}');
+    PERFORM queen.log_ack_v2(ARRAY[pg_temp.partition_id('sig')], '{g}', '{NULL}', '{1}', '{5}', '{completed}');
     PERFORM pg_temp.push('sig', 1);
     ASSERT pg_temp.tx('sigout/p=5', ARRAY['sig g  6 failed']) = 'QN409 QTXN: no leased batch p_ack_transaction_ids[0]', 'a failure status that cannot be applied';
     ASSERT pg_temp.tx('sigout/p=5', ARRAY['sig g  6 completed']) = 'new4 +', 'without any lease';
@@ -140,7 +140,7 @@ DECLARE
 BEGIN
     FOREACH v_name IN ARRAY ARRAY[E'a\nb', repeat('x', 256), NULL] LOOP
         BEGIN
-            PERFORM queen.log_transaction_v1('{names}', ARRAY[v_name], '{1}', '{1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
+            PERFORM queen.log_transaction_v2('{names}', ARRAY[v_name], '{1}', '{1}', NULL, NULL, NULL, NULL, NULL, NULL, NULL);
             ASSERT false, format('stored in %L', v_name);
         EXCEPTION WHEN SQLSTATE 'QN400' THEN
             ASSERT SQLERRM LIKE 'partition %', SQLERRM;

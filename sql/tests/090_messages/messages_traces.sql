@@ -22,7 +22,7 @@ DECLARE
 BEGIN
     PERFORM pg_temp.push('b', 6, 3);
     ASSERT pg_temp.page('b') = '5:pending 4:pending 3:pending 2:pending 1:pending 0:pending', 'newest first: ' || pg_temp.page('b');
-    PERFORM queen.log_pop_v1('b', 'p', NULL, 2, p_auto_ack => true);
+    PERFORM queen.log_pop_v2('b', 'p', NULL, 2, p_auto_ack => true);
     v_lease := pg_temp.lease('b', 2, '__QUEUE_MODE__');
     ASSERT pg_temp.page('b') = '5:pending 4:pending 3:processing 2:processing 1:completed 0:completed', 'by the cursor: ' || pg_temp.page('b');
     PERFORM pg_temp.lease('b', 1);

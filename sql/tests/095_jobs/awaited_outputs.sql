@@ -73,7 +73,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.results('crash'), 'error', 'nothing has followed from its lease');
 
     PERFORM pg_temp.start('released', false, 1, '{}'), pg_temp.call('released', 1, c_ack);
-    PERFORM pg_temp.is(pg_temp.results('released'), 'none', 'a task of an earlier release');
+    PERFORM pg_temp.is(pg_temp.results('released'), 'none', 'a task whose definition lacks the member jobs');
     PERFORM pg_temp.enqueue('set', 2, '[{}]'), pg_temp.run_all('set');
     PERFORM pg_temp.is(pg_temp.results('set'), '7 none', 'a consumer in SQL');
 END $$;

@@ -33,7 +33,7 @@ BEGIN
     PERFORM queen.retry_job_v1((pg_temp.job('a', 0)).reference);
     PERFORM pg_temp.why('a', 0, 'no_worker: %');
 
-    -- A worker of release 5 does not report, and does not pop while it is busy.
+    -- A plain consumer does not report, and does not pop while it is busy.
     PERFORM queen.define_job_queue_v1('busy', '{}'), pg_temp.enqueue('busy', 0, pg_temp.times(2)), pg_temp.take('busy', 1);
     UPDATE queen.group_activity SET popped_at = now() - interval '3 minutes';
     PERFORM queen.log_refresh_all_stats_v1(), pg_temp.why('busy', 1, 'ready: %');

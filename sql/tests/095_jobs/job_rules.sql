@@ -39,7 +39,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all('keyed') || ' ' || pg_temp.job_states('keyed'), '1 2 completed completed', 'both versions');
 
     PERFORM queen.define_job_queue_v1('mixed', '{"jobs": {"unique": true}}', p_reports => true), queen.define_job_queue_v1('mixed', p_reports => true);
-    ASSERT NOT pg_temp.one('mixed', 1) AND pg_temp.one('mixed', 1), 'a report through a server that drops the rules';
+    ASSERT NOT pg_temp.one('mixed', 1) AND NOT pg_temp.one('mixed', 1), 'the newest definition has no rules';
 
     -- From the second job on, the short path must decline whatever is invalid.
     PERFORM pg_temp.one('new', n, NULL, '{"jobs": {}}') FROM generate_series(1, 3) n;

@@ -15,7 +15,7 @@ BEGIN
         PERFORM queen.delete_consumer_group_v1(coalesce(pg_temp.group_of(q), '__QUEUE_MODE__'), nullif(q, 'conflating'));
         PERFORM queen.ensure_job_queue_v1(q), queen.configure_queue_v1(q, '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
         PERFORM queen.pop_v1(q, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
-        PERFORM queen.log_retention_step_v1(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
+        PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.run_all(q), CASE q WHEN 'unstarted' THEN '' ELSE '1' END, q);
     END LOOP;
 END $$;

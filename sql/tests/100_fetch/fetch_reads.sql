@@ -20,32 +20,32 @@ BEGIN
     -- The first row has the bounds, then slices.
     SELECT count(*) AS n, max(f.high_watermark) AS high, max(f.log_start) AS low,
            string_agg(array_to_string(f.payloads, ',') || '@' || f.first_offset, ' ' ORDER BY f.ordinality) FILTER (WHERE f.payloads <> '{}') AS read
-    INTO r FROM queen.log_fetch_v1('{q}', '{p}', '{1}') WITH ORDINALITY f;
+    INTO r FROM queen.log_fetch_v2('{q}', '{p}', '{1}') WITH ORDINALITY f;
     ASSERT (r.n, r.high, r.low, r.read) = (3, 4, 0, '2,3@1 4@3'), 'got ' || r::text;
-    SELECT * INTO r FROM queen.log_fetch_v1('{q}', '{p}', '{0}') WITH ORDINALITY f WHERE f.ordinality = 2;
+    SELECT * INTO r FROM queen.log_fetch_v2('{q}', '{p}', '{0}') WITH ORDINALITY f WHERE f.ordinality = 2;
     ASSERT r.transaction_ids = ARRAY['a', NULL, 'c'] AND queen._frame_id(r.id_base, r.first_offset - r.segment_base) = (
         SELECT m.id FROM queen.read_v1('q', 'p', 0, 1) m), 'the ids match those of the other functions';
     ASSERT (SELECT string_agg(coalesce(f.error, 'ok') || f.high_watermark || f.log_start, ' ' ORDER BY f.entry)
-            FROM queen.log_fetch_v1('{q,q,q,x}', '{p,p,new,p}', '{4,5,0,0}') f)
+            FROM queen.log_fetch_v2('{q,q,q,x}', '{p,p,new,p}', '{4,5,0,0}') f)
         = 'ok40 OFFSET_OUT_OF_RANGE40 ok00 UNKNOWN_TOPIC_OR_PARTITION00';
     ASSERT NOT EXISTS (SELECT FROM queen.log_consumers), 'no cursor';
     -- Another tenant's queue is an unknown one.
-    ASSERT (SELECT f.error FROM queen.log_fetch_v1('{q}', '{p}', '{0}', p_tenant_id => gen_random_uuid()) f) = 'UNKNOWN_TOPIC_OR_PARTITION';
-    ASSERT (SELECT count(*) FROM queen.log_fetch_v1('{}', '{}', '{}')) = 0 AND (SELECT count(*) FROM queen.log_fetch_v1(NULL, NULL, NULL)) = 0, 'an empty request';
+    ASSERT (SELECT f.error FROM queen.log_fetch_v2('{q}', '{p}', '{0}', p_tenant_id => gen_random_uuid()) f) = 'UNKNOWN_TOPIC_OR_PARTITION';
+    ASSERT (SELECT count(*) FROM queen.log_fetch_v2('{}', '{}', '{}')) = 0 AND (SELECT count(*) FROM queen.log_fetch_v2(NULL, NULL, NULL)) = 0, 'an empty request';
 
     -- After compaction offsets are explicit, and what is gone is skipped.
     UPDATE queen.log_segments SET payloads = '{1,3}', transaction_ids = '{a,c}', offsets = '{0,2}', frames = 2 WHERE base_offset = 0;
     SELECT string_agg(array_to_string(f.payloads, ',') || '@' || coalesce(f.offsets::text, f.first_offset::text), ' ' ORDER BY f.ordinality) FILTER (WHERE f.payloads <> '{}') AS read
-    INTO r FROM queen.log_fetch_v1('{q}', '{p}', '{1}') WITH ORDINALITY f;
+    INTO r FROM queen.log_fetch_v2('{q}', '{p}', '{1}') WITH ORDINALITY f;
     ASSERT r.read = '3@{2} 4@3', 'after compaction: ' || r.read;
 
-    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v1('{q}', '{p}', '{-1}')$q$) = 'QN400 offset must be 0 or more', 'negative';
-    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v1('{q,q}', '{p}', '{0,0}')$q$) = 'QN400 every array must have one element an entry', 'unequal arrays';
-    ASSERT (SELECT bool_and(pg_temp.fails(format('SELECT queen.log_fetch_v1(%s)', a)) LIKE 'QN400 every array must have one %') FROM unnest(ARRAY[
+    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v2('{q}', '{p}', '{-1}')$q$) = 'QN400 offset must be 0 or more', 'negative';
+    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v2('{q,q}', '{p}', '{0,0}')$q$) = 'QN400 every array must have one element an entry', 'unequal arrays';
+    ASSERT (SELECT bool_and(pg_temp.fails(format('SELECT queen.log_fetch_v2(%s)', a)) LIKE 'QN400 every array must have one %') FROM unnest(ARRAY[
         $q$'[0:0]={q}', '{p}', '{0}'$q$, $q$'{q}', '[0:0]={p}', '{0}'$q$, $q$'{q}', '{p}', '[0:0]={0}'$q$, $q$'{q}', '{p}', '{0}', '[0:0]={9}'$q$,
         $q$'{{q}}', '{p}', '{0}'$q$, $q$'{q}', '{p}', NULL$q$, $q$'{q}', NULL, '{0}'$q$, $q$NULL, '{p}', '{0}'$q$]) a), 'arrays that are not plain lists';
-    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v1(ARRAY[NULL], '{p}', '{0}')$q$) = 'QN400 queue must not be null', 'null name';
-    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v1(array_fill('q'::text, '{1025}'), array_fill('p'::text, '{1025}'), array_fill(0::bigint, '{1025}'))$q$)
+    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v2(ARRAY[NULL], '{p}', '{0}')$q$) = 'QN400 queue must not be null', 'null name';
+    ASSERT pg_temp.fails($q$SELECT queen.log_fetch_v2(array_fill('q'::text, '{1025}'), array_fill('p'::text, '{1025}'), array_fill(0::bigint, '{1025}'))$q$)
         = 'QN400 at most 1024 entries are allowed', 'too many';
 END $$;
 

@@ -60,7 +60,7 @@ BEGIN
     -- The sweep does what the preview said.
     FOR r IN SELECT * FROM queen.log_retention_due_v1() d ORDER BY d.phase LOOP
         IF r.phase = 1 THEN
-            PERFORM queen.log_retention_step_v1(r.partition_id, r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before);
+            PERFORM queen._retention_step(r.partition_id, r.age_before, r.completed_before, r.max_bytes, r.max_messages, r.idle_groups, r.idle_before);
         ELSIF r.phase = 3 THEN
             PERFORM queen.log_evict_max_wait_step_v1(r.partition_id, r.before);
         END IF;

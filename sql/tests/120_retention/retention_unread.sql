@@ -15,13 +15,13 @@ $$;
 -- Returns the payloads, each with the number of skipped messages that was reported with it.
 CREATE FUNCTION pg_temp.pop(p_group text, p_mode text DEFAULT 'new') RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(string_agg(array_to_string(payloads, ' ') || coalesce(' skipped ' || skipped, ''), ' '), '')
-    FROM queen.log_pop_v1('q', NULL, p_group, 100, 100, p_auto_ack => true, p_subscription_mode => p_mode)
+    FROM queen.log_pop_v2('q', NULL, p_group, 100, 100, p_auto_ack => true, p_subscription_mode => p_mode)
 $$;
 -- Applies the queue's rules to every partition, and returns the number of deleted messages.
 CREATE FUNCTION pg_temp.sweep() RETURNS numeric LANGUAGE sql AS $$
     SELECT sum(s.frames)
     FROM queen.log_retention_cutoffs_v1() c, queen.log_partitions p, generate_series(1, 2) i,
-        queen.log_retention_step_v1(p.id, c.age_before, c.completed_before, c.max_bytes, c.max_messages, c.idle_groups,
+        queen._retention_step(p.id, c.age_before, c.completed_before, c.max_bytes, c.max_messages, c.idle_groups,
             c.idle_before, 100 + i) s
 $$;
 CREATE FUNCTION pg_temp.preview() RETURNS text LANGUAGE sql AS $$

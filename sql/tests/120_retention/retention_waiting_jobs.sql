@@ -32,7 +32,7 @@ BEGIN
             v_listed := v_listed + 1;
             LOOP
                 EXIT WHEN CASE r.phase
-                    WHEN 1 THEN (SELECT s.done FROM queen.log_retention_step_v1(r.partition_id, NULL, r.completed_before, p_max_rows => 3) s)
+                    WHEN 1 THEN (SELECT s.done FROM queen._retention_step(r.partition_id, NULL, r.completed_before, p_max_rows => 3) s)
                     ELSE (SELECT s.done FROM queen.log_purge_hashes_step_v1(r.partition_id, r.before) s) END;
             END LOOP;
         END LOOP;
@@ -142,7 +142,7 @@ END $$;
 DO $$
 BEGIN
     PERFORM pg_temp.prepare('unread', 4, '{1,2,3,4}'), queen.delete_consumer_group_v1('__QUEUE_MODE__', 'unread');
-    PERFORM queen.log_retention_step_v1(pg_temp.partition_id('unread'), NULL, clock_timestamp() + '1 day');
+    PERFORM queen._retention_step(pg_temp.partition_id('unread'), NULL, clock_timestamp() + '1 day');
     PERFORM pg_temp.is(pg_temp.run_all('unread'), '1 2 3 4', 'after the deletion of the only group');
 END $$;
 

@@ -117,7 +117,7 @@ BEGIN
     SELECT * INTO r FROM queen.push_v1('removed_id', '9', 'p', 'X', 'a');
     ASSERT r.status = 'duplicate' AND r."offset" = 0 AND r.message_id = (SELECT s.id_base FROM queen.log_segments s WHERE s.partition_id = pg_temp.partition_id('removed_id') AND s.base_offset = 0), 'got ' || r::text;
     ASSERT (SELECT string_agg(concat_ws(' ', f.error, f.high_watermark, f.log_start, f.first_offset, f.offsets, f.keys, f.payloads), '; ')
-            FROM queen.log_fetch_v1('{removed_id}', '{p}', '{0}') f) = '3 0 0 {}; 3 0 1 {a} {2}; 3 0 2 {z} {3}', 'a fetch of the named offset';
+            FROM queen.log_fetch_v2('{removed_id}', '{p}', '{0}') f) = '3 0 0 {}; 3 0 1 {a} {2}; 3 0 2 {z} {3}', 'a fetch of the named offset';
     ASSERT NOT EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('removed_id'), 'X')) AND EXISTS (SELECT FROM queen.get_message_v1(pg_temp.partition_id('removed_id'), 'Y')), 'detail';
     ASSERT (SELECT string_agg(m.transaction_id, ' ' ORDER BY m."offset") FROM queen.list_messages_v1('removed_id') m) = 'Y Z', 'browse';
 END $$;
@@ -153,7 +153,7 @@ BEGIN
     PERFORM queen.log_push_v1('{lookup}', '{p}', '{4}', '{0,1,2,3}', ARRAY['i', NULL, NULL, 'k'], ARRAY['a', 'b', 'c', 'd'], '{77}');
     PERFORM pg_temp.segment('lookup', 'a=9 b=9');
     ASSERT pg_temp.compact('lookup') = '4 2', 'compacted';
-    ASSERT (SELECT concat_ws(' ', f.frames, f.transaction_ids[1] = E'\x01', f.transaction_ids[2:4]) FROM queen.log_find_pushes_v1('{lookup}', '{p}', '{77}', 60) f) = '4 t {NULL,NULL,k}', 'each offset is found';
+    ASSERT (SELECT concat_ws(' ', f.frames, f.transaction_ids[1] = E'\x01', f.transaction_ids[2:4]) FROM queen.log_find_pushes_v2('{lookup}', '{p}', '{77}', 60) f) = '4 t {NULL,NULL,k}', 'each offset is found';
 END $$;
 
 -- Prefix deletion adjusts the removed counters. Keys below the log start are ignored and pruned.

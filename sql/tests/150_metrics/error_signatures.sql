@@ -55,7 +55,7 @@ BEGIN
     END LOOP;
 END $$;
 
-DO $$ -- a filter takes a signature of this release or of an earlier one, and one of this release selects only its own cause
+DO $$ -- a signature in a filter selects only its own cause
 BEGIN
     PERFORM queen.push_many_v1('q', array_fill('1'::json, '{4}'), '{a,b,c,d}');
     PERFORM queen.nack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq', p_error => 'status code ' || CASE p.partition
@@ -65,6 +65,6 @@ BEGIN
         SELECT format('%s: %s %s', c ->> 'signature', c ->> 'count', queen.summarize_dead_letters_v1('q', p_signature => c ->> 'signature') ->> 'total')
         FROM json_array_elements(queen.summarize_dead_letters_v1('q') -> 'causes') c ORDER BY (c ->> 'signature') COLLATE "C")
         = '{"status code 401: 1 1", "status code 503: 2 2", "status code <number>: 1 1"}';
-    ASSERT queen.summarize_dead_letters_v1('q', p_signature => 'status code <n>') ->> 'total' = '4';
+    ASSERT queen.summarize_dead_letters_v1('q', p_signature => 'status code <n>') ->> 'total' = '0';
 END $$;
 ROLLBACK;

@@ -15,7 +15,7 @@ BEGIN
 END $$;
 -- Leases p_batch messages and returns the lease id.
 CREATE FUNCTION pg_temp.lease(p_queue text, p_batch integer, p_group text DEFAULT 'g') RETURNS text LANGUAGE sql AS $$
-    SELECT max(r.lease_id) FROM queen.log_pop_v1(p_queue, 'p', p_group, p_batch, p_subscription_mode => 'all') r
+    SELECT max(r.lease_id) FROM queen.log_pop_v2(p_queue, 'p', p_group, p_batch, p_subscription_mode => 'all') r
 $$;
 -- Acknowledges items, each an id followed by a status (c, f, r, d). Returns for each: + (success), n (no-op) or the
 -- first word of the error; then R if the lease was released and D for a dead letter.
@@ -27,7 +27,7 @@ BEGIN
     SELECT string_agg(CASE WHEN a.success AND a.error IS NULL THEN CASE WHEN a.noop THEN 'n' ELSE '+' END
                            WHEN NOT a.success AND NOT a.noop THEN split_part(replace(a.error, ':', ''), ' ', 1) ELSE '???' END
                       || CASE WHEN a.lease_released THEN 'R' ELSE '' END || CASE WHEN a.dlq THEN 'D' ELSE '' END, ' ' ORDER BY a.item) INTO v_got
-    FROM queen.log_ack_v1(ARRAY[pg_temp.partition_id(p_queue)], ARRAY[p_group], ARRAY[p_lease], ARRAY[cardinality(v_items)],
+    FROM queen.log_ack_v2(ARRAY[pg_temp.partition_id(p_queue)], ARRAY[p_group], ARRAY[p_lease], ARRAY[cardinality(v_items)],
         ARRAY(SELECT left(i, -1) FROM unnest(v_items) i),
         ARRAY(SELECT (CASE right(i, 1) WHEN 'c' THEN 'completed' WHEN 'f' THEN 'failed' WHEN 'r' THEN 'retry' WHEN 'd' THEN 'dlq' END) FROM unnest(v_items) i),
         ARRAY(SELECT 'why ' || i FROM unnest(v_items) i), p_require) a;

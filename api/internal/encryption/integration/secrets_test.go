@@ -158,19 +158,9 @@ func TestUniqueKeysStayHeldAcrossAnUpgrade(t *testing.T) {
 	ts, record := recordedServer(t, dbtest.New(t), apitest.KeyA)
 	ts.Do("PUT", "/api/v1/resources/queues/q/definition", `{"schedules":[{"name":"cron","cron":"@yearly","unique":true}]}`)
 	ts.SetEncryption("q", true)
-	// These are the calls of a server of release 6.
-	olderServerRuns := func() { ts.Exec(`SELECT queen.log_flush_metrics_v1(gen_random_uuid(), 'old', 1, 1, '{}', '{}', '[]')`) }
-	isDuplicateThere := func(payload string) bool {
-		return ts.QueryInt(`SELECT duplicate::integer FROM queen.log_enqueue_v1('q', ARRAY[$1], jsonb_build_object('uniqueKey', $2::text), true, NULL, NULL, NULL)`,
-			ts.Keyring.For(apitest.QueueKey("q").Tenant).Encrypt(payload), plainHash(payload)) == 1
-	}
-	olderServerRuns()
-	require.False(t, isDuplicateThere("1"))
-	require.False(t, isDuplicate(ts, `"payload":2`))
-	require.True(t, isDuplicateThere("2"))
-
-	ts.Exec(`UPDATE queen.system_metrics SET "timestamp" = "timestamp" - interval '6 minutes'`)
-	ts.FlushMetrics()
+	// Releases before 0.7.0 have stored plain keys.
+	ts.Exec(`SELECT queen.log_enqueue_v2('q', ARRAY[$1], jsonb_build_object('uniqueKey', $2::text), true, NULL, NULL, NULL)`,
+		ts.Keyring.For(apitest.QueueKey("q").Tenant).Encrypt("1"), plainHash("1"))
 	require.True(t, isDuplicate(ts, `"payload":1`))
 	ts.AckAll(ts.Take("q", "batch=9&partitions=9"), "completed")
 	ts.Do("POST", "/api/v1/schedules/q/cron/fire", "")
@@ -179,9 +169,6 @@ func TestUniqueKeysStayHeldAcrossAnUpgrade(t *testing.T) {
 	require.False(t, isDuplicate(ts, `"payload":`+mark))
 	require.True(t, isDuplicate(ts, `"payload":0,"uniqueKey":"`+plainHash(mark)+`"`), "a client can compute the key")
 	assertSecret(t, record.String(), "the traffic after the last plain key has ended")
-
-	olderServerRuns()
-	require.True(t, isDuplicate(ts, `"payload":`+mark), "during a rollback")
 }
 
 func TestUniqueKeysStayHeldAcrossARotation(t *testing.T) {

@@ -8,12 +8,12 @@
  *            order. p_lock_timeout_ms limits each wait until the surrounding transaction ends.
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call.
- * Raises:    QN400 as log_push_v1 and log_ack_v1, or at another isolation level; 23505 'QDUP: ...' for a duplicate
+ * Raises:    QN400 as log_push_v1 and log_ack_v2, or at another isolation level; 23505 'QDUP: ...' for a duplicate
  *            transaction id and QN409 'QTXN: ...' for a rejected ack, both with the item as detail; QN409 if a
  *            group's encryption does not match its queue or p_sealed (detail: p_sealed[g]); 40001 if a partition is
  *            deleted concurrently; 55P03 after p_lock_timeout_ms.
  */
-CREATE OR REPLACE FUNCTION queen.log_transaction_v1(
+CREATE OR REPLACE FUNCTION queen._push_and_ack(
     p_queues text[],
     p_partitions text[],
     p_counts integer[],
@@ -25,21 +25,19 @@ CREATE OR REPLACE FUNCTION queen.log_transaction_v1(
     p_ack_counts integer[],
     p_ack_transaction_ids text[],
     p_ack_statuses text[],
-    p_ack_errors text[] DEFAULT NULL,
-    p_required_leases text[] DEFAULT NULL,
-    p_require_lease boolean DEFAULT false,
-    p_keys text[] DEFAULT NULL,
-    p_trace_ids text[] DEFAULT NULL,
-    p_nonces bigint[] DEFAULT NULL,
-    p_lock_timeout_ms integer DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL,
-    p_sealed boolean[] DEFAULT NULL,
-    p_producer_sub text DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_ack_errors text[],
+    p_required_leases text[],
+    p_require_lease boolean,
+    p_keys text[],
+    p_trace_ids text[],
+    p_nonces bigint[],
+    p_lock_timeout_ms integer,
+    p_tenant_id uuid,
+    p_sealed boolean[],
+    p_producer_sub text,
+    p_headers text[]
 ) RETURNS SETOF queen.transaction_row
-LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-AS $$
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_foreign integer;
@@ -92,8 +90,3 @@ BEGIN
     RETURN QUERY SELECT * FROM queen._transaction_acks(p_ack_partition_ids, p_ack_groups, p_ack_lease_ids, p_ack_counts,
         p_ack_transaction_ids, p_ack_statuses, p_ack_errors, p_required_leases, p_require_lease);
 END $$;
-COMMENT ON FUNCTION queen.log_transaction_v1(text[], text[], integer[], text[], text[], uuid[], text[], text[],
-    integer[], text[], text[], text[], text[], boolean, text[], text[], bigint[], integer, uuid, boolean[], text,
-    text[]) IS
-'Atomically pushes and acknowledges messages across any queues, partitions and groups. Arguments are grouped as in '
-'log_push_v1 and log_ack_v1. Returns one row per push or ack item. If it raises an error, nothing has changed.';
