@@ -135,6 +135,14 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 		in.continueArchives(released)
 	}
 	in.run(current, "", "verify")
+	in.requireNoLeftovers()
+}
+
+// requireNoLeftovers checks that an upgrade has left exactly the functions and views of a new installation.
+func (in *installation) requireNoLeftovers() {
+	const objects = `SELECT format('%s(%s)', proname, oidvectortypes(proargtypes)) FROM pg_proc WHERE pronamespace = 'queen'::regnamespace
+		UNION ALL SELECT viewname::text FROM pg_views WHERE schemaname = 'queen'`
+	require.ElementsMatch(in.t, newInstallation(in.t, dbtest.New(in.t).DSN).query(objects), in.query(objects))
 }
 
 // storeFixtures stores the data that after.sql checks.
