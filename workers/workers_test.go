@@ -102,8 +102,8 @@ func TestDeadLettersLoop(t *testing.T) {
 	_, err = q.PushMany(ctx, db.PushManyParams{Queue: "keeps", Payloads: [][]byte{[]byte("1")}, Partitions: []string{"p"}})
 	require.NoError(t, err)
 	for _, sql := range []string{
-		`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, failed_at)
-			SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '1', clock_timestamp() - interval '1 hour' FROM queen.log_partitions p, generate_series(1, 2500)`,
+		`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, failed_at)
+			SELECT p.queue_id, p.id, 'g', 0, gen_random_uuid(), 'x', '1', clock_timestamp() - interval '1 hour' FROM queen.log_partitions p, generate_series(1, 2500)`,
 		`SELECT queen.configure_queue_v1('forgets', '{"deadLetterRetentionSeconds": 60}')`,
 	} {
 		_, err = d.Pool.Exec(ctx, sql)

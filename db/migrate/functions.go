@@ -76,7 +76,7 @@ $regent$;`
 
 	// catalogueExpr hashes the functions as the database holds them, without
 	// oids, so that a dump and restore does not change it. It finds functions
-	// that were edited by hand.
+	// that were edited by hand. The checksum that release 8 has stored leaves out its forwarders.
 	catalogueExpr = `(
     SELECT md5(coalesce(string_agg(md5(concat_ws('/', p.proname, p.pronargs, p.pronargdefaults, p.prokind,
         p.provolatile, p.prosecdef, p.proconfig::text, p.prosrc)), '' ORDER BY p.proname COLLATE "C", md5(p.prosrc)), ''))
@@ -97,13 +97,14 @@ SET oldest_server = excluded.oldest_server, hash = excluded.hash, catalogue = ex
 		t.release, t.oldestServer, t.hash, catalogueExpr, sqlLeftovers)
 }
 
-// applyFunctions replaces the functions and views, and makes the given changes of tables, in one transaction.
+// applyFunctions replaces the functions and views, in one transaction with the changes. For tables and
+// changes, see sqlBeforeFiles.
 //
 // Pushes and pops wait while the views are locked. The transaction is therefore a single message, which the server
 // runs and commits without waiting for this process or the network.
-func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target, changes string) error {
+func (s *session) applyFunctions(ctx context.Context, log *slog.Logger, t target, tables, changes string) error {
 	const before = 2 // the statements of sqlBeforeFiles
-	statements := []string{sqlBeforeFiles(sqlChangedTables(changes), changes)}
+	statements := []string{sqlBeforeFiles(tables, changes)}
 	for _, f := range t.files {
 		statements = append(statements, f.replacement())
 	}

@@ -32,10 +32,10 @@ FROM pg_catalog.pg_class WHERE relnamespace = 'queen'::regnamespace AND relkind 
 	sqlOldRoutines = `SELECT unnest(pg_catalog.current_setting('regent.old_routines')::tid[])`
 	sqlOldViews    = `SELECT unnest(pg_catalog.current_setting('regent.old_views')::tid[])`
 
-	// sqlAllRoutines selects the routines of the schema, except for forwarders and members of another extension.
+	// sqlAllRoutines selects the routines of the schema, except for members of another extension.
 	sqlAllRoutines = `
         FROM pg_catalog.pg_proc p
-        WHERE p.pronamespace = 'queen'::regnamespace AND NOT ` + sqlIsForwarder + `
+        WHERE p.pronamespace = 'queen'::regnamespace
             AND NOT EXISTS (
                 SELECT FROM pg_catalog.pg_depend e
                 WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'
@@ -78,9 +78,6 @@ FROM pg_catalog.pg_class WHERE relnamespace = 'queen'::regnamespace AND relkind 
                     AND n.ctid <> ALL (` + sqlOldRoutines + `)
                     AND n.pronargs - n.pronargdefaults <= p.pronargs AND p.pronargs - p.pronargdefaults <= n.pronargs)`
 
-	// sqlHandOver passes the grants and the dependents of the leftovers to their successors.
-	sqlHandOver = sqlCopyGrants + "\n" + sqlDropUnusedForwarders + "\n" + sqlCreateForwarders + "\n"
-
 	sqlOpenTransactions = `SELECT l.virtualxid
         FROM pg_catalog.pg_locks l
         JOIN pg_catalog.pg_stat_activity a ON a.pid = l.pid
@@ -90,15 +87,16 @@ FROM pg_catalog.pg_class WHERE relnamespace = 'queen'::regnamespace AND relkind 
 
 var (
 	// A script is one transaction, so it drops the leftovers at once.
-	sqlDropLeftovers = do(sqlHandOver + sqlDrop(sqlLeftovers))
+	sqlDropLeftovers = do(sqlCopyGrants + "\n" + sqlDrop(sqlLeftovers))
 
 	// Up only renames the ambiguous leftovers, and drops them all later. It tries that now, so that a leftover which is
-	// in use stops the upgrade before the functions are committed.
-	sqlCheckLeftovers = do(sqlHandOver + sqlDrop(sqlAmbiguousLeftovers) + "\nBEGIN\n" + sqlDrop(sqlLeftovers) + `
+	// in use stops the upgrade before the functions are committed. No call needs an unused forwarder.
+	sqlCheckLeftovers = do(sqlCopyGrants + "\nBEGIN\n" + sqlDrop(sqlLeftovers) + `
     RAISE SQLSTATE 'QNTRY';
 EXCEPTION WHEN SQLSTATE 'QNTRY' THEN
     NULL;
-END;`)
+END;
+` + sqlDrop(sqlForwarders) + "\n" + sqlDrop(sqlAmbiguousLeftovers))
 )
 
 // sqlDrop returns a block that runs the DROP or RENAME statements selected by a query. The objects may depend on each other, so
@@ -130,27 +128,26 @@ BEGIN
         END LOOP;
         IF v_kept = v_left THEN
             RAISE object_not_in_prerequisite_state USING MESSAGE = format(
-                'the upgrade removes what other objects need: %s. Drop or change those of your application, '
-                'and ` + dependentsRemedy + `', v_dependents);
+                'the upgrade removes or changes what other objects need: %s. Drop those of your application, '
+                'upgrade again, and then recreate them ` + dependentsHelp + `', v_dependents);
         END IF;
         v_left := v_kept;
     END LOOP;
 END;`
 }
 
-// dropLeftovers drops the leftovers that sqlRecord has listed, once the calls that may need them have ended, and
-// the forwarders that are no longer used.
+// dropLeftovers drops the leftovers that sqlRecord has listed, once the calls that may need them have ended.
 func (s *session) dropLeftovers(ctx context.Context, log *slog.Logger) error {
 	const newest = ` WHERE release = (SELECT max(release) FROM queen.schema_functions)`
 	const listed = `SELECT unnest(leftovers) FROM queen.schema_functions` + newest
-	obsolete, err := texts(ctx, s.conn, listed+` UNION ALL SELECT p.proname::text`+sqlUnusedForwarders)
+	obsolete, err := texts(ctx, s.conn, listed)
 	if err != nil || len(obsolete) == 0 {
 		return err
 	}
 	if err := s.awaitOpenTransactions(ctx); err != nil {
 		return fmt.Errorf("wait for running calls: %w", err)
 	}
-	_, err = s.conn.Exec(ctx, withLockAttempts(sqlNoRelations, sqlDrop(listed)+sqlDropUnusedForwarders, lockAttempts)+`
+	_, err = s.conn.Exec(ctx, withLockAttempts(sqlNoRelations, sqlDrop(listed), lockAttempts)+`
 		UPDATE queen.schema_functions SET leftovers = '{}', catalogue = `+catalogueExpr+newest)
 	if err != nil {
 		return fmt.Errorf("drop functions and views that no file defines: %w", err)

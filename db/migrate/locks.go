@@ -74,10 +74,10 @@ $regent$;`, relations, attempts, body)
 // sqlNoRelations is the query for withLockAttempts when the body takes its locks itself.
 const sqlNoRelations = `SELECT NULL::oid WHERE false`
 
-var changedTable = regexp.MustCompile(`(?:ALTER TABLE|CREATE [\w ]*INDEX [\w ]+\sON)\s+(queen\w*\.\w+)`)
+var changedTable = regexp.MustCompile(`(?:ALTER TABLE|UPDATE|(?:CREATE [\w ]*INDEX|DROP TRIGGER) [\w ]+\sON)\s+(queen\w*\.\w+)`)
 
-// sqlChangedTables returns a query for the existing tables that the text of a migration alters or indexes. It is only
-// a hint: a table that it misses is locked by its statement.
+// sqlChangedTables returns a query for the existing tables that the text of a migration alters, updates or indexes.
+// It is only a hint: a table that it misses is locked by its statement.
 func sqlChangedTables(text string) string {
 	var names []string
 	for _, match := range changedTable.FindAllStringSubmatch(text, -1) {

@@ -60,7 +60,7 @@ func TestFunctionFilesShareOneRoundTrip(t *testing.T) {
 	conn := openConn(t, b.dsn)
 	var trace strings.Builder
 	conn.PgConn().Frontend().Trace(&trace, pgproto3.TracerOptions{SuppressTimestamps: true})
-	require.NoError(t, (&session{conn: conn}).applyFunctions(t.Context(), slog.New(slog.DiscardHandler), changed, ""))
+	require.NoError(t, (&session{conn: conn}).applyFunctions(t.Context(), slog.New(slog.DiscardHandler), changed, sqlNoRelations, ""))
 	require.Less(t, strings.Count(trace.String(), "ReadyForQuery"), count)
 	require.Equal(t, "bigint", scalar[string](t, b.conn, `SELECT pg_typeof(queen._f199())::text`))
 }

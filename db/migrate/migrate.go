@@ -24,9 +24,9 @@ import (
 // the functions in the database are not its own.
 const Release = 9
 
-// oldestServer is the oldest release whose servers may start on the schema of this one. It is stored in the database,
-// where they read it. Servers before release 4 do not, and refuse every later schema.
-const oldestServer = 4
+// oldestServer is the oldest release whose servers may run on the schema of this one, and during the upgrade to it. It is
+// stored in the database, where they read it.
+const oldestServer = 8
 
 // Numbers of the schema that are never changed.
 const (
@@ -71,6 +71,8 @@ var (
 	// ErrPooler means that the connection changes its server backend between
 	// statements, so that a session lock protects nothing.
 	ErrPooler error = stateError("the connection goes through a transaction pooler: migrate with a direct or a session-pooled connection")
+	// ErrOldServer means that a server is running whose release cannot run during the upgrade.
+	ErrOldServer error = stateError("an older server is still running")
 	// ErrLockTimeout means that another migration held the lock for too long.
 	ErrLockTimeout = errors.New("another migration still holds the migration lock")
 )
@@ -83,8 +85,8 @@ var (
 //
 // After an interruption, servers of the installed release still run and start, and calling Up again finishes the work.
 //
-// It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrPooler, ErrServerVersion,
-// ErrStreamsSchema or ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
+// It returns ErrAhead, ErrEncoding, ErrExtension, ErrNoHistory, ErrOldServer, ErrPooler,
+// ErrServerVersion, ErrStreamsSchema or ErrLockTimeout, possibly wrapped, when it refuses; nothing has changed then.
 func Up(ctx context.Context, dsn string, log *slog.Logger) error {
 	src, err := builtin()
 	if err != nil {
@@ -169,6 +171,9 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source, want 
 		return fmt.Errorf("%w but %s: use a database created with ENCODING 'UTF8', or add client_encoding=UTF8 to "+
 			"every connection string that Regent uses", ErrEncoding, connect.ForeignEncoding(s.conn.PgConn()))
 	}
+	if err := s.refuseOldServers(ctx, want); err != nil {
+		return err
+	}
 	if _, err := s.conn.Exec(ctx, sqlActAsOwner(false)); err != nil {
 		return fmt.Errorf("switch to the owner of schema queen: %w", err)
 	}
@@ -178,10 +183,18 @@ func (s *session) apply(ctx context.Context, log *slog.Logger, src source, want 
 	if err := s.prepareStreams(ctx, log, have, want); err != nil {
 		return err
 	}
-	if err := s.applyMigrations(ctx, log, src, have, want); err != nil {
+	if err := s.dropInvalidIndexes(ctx, log, have, want); err != nil {
 		return err
 	}
-	if err := s.applyFunctions(ctx, log, want, sqlFinishMigrations(have, want)); err != nil {
+	tables, changes := sqlNoRelations, ""
+	if have.needsStop(want) {
+		// The installed functions would write rows that the migrations have already converted, so both change together.
+		log.InfoContext(ctx, "upgrading in one transaction", "from", have.version)
+		tables, changes = want.sqlMigrations(0)
+	} else if err := s.applyMigrations(ctx, log, src, have, want); err != nil {
+		return err
+	}
+	if err := s.applyFunctions(ctx, log, want, tables, changes); err != nil {
 		return err
 	}
 	return s.dropLeftovers(ctx, log)

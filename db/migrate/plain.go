@@ -35,7 +35,7 @@ BEGIN
     END IF;
     IF EXISTS (SELECT FROM pg_catalog.pg_extension WHERE extname = 'regent') THEN
         RAISE EXCEPTION 'schema belongs to the extension regent: run ALTER EXTENSION regent UPDATE';
-    ELSIF pg_catalog.to_regclass('` + progressTable + `') IS NOT NULL THEN
+    ELSIF v_version < %[3]d AND EXISTS (` + sqlInvalidIndexes + `) THEN
         RAISE EXCEPTION 'an upgrade is unfinished: run regent migrate up';
     ELSIF v_version = 0 AND pg_catalog.to_regclass('queen.queues') IS NOT NULL THEN
         RAISE EXCEPTION 'schema queen has tables but no migration history: regent migrate up explains the remedy';

@@ -119,7 +119,7 @@ func TestPlainScriptRefuses(t *testing.T) {
 	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
 	for want, prepare := range map[string]string{
 		"read committed":         `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ`,
-		"unfinished":             sqlCreateHistory(progressTable),
+		"unfinished":             `CREATE INDEX i ON queen.a (id); UPDATE pg_index SET indisvalid = false WHERE indexrelid = 'queen.i'::regclass`,
 		"no migration history":   `CREATE TABLE queen.queues (); TRUNCATE queen.schema_migrations`,
 		"ALTER EXTENSION regent": `UPDATE pg_extension SET extname = 'regent' WHERE extname = 'plpgsql'`,
 	} {

@@ -173,6 +173,7 @@ func TestPrintedFileRefuses(t *testing.T) {
 func TestForwardPart(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct{ in, want string }{
+		"commit":      {"-- +goose NO TRANSACTION\n-- +goose Up\nA;\n  COMMIT;\nB;\n", "A;\nB;\n"},
 		"plain":       {"-- +goose Up\nA;\n", "A;\n"},
 		"comments":    {"-- +goose Up\n-- why\nA;\n", "-- why\nA;\n"},
 		"down":        {"-- +goose Up\nA;\n-- +goose Down\nB;\n", "A;\n"},

@@ -1,9 +1,6 @@
 package migrate
 
-import (
-	"fmt"
-	"strings"
-)
+import "fmt"
 
 // This file builds the scripts that install or upgrade the schema in one transaction, without Up.
 
@@ -61,7 +58,7 @@ END IF;`
 
 // installation returns the script for a database without Regent. It has the files as they are written.
 func (t target) installation() []string {
-	script := []string{sqlSaveSettings, do(sqlCreateSchema), refuseUsedSchema, sqlCreateHistory(historyTable), sqlApplied(0)}
+	script := []string{sqlSaveSettings, do(sqlCreateSchema), refuseUsedSchema, sqlCreateHistory, sqlApplied(0)}
 	for _, m := range t.migrations {
 		script = append(script, "-- migrations/"+m.file.path+"\n\n"+m.file.text+sqlApplied(m.version))
 	}
@@ -72,22 +69,27 @@ func (t target) installation() []string {
 	return append(script, do(sqlRevokePublic), sqlValidate, sqlRecord(t), sqlRestoreSettings)
 }
 
-// upgrade returns the script for a database that has the migrations up to the given version, and perhaps later ones.
+// sqlMigrations returns the arguments of sqlBeforeFiles that apply those migrations after a version that the database lacks.
 // They share their attempts to lock, because a failed attempt must also release the locks of the earlier migrations.
-func (t target) upgrade(after int64) []string {
-	var changes strings.Builder
-	fmt.Fprintf(&changes, "%s\nIF NOT EXISTS (SELECT FROM %s) THEN\n%s\nEND IF;\n", sqlAdvanceHistory, historyTable, sqlApplied(0))
-	tables := sqlNoRelations
+func (t target) sqlMigrations(after int64) (tables, changes string) {
+	tables = sqlNoRelations
+	changes = fmt.Sprintf("%s\nIF NOT EXISTS (SELECT FROM %s) THEN\n%s\nEND IF;\n%s\n",
+		sqlAdvanceHistory, historyTable, sqlApplied(0), sqlAdoptProgress)
 	for _, m := range t.migrations {
 		if m.version > after {
 			pending := fmt.Sprintf("NOT EXISTS (SELECT FROM %s WHERE version_id = %d AND is_applied)", historyTable, m.version)
 			tables += "\nUNION " + sqlChangedTables(m.file.text) + " AND " + pending
-			fmt.Fprintf(&changes, "-- migrations/%s\nIF %s THEN\n%s\n%s\nEND IF;\n",
+			changes += fmt.Sprintf("-- migrations/%s\nIF %s THEN\n%s\n%s\nEND IF;\n",
 				m.file.path, pending, execute(m.file.text), sqlApplied(m.version))
 		}
 	}
-	script := []string{sqlSaveSettings, sqlActAsOwner(true), do(sqlCreateSchema), sqlCreateHistory(historyTable),
-		sqlBeforeFiles(tables, changes.String())}
+	return tables, changes
+}
+
+// upgrade returns the script for a database that has the migrations up to the given version, and perhaps later ones.
+func (t target) upgrade(after int64) []string {
+	script := []string{sqlSaveSettings, sqlRefuseOldServers(t), sqlActAsOwner(true), do(sqlCreateSchema),
+		sqlCreateHistory, sqlBeforeFiles(t.sqlMigrations(after))}
 	for _, f := range t.files {
 		script = append(script, f.replacement())
 	}

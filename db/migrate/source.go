@@ -100,8 +100,11 @@ type migration struct {
 	noTransaction bool
 }
 
-// concurrently matches what cannot run inside a transaction. Without that word, the statement has the same result.
-var concurrently = regexp.MustCompile(`(?i)\b(INDEX)\s+CONCURRENTLY\b`)
+// These match what cannot run inside a transaction. Without the word or the line, a migration has the same result.
+var (
+	concurrently = regexp.MustCompile(`(?i)\b(INDEX)\s+CONCURRENTLY\b`)
+	commit       = regexp.MustCompile(`(?m)^ *COMMIT;\n`)
+)
 
 // migrationFiles returns the migrations in version order.
 func (src source) migrationFiles() ([]migration, error) {
@@ -150,7 +153,7 @@ func forward(text string) string {
 
 func finishForward(text string, noTransaction bool) string {
 	if noTransaction {
-		text = concurrently.ReplaceAllString(text, "$1")
+		text = commit.ReplaceAllString(concurrently.ReplaceAllString(text, "$1"), "")
 	}
 	return strings.TrimSpace(text) + "\n"
 }

@@ -38,8 +38,8 @@ type Status struct {
 	Extension bool `json:"extension"`
 	// NoHistory reports the condition of ErrNoHistory.
 	NoHistory bool `json:"noHistory,omitempty"`
-	// Leftovers reports that Up has yet to drop obsolete functions or views, because it was interrupted or the
-	// application's objects needed them until now. Servers can run.
+	// Leftovers reports that Up has yet to drop obsolete functions or views, because it was interrupted.
+	// Servers can run.
 	Leftovers bool `json:"leftovers,omitempty"`
 	// Compatible reports that the schema is ahead, but that a server of this binary can run on it.
 	Compatible bool `json:"compatible,omitempty"`
@@ -249,7 +249,7 @@ func (have *state) readFunctions(ctx context.Context, q Querier) error {
 	// Through JSON, a column that earlier releases lack reads as null.
 	rows, err := q.Query(ctx, `
 		SELECT release, hash, catalogue <> `+catalogueExpr+`,
-			to_jsonb(f) -> 'leftovers' -> 0 IS NOT NULL OR EXISTS (SELECT`+sqlUnusedForwarders+`),
+			to_jsonb(f) -> 'leftovers' -> 0 IS NOT NULL,
 			coalesce((to_jsonb(f) ->> 'oldest_server')::int, 0)
 		FROM queen.schema_functions f
 		ORDER BY release DESC

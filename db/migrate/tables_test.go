@@ -83,7 +83,9 @@ func TestInstallationDoesNotWaitForReports(t *testing.T) {
 func TestInterruptedIndexStopsNeitherServersNorWriters(t *testing.T) {
 	t.Parallel()
 	b := setup(t)
-	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
+	installed := small(1, 1)
+	installed.oldestServer = 1
+	require.NoError(t, up(t.Context(), b.dsn, nil, installed))
 	end := startReport(t, b)
 	done := start(t.Context(), b.dsn, indexed())
 	awaitSession(t, b, `wait_event_type = 'Lock'`)
@@ -96,7 +98,7 @@ func TestInterruptedIndexStopsNeitherServersNorWriters(t *testing.T) {
 	done = start(t.Context(), b.dsn, indexed())
 	awaitSession(t, b, `wait_event_type = 'Lock' AND query LIKE 'DROP INDEX%'`)
 	execSQL(t, b.conn, `SET lock_timeout = '10s'; INSERT INTO queen.a VALUES (2)`)
-	require.NoError(t, check(t.Context(), b.conn, small(1, 1)), "the old server starts")
+	require.NoError(t, check(t.Context(), b.conn, installed), "the old server starts")
 	execSQL(t, writer, `COMMIT`)
 	require.NoError(t, <-done)
 
@@ -115,7 +117,7 @@ func TestUnfinishedUpgradeIsLeftToItsRelease(t *testing.T) {
 	broken.functions.(fstest.MapFS)["010/f.sql"].Data = []byte("SELECT 1 / 0")
 	delete(earlier.migrations.(fstest.MapFS), "00020_c.sql")
 	require.ErrorContains(t, up(t.Context(), b.dsn, nil, broken), "division by zero")
-	require.ErrorContains(t, up(t.Context(), b.dsn, nil, earlier), "run regent migrate up with that release")
+	require.ErrorIs(t, up(t.Context(), b.dsn, nil, earlier), ErrAhead)
 	require.NoError(t, up(t.Context(), b.dsn, nil, indexed()))
 }
 
@@ -161,10 +163,11 @@ func TestUpgradeByAnAdministrator(t *testing.T) {
 	execSQL(t, openConn(t, dsn), `SELECT queen.f()`)
 }
 
-// Outside a transaction, nothing limits a wait for a lock or undoes half of a migration.
+// Outside a transaction, nothing limits a wait for a lock or undoes half of a migration. A block may convert rows
+// there, if it commits as it goes.
 //
 //test:quick
-func TestMigrationsWithoutATransactionOnlyChangeIndexes(t *testing.T) {
+func TestMigrationsWithoutATransactionDoNotLockTables(t *testing.T) {
 	t.Parallel()
 	src, err := builtin()
 	require.NoError(t, err)
@@ -177,8 +180,13 @@ func TestMigrationsWithoutATransactionOnlyChangeIndexes(t *testing.T) {
 		written, err := fs.ReadFile(src.migrations, m.file.path)
 		require.NoError(t, err)
 		text := regexp.MustCompile(`--.*|'[^']*'`).ReplaceAllString(string(written), "")
+		text = regexp.MustCompile(`(?s)DO \$\$.*?\$\$`).ReplaceAllStringFunc(text, func(block string) string {
+			require.Regexp(t, commit, block, m.file.path)
+			require.NotRegexp(t, `\b(ALTER|CREATE|DROP|LOCK|TRUNCATE)\b`, block, m.file.path)
+			return "DO "
+		})
 		for statement := range strings.SplitSeq(strings.TrimSuffix(strings.TrimSpace(text), ";"), ";") {
-			require.Regexp(t, `^\s*(CREATE (UNIQUE )?INDEX CONCURRENTLY IF NOT EXISTS|DROP INDEX CONCURRENTLY IF EXISTS|COMMENT ON) `,
+			require.Regexp(t, `^\s*(CREATE (UNIQUE )?INDEX CONCURRENTLY IF NOT EXISTS|DROP INDEX CONCURRENTLY IF EXISTS|COMMENT ON|DO) `,
 				statement, m.file.path)
 		}
 	}

@@ -28,8 +28,10 @@ LANGUAGE sql AS $$
     INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until)
     SELECT q.id, 'g', 1, now(), now() FROM queen.queues q;
 
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error)
-    SELECT s.partition_id, 'g', 0, s.id_base, s.id_base, '1', 'failed' FROM queen.log_segments s
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, error)
+    SELECT (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = s.partition_id), s.partition_id, 'g', 0, s.id_base, s.id_base,
+        '1', 'failed'
+    FROM queen.log_segments s
     LIMIT p_queues * p_partitions_per_queue / 20;
 
     INSERT INTO queen.queue_lag_metrics (bucket_time, queue_id, push_message_count, pop_count)

@@ -149,8 +149,8 @@ func TestAnalyticsReportDeadLettersPartitionsAndPostgres(t *testing.T) {
 	ts.Configure(`{"queue":"bare","namespace":""}`)
 	ts.PushOne("shop.cart", "a", `1`)
 	ts.PushOne("shop.cart", "b", `1`)
-	ts.Exec(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, failed_at)
-		SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '12', CASE WHEN i < 4 THEN format('order %s of %s   failed at 2026-01-0%sT10:00:00Z', i, gen_random_uuid(), i) ELSE 'no' END, timestamptz '2026-01-01 12:00Z' + i / 2 * interval '1 day'
+	ts.Exec(`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, failed_at)
+		SELECT p.queue_id, p.id, 'g', 0, gen_random_uuid(), 'x', '12', CASE WHEN i < 4 THEN format('order %s of %s   failed at 2026-01-0%sT10:00:00Z', i, gen_random_uuid(), i) ELSE 'no' END, timestamptz '2026-01-01 12:00Z' + i / 2 * interval '1 day'
 		FROM queen.log_partitions p, generate_series(1, 4) i WHERE p.name = 'a'`)
 	dead := getObject(ts, "/api/v1/analytics/dlq-signatures?queue=shop.cart")
 	require.EqualValues(t, 4, dead["rowsNow"])

@@ -72,8 +72,8 @@ func TestDeadLettersOfAQueueAreDeleted(t *testing.T) {
 	require.Equal(t, 1, len(ts.Pop("q", "batch=9&consumerGroup=new&subscriptionMode=all").Messages), "the log is not touched")
 
 	// These are more dead letters than one step deletes.
-	ts.Exec(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload)
-		SELECT p.id, 'g', n, gen_random_uuid(), n::text, '1' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.name = 'q', generate_series(1, 20001) n`)
+	ts.Exec(`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload)
+		SELECT p.queue_id, p.id, 'g', n, gen_random_uuid(), n::text, '1' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.name = 'q', generate_series(1, 20001) n`)
 	require.JSONEq(t, `{"success":true,"deleted":20001,"queue":"q"}`, string(del("?queue=q").Body))
 }
 

@@ -59,7 +59,7 @@ func TestExtremeStoredValuesBreakNoRouteOrMaintenanceStep(t *testing.T) {
 			ts.Exec(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 3600, "completedRetentionSeconds": 60, "groupIdleSeconds": 300, "deadLetterRetentionSeconds": 60, "cleanupPolicy": "compact,delete"}')`, queue)
 			ts.Exec(`SELECT count(*) FROM generate_series(1, 3) i, queen.push_v1($1, to_json(i), 'p', NULL, 'k')`, queue)
 			ts.Exec(`SELECT count(*) FROM queen.pop_v1($1, 1, 'g', p_subscription_mode => 'all')`, queue)
-			ts.Exec(`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload) SELECT p.id, 'g', 0, gen_random_uuid(), 'x', '1'
+			ts.Exec(`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload) SELECT p.queue_id, p.id, 'g', 0, gen_random_uuid(), 'x', '1'
 				FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = $1`, queue)
 			sql = strings.NewReplacer("{partitions}", "(SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = '"+queue+"')",
 				"{queue}", "(SELECT id FROM queen.queues WHERE name = '"+queue+"')").Replace(sql)

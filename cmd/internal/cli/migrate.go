@@ -66,8 +66,11 @@ that uses the regent extension (run ALTER EXTENSION regent UPDATE there). The
 role needs only CREATE on the database, the first time. Do not connect through a
 transaction pooler.
 
-If it is interrupted, the servers keep working, and running it again finishes
-the upgrade. Without --if-needed, it exits with code 4 if there is nothing to do.`,
+Servers of the previous version keep working, even if it is interrupted, and
+running it again finishes the upgrade. Before an upgrade from an older version,
+stop all servers and applications.
+
+Without --if-needed, it exits with code 4 if there is nothing to do.`,
 		Example: `  regent migrate up --if-needed`,
 		Args:    cobra.NoArgs,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return migrateUp(cmd, dsn, ifNeeded) },

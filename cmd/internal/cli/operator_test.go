@@ -234,8 +234,8 @@ func TestVerifyCommand(t *testing.T) {
 		c.Close()
 		require.ElementsMatch(t, v.Breaches, pieces.result.Breaches, "window %d", window)
 	}
-	execAll(t, conn, `UPDATE queen.log_txns SET hashes = '{7}'`, `INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
-		SELECT id, 'g', 99, gen_random_uuid(), n::text FROM queen.log_partitions, generate_series(1, 400) n`)
+	execAll(t, conn, `UPDATE queen.log_txns SET hashes = '{7}'`, `INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+		SELECT queue_id, id, 'g', 99, gen_random_uuid(), n::text FROM queen.log_partitions, generate_series(1, 400) n`)
 	v, _ = verify(5)
 	require.False(t, v.Complete, "a database with so many violations is read no further")
 }

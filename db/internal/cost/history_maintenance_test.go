@@ -82,8 +82,8 @@ func storedHistory(size historySize) []string {
 		SELECT queen.configure_queue_v1('expiring', '{"deadLetterRetentionSeconds": 60}'), queen.push_v1('expiring', '1'),
 			queen.push_v1('failing', '1'), queen.push_v1('later', '1'), queen.schedule_v1('later', '1', now(), 'due'),
 			queen.set_schedule_v1('later', 's0', '0 0 1 1 *', '1');
-		INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, failed_at)
-		SELECT p.id, 'g', i, gen_random_uuid(), i, '1', 'failed', now() - interval '1 hour' - i * interval '1 s'
+		INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, failed_at)
+		SELECT p.queue_id, p.id, 'g', i, gen_random_uuid(), i, '1', 'failed', now() - interval '1 hour' - i * interval '1 s'
 		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id,
 			generate_series(CASE q.name WHEN 'failing' THEN %[1]d ELSE 0 END, CASE q.name WHEN 'failing' THEN 1 ELSE 0 END, -1) i
 		WHERE q.name IN ('failing', 'expiring');
@@ -97,7 +97,6 @@ func storedHistory(size historySize) []string {
 		INSERT INTO queen.kv (namespace, key, value, expires_at)
 		SELECT 'many', 'k' || i, '1', now() + i * interval '1 hour' FROM generate_series(0, %[1]d) i`,
 		size.partitions/2, size.queues),
-		`UPDATE queen.log_dlq d SET queue_id = p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id`,
 		`VACUUM ANALYZE queen.log_dlq, queen.log_timers, queen.schedules, queen.kv`,
 	}
 }

@@ -26,8 +26,7 @@ func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 			SELECT string_agg(format('ALTER TABLE queen.%I SET (autovacuum_enabled = off)', tablename), ';')
 			FROM pg_tables WHERE schemaname = 'queen'); END $$`)
 		fillQueues(t, conn, 1, partitions)
-		enginetest.ExecAll(t, conn, `UPDATE queen.log_dlq SET queue_id = (SELECT id FROM queen.queues)`,
-			`SELECT queen.log_refresh_all_stats_v1()`, `SELECT queen.log_refresh_all_stats_v1()`,
+		enginetest.ExecAll(t, conn, `SELECT queen.log_refresh_all_stats_v1()`, `SELECT queen.log_refresh_all_stats_v1()`,
 			// The refresh and the reads look again at the partitions that were written in the last seconds.
 			`UPDATE queen.maintenance_scans SET scanned_to = now() + interval '1 s' WHERE task = 'stats_refresh'`,
 			fmt.Sprintf(`SET regent.max_counted_partitions = %d`, limit))

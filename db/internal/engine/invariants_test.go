@@ -22,8 +22,8 @@ func TestInvariantsCanFail(t *testing.T) {
 		`SELECT queen.pop_v1('q', 10, p_max_partitions => 2)`,
 		`SELECT queen.pop_v1('q', 1, 'g', p_max_partitions => 1)`,
 		`SELECT queen.configure_queue_v1('jobs', '{"ordered": false}'), queen.push_v1('jobs', '1', 'J'), queen.pop_v1('jobs', 1)`,
-		`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
-			SELECT id, 'g', 0, gen_random_uuid(), 't' FROM queen.log_partitions WHERE name = 'A'`,
+		`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+			SELECT queue_id, id, 'g', 0, gen_random_uuid(), 't' FROM queen.log_partitions WHERE name = 'A'`,
 	} {
 		_, err := conn.Exec(ctx, sql)
 		require.NoError(t, err, sql)

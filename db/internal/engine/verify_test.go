@@ -45,8 +45,8 @@ func TestVerifyReportsEveryViolation(t *testing.T) {
 		`SELECT queen.push_v1('q', '3', 'A', 'aa', 'key')`,
 		`SELECT queen.pop_v1('q', 10, p_max_partitions => 2)`,
 		`SELECT queen.pop_v1('q', 1, 'g', p_max_partitions => 1)`,
-		`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
-			SELECT id, 'g', 0, gen_random_uuid(), 't' FROM queen.log_partitions WHERE name = 'A'`,
+		`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+			SELECT queue_id, id, 'g', 0, gen_random_uuid(), 't' FROM queen.log_partitions WHERE name = 'A'`,
 		`INSERT INTO queen.queues (tenant_id, name) VALUES ('00000000-0000-0000-0000-0000000000bb', 'foreign')`,
 		`INSERT INTO queen.log_partitions (queue_id, name) SELECT id, 'x' FROM queen.queues WHERE name = 'foreign'`,
 		// A segment as compaction leaves it, the second one empty.

@@ -84,7 +84,7 @@ func deletedQueue(t *testing.T, d *dbtest.Database) {
 		`SELECT queen.log_compact_step_v1(id) FROM queen.log_partitions WHERE name = 'p'`,
 		`SELECT queen._move_log_start(id, 3) FROM queen.log_partitions WHERE name = 'p'`,
 		`SELECT queen.push_v1('q', '9', 'p', NULL, 'z')`,
-		`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) SELECT id, 'g', 0, gen_random_uuid(), 'x' FROM queen.log_partitions`,
+		`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id) SELECT queue_id, id, 'g', 0, gen_random_uuid(), 'x' FROM queen.log_partitions`,
 		`SELECT queen.log_refresh_all_stats_v1()`,
 		enginetest.HideQ, enginetest.PushNext, crashPoint,
 	} {

@@ -130,7 +130,7 @@ func TestReclaimRemovesUncommittedCursorsAndDeadLetters(t *testing.T) {
 		"a first contact": {`SELECT queen.pop_v1('q', p_group => 'first', p_partition => (SELECT min(name) FROM queen.log_partitions))`},
 		"a dead letter under the cursor's lock": {
 			`SELECT FROM queen.log_consumers WHERE consumer_group = 'g' FOR NO KEY UPDATE`,
-			`INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) SELECT id, 'g', 0, gen_random_uuid(), 'x' FROM queen.log_partitions`,
+			`INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id) SELECT queue_id, id, 'g', 0, gen_random_uuid(), 'x' FROM queen.log_partitions`,
 		},
 	} {
 		r.a.Exec(t, `BEGIN`)

@@ -19,9 +19,7 @@ BEGIN
     IF p_deduplicates THEN
         -- These two lookups start much faster than _hash_matches, which finds nothing unless one of them does.
         IF NOT FOUND THEN
-            PERFORM FROM queen.log_hashes h WHERE h.hash = p_hash AND h.partition_id = p_partition_id
-            UNION ALL
-            SELECT FROM queen.log_hashes_upgrade u WHERE u.state = 'copying';
+            PERFORM FROM queen.log_hashes h WHERE h.hash = p_hash AND h.partition_id = p_partition_id;
         END IF;
         IF FOUND THEN
             PERFORM FROM queen._hash_matches(p_partition_id, p_txns_start, p_prefix, p_hash) LIMIT 1;

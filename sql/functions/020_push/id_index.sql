@@ -29,19 +29,14 @@ LANGUAGE sql STABLE AS $$
     FROM queen._next_range(p_partition_id, p_txns_start, p_prefix) t
     WHERE CASE WHEN t.lo <= p_prefix COLLATE "C" THEN p_hash = ANY (t.hashes) END
     UNION ALL
-    SELECT t.base_offset, (h.at - t.base_offset)::integer, t.created_at
-    FROM (
-        SELECT x."offset" AS at FROM queen.log_hashes x
-        WHERE x.partition_id = p_partition_id AND x.hash = p_hash AND x."offset" >= p_txns_start
-        UNION ALL
-        SELECT unnest(queen._uncopied_offsets(p_partition_id, p_txns_start, p_hash))
-        WHERE (SELECT queen._has_uncopied_hashes())
-    ) h
+    SELECT t.base_offset, (h."offset" - t.base_offset)::integer, t.created_at
+    FROM queen.log_hashes h
     CROSS JOIN LATERAL (
         SELECT x.base_offset, x.created_at FROM queen.log_txns x
-        WHERE x.partition_id = p_partition_id AND x.base_offset <= h.at
+        WHERE x.partition_id = p_partition_id AND x.base_offset <= h."offset"
         ORDER BY x.base_offset DESC LIMIT 1
     ) t
+    WHERE h.partition_id = p_partition_id AND h.hash = p_hash AND h."offset" >= p_txns_start
 $$;
 
 -- Returns a text just above the ids that are being generated, given one of them. Their first six digits change every

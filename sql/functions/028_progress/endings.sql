@@ -40,7 +40,7 @@ BEGIN
         FROM queen.log_dlq d
         WHERE d.partition_id = r_part.id AND d."offset" BETWEEN v_from AND v_to AND d.consumer_group = c.consumer_group
     ) letters;
-    v_older := queen._offsets(v_from, coalesce(c.first_received, queen._first_received(r_part, c)) - 1) - coalesce(c.sought_past, '{}');
+    v_older := queen._offsets(v_from, c.first_received - 1) - coalesce(c.sought_past, '{}');
     r.canceled := r.canceled + p_canceled * (r.skipped + v_older);
     IF NOT isempty(p_canceled * p_offsets - r.canceled) THEN
         r.canceled := r.canceled + queen._canceled_before_end(r_part.id, c.consumer_group, p_canceled * p_offsets - r.canceled);

@@ -57,7 +57,7 @@ BEGIN
         UPDATE queen.log_consumers c
         SET committed = u.position, kafka_metadata = u.metadata, kafka_offset = u.outside, kafka_leader_epoch = u.epoch,
             kafka_offset_at = CASE WHEN u.outside IS NOT NULL THEN u.position END,
-            first_received = least(coalesce(c.first_received, queen._first_received(p.part, c)), u.position + 1),
+            first_received = least(c.first_received, u.position + 1),
             total_consumed = c.total_consumed + CASE WHEN u.metadata IS NULL THEN 0 ELSE greatest(u.position - o.first_passed + 1, 0) END,
             sought_past = nullif(c.sought_past * queen._offsets(p.log_start, u.position), '{}'),
             batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
@@ -66,7 +66,7 @@ BEGIN
             next_due = CASE WHEN p_keeps_earlier_open THEN queen._first_due(u.id, p_group, c.next_due) END
         FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position, unnest(p_kafka_metadata) AS metadata,
             unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) u
-        CROSS JOIN LATERAL (SELECT x AS part, x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
+        CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p
         CROSS JOIN LATERAL (
             SELECT x.ctid, x AS earlier, greatest(x.committed + 1, p.log_start) AS first_passed FROM queen.log_consumers x
             WHERE x.partition_id = u.id AND x.consumer_group = p_group OFFSET 0) o

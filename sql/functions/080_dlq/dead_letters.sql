@@ -15,16 +15,12 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the id of a queue, by which its dead letters are indexed in the order of their failure. Returns NULL, so that
--- they are found by its name, if there is no such queue, if a partition narrows the search further, or if some dead
--- letter has no queue_id yet.
+-- they are found by its name, if there is no such queue or if a partition narrows the search further.
 CREATE OR REPLACE FUNCTION queen._dead_letter_queue(p_tenant_id uuid, p_queue text, p_partition text DEFAULT NULL)
 RETURNS uuid
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (
-        SELECT q.id FROM queen._named_queue(p_tenant_id, p_queue COLLATE "C") q
-        WHERE p_partition IS NULL
-          AND (SELECT d.queue_id IS NULL FROM queen.log_dlq d ORDER BY d.queue_id DESC LIMIT 1) IS NOT TRUE);
+    RETURN (SELECT q.id FROM queen._named_queue(p_tenant_id, p_queue COLLATE "C") q WHERE p_partition IS NULL);
 END $$;
 
 /*

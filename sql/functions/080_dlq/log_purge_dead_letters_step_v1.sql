@@ -2,13 +2,10 @@
  * Deletes dead letters older than their queue's deadLetterRetentionSeconds. Counts them per queue in
  * dead_letter_removals. Queues without the option keep their dead letters.
  *
- * It first sets queue_id in the dead letters of earlier releases.
- *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the dead letters SKIP
  *            LOCKED; then the queue's row in dead_letter_removals.
  * Isolation: READ COMMITTED only.
- * Bounds:    p_max_rows dead letters (at most 10000), and one index lookup per queue with the option; sets queue_id in
- *            1000.
+ * Bounds:    p_max_rows dead letters (at most 10000), and one index lookup per queue with the option.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1. No stored option
  *            value causes an error.
  */
@@ -22,7 +19,6 @@ DECLARE
     r_out queen.step_row;
     v_now timestamptz := coalesce(p_now, clock_timestamp());
     v_max integer := least(p_max_rows, 10000);
-    v_filled integer;
     r_queue record;
     r_gone record;
     v_ids uuid[] := '{}';
@@ -38,13 +34,6 @@ BEGIN
         RETURN NEXT r_out;
         RETURN;
     END IF;
-    -- A dead letter whose partition was deleted by hand gets an id too, so that it is not read again.
-    UPDATE queen.log_dlq d
-    SET queue_id = coalesce((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id), d.partition_id)
-    WHERE d.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_dlq x WHERE x.queue_id IS NULL
-        ORDER BY x.queue_id, x.failed_at LIMIT 1000 FOR UPDATE SKIP LOCKED));
-    GET DIAGNOSTICS v_filled = ROW_COUNT;
     -- A loop, because a plan for an unknown queue may read the dead letters of all queues by time. The ordered range
     -- prevents that in the first lookup.
     FOR r_queue IN
@@ -73,7 +62,7 @@ BEGIN
     SELECT array_agg(g.partition_id) AS ids, array_agg(g."offset") AS offsets INTO r_gone FROM gone g;
     PERFORM queen._forget_references_to(r_gone.ids, r_gone.offsets);
     r_out.worked := cardinality(v_ids);
-    r_out.done := r_out.worked < v_max AND v_filled < 1000;
+    r_out.done := r_out.worked < v_max;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) IS

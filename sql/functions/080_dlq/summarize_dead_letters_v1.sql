@@ -41,7 +41,7 @@ BEGIN
                 WHEN num_nonnulls(p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) = 0 THEN (
                     SELECT count(*) FROM queen.log_dlq d
                     WHERE (v_queue_id IS NULL OR d.queue_id = v_queue_id)
-                      AND coalesce(d.queue_id, (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id)) IN (
+                      AND d.queue_id IN (
                           SELECT q.id FROM queen.queues q
                           WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")))
                 ELSE (SELECT count(*) FROM matching) END,

@@ -125,14 +125,9 @@ BEGIN
     RETURN r;
 END $$;
 
--- Returns the dead letters of a queue from a position on, the newest first, and those of earlier releases that do not name
--- their queue. The function is inlined.
+-- Returns the dead letters of a queue from a position on, the newest first. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._letters_before(p_queue_id uuid, p_at timestamptz, p_id uuid, p_limit integer) RETURNS SETOF queen.log_dlq
 LANGUAGE sql STABLE AS $$
-    (SELECT * FROM queen.log_dlq d WHERE d.queue_id >= p_queue_id AND (d.queue_id, d.failed_at, d.id) <= (p_queue_id, p_at, p_id)
-     ORDER BY d.queue_id DESC, d.failed_at DESC, d.id DESC LIMIT p_limit)
-    UNION ALL
-    (SELECT * FROM queen.log_dlq d WHERE d.queue_id IS NULL AND ((d.failed_at, d.id) <= (p_at, p_id)) IS TRUE
-     ORDER BY d.queue_id DESC, d.failed_at DESC, d.id DESC LIMIT p_limit)
-    ORDER BY failed_at DESC, id DESC LIMIT p_limit
+    SELECT * FROM queen.log_dlq d WHERE d.queue_id >= p_queue_id AND (d.queue_id, d.failed_at, d.id) <= (p_queue_id, p_at, p_id)
+    ORDER BY d.queue_id DESC, d.failed_at DESC, d.id DESC LIMIT p_limit
 $$;

@@ -124,9 +124,9 @@ COMMENT ON FUNCTION queen.get_retention_preview_v1(text, integer, integer, uuid)
 'dead letters, was not enough to examine everything.';
 
 /*
- * Returns the member deadLetters of a retention preview. Those of earlier releases may not have their queue_id yet.
+ * Returns the member deadLetters of a retention preview.
  *
- * Bounds:    p_max_rows dead letters of the queue, and those without a queue_id.
+ * Bounds:    p_max_rows dead letters of the queue.
  */
 CREATE OR REPLACE FUNCTION queen._preview_dead_letters(r_queue queen.queues, p_now timestamptz, p_max_rows integer) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
@@ -136,13 +136,9 @@ BEGIN
     RETURN (
         SELECT json_build_object('messages', count(*), 'bytes', coalesce(sum(d.bytes), 0), 'complete', count(*) <= p_max_rows)
         FROM (
-            (SELECT octet_length(l.payload) FROM queen.log_dlq l
-             WHERE l.queue_id BETWEEN r_queue.id AND r_queue.id AND l.failed_at < v_before ORDER BY l.queue_id, l.failed_at)
-            UNION ALL
-            (SELECT octet_length(l.payload) FROM queen.log_dlq l
-             WHERE l.queue_id IS NULL AND l.failed_at < v_before AND r_queue.id = (SELECT o.queue_id FROM queen._owner(l.partition_id) o)
-             ORDER BY l.queue_id, l.failed_at)
-            LIMIT p_max_rows + 1
+            SELECT octet_length(l.payload) FROM queen.log_dlq l
+            WHERE l.queue_id BETWEEN r_queue.id AND r_queue.id AND l.failed_at < v_before
+            ORDER BY l.queue_id, l.failed_at LIMIT p_max_rows + 1
         ) d (bytes)
         WHERE r_queue.dead_letter_retention_seconds > 0);
 END $$;

@@ -1,13 +1,12 @@
 /*
  * Removes the rows of deleted queues in this order: segments (oldest first), hashes, keys, cursors, dead letters, the
  * partition, rows that reference the queue, the queue. Any session can continue after any step. Traces are kept.
- * A reset of a group that its caller has abandoned comes first, because consumers wait for it. After an upgrade,
- * _upgrade_hashes comes last. It is here because the servers of every release call this step.
+ * A reset of a group that its caller has abandoned comes first, because consumers wait for it.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
  *            which excludes the creation of groups; its partitions FOR UPDATE; their cursors and dead letters; then
  *            _new_partition_lock. None waits, and what is locked is left for a later step. Or as
- *            _step_abandoned_reset or _upgrade_hashes.
+ *            _step_abandoned_reset.
  * Isolation: READ COMMITTED only: remaining rows are checked after locking.
  * Bounds:    p_max_rows rows (at most 10000) across all tables, and 32 queues, each of which needs an advisory lock.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1; QN503 if a reset
@@ -24,7 +23,6 @@ DECLARE
     v_id uuid;
     v_rows integer;
     v_queues integer := 0;
-    v_copied integer := 0;
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
@@ -48,15 +46,11 @@ BEGIN
             v_queues := v_queues + least(v_rows, 1);
             EXIT WHEN r_out.worked >= v_max OR v_queues = 32;
         END LOOP;
-        IF r_out.worked = 0 THEN
-            v_copied := queen._upgrade_hashes(v_max);
-            r_out.worked := v_copied;
-        END IF;
     END IF;
     IF r_reset.error IS NOT NULL AND r_out.worked = 0 THEN
         PERFORM queen._raise('QN503', r_reset.error);
     END IF;
-    r_out.done := r_out.worked < v_max AND v_queues < 32 AND v_copied = 0 AND r_reset.error IS NULL;
+    r_out.done := r_out.worked < v_max AND v_queues < 32 AND r_reset.error IS NULL;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_reclaim_step_v1(integer) IS

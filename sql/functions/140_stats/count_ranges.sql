@@ -44,9 +44,7 @@ BEGIN
         FROM queen._range_partitions(p_queue_id, p_first_id, p_next_id) p
         JOIN queen.log_consumers c ON c.partition_id = p.id
         WHERE c.partition_id >= p_first_id AND c.partition_id < p_next_id AND c.sought_past IS NULL
-          AND coalesce(c.first_received <= p.log_start, c.committed - c.total_consumed < p.log_start OR c.consumer_group NOT IN (
-              SELECT m.consumer_group FROM queen.consumer_groups_metadata m -- see _first_received
-              WHERE m.queue_id = p_queue_id AND m.subscription_mode <> 'all'))
+          AND c.first_received <= p.log_start
         GROUP BY c.consumer_group
         HAVING sum(p.head_offset - p.log_start + 1 - p.removed_frames) = p_total);
 END $$;

@@ -12,7 +12,6 @@ LANGUAGE sql STABLE AS $$
     FROM pg_catalog.pg_proc p
     WHERE p.pronamespace = 'queen'::regnamespace
         AND p.prorettype NOT IN ('trigger'::regtype, 'event_trigger'::regtype)
-        AND p.proname !~ '^_retired_[a-z]'
 $$;
 
 -- Reports privileges that the queen_* roles are missing, and privileges that no role should have.
@@ -69,8 +68,6 @@ LANGUAGE sql STABLE AS $$
     FROM pg_catalog.pg_proc p
     CROSS JOIN LATERAL pg_catalog.aclexplode(coalesce(p.proacl, pg_catalog.acldefault('f', p.proowner))) a
     WHERE p.pronamespace = 'queen'::regnamespace AND a.grantee = 0
-      -- The forwarders of db/migrate only call another function, with their caller's privileges.
-      AND (p.prosecdef OR p.proname !~ '^_retired_[a-z]')
       AND NOT EXISTS (
           SELECT FROM pg_catalog.pg_depend e
           WHERE e.classid = 'pg_proc'::regclass AND e.objid = p.oid AND e.deptype = 'e'

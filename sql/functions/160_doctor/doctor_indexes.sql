@@ -16,10 +16,8 @@ LANGUAGE sql STABLE AS $$
         format('the index of %s is not valid, so no query uses it%s', i.table_id,
             CASE WHEN i.of_toast THEN '; the statement needs a superuser' END),
         CASE
-            -- Left over from an interrupted REINDEX CONCURRENTLY, or from the statement of _doctor_old_index.
-            WHEN i.id::text ~ '_cc(new|old)[0-9]*$'
-                OR i.id = to_regclass('queen.log_txns_hashes_idx') AND NOT queen._has_uncopied_hashes()
-                THEN format('DROP INDEX CONCURRENTLY %s;', i.id)
+            -- Left over from an interrupted REINDEX CONCURRENTLY.
+            WHEN i.id::text ~ '_cc(new|old)[0-9]*$' THEN format('DROP INDEX CONCURRENTLY %s;', i.id)
             ELSE format('REINDEX INDEX CONCURRENTLY %s;', i.id)
         END
     FROM queen._indexes() i
@@ -63,21 +61,4 @@ LANGUAGE sql STABLE AS $$
         WHERE a.attrelid = i.id
     ) e
     WHERE i.bytes > 4 * e.needed
-$$;
-
--- Reports the index of earlier releases that _upgrade_hashes has yet to replace, or could not drop.
-CREATE OR REPLACE FUNCTION queen._doctor_old_index(p_bloat_bytes bigint) RETURNS SETOF queen.doctor_row
-LANGUAGE sql STABLE AS $$
-    SELECT
-        'indexes', CASE WHEN u.state = 'copying' THEN 'note' ELSE 'warning' END, i::text,
-        format('this index of an earlier release takes %s and only grows. %s',
-            queen._format_bytes(pg_catalog.pg_relation_size(i)),
-            CASE WHEN u.state = 'copying'
-                THEN 'Maintenance will drop it after copying its entries; until then, pushes need it'
-                ELSE concat('Nothing reads it anymore', ', but maintenance could not drop it: ' || u.last_error) END),
-        CASE WHEN u.state = 'copying' THEN 'CALL queen.run_maintenance_v1();'
-            ELSE format('DROP INDEX CONCURRENTLY %s;', i) END
-    FROM to_regclass('queen.log_txns_hashes_idx') i
-    LEFT JOIN queen.log_hashes_upgrade u ON true
-    WHERE i IS NOT NULL AND (u.attempts > 0 OR pg_catalog.pg_relation_size(i) > p_bloat_bytes)
 $$;

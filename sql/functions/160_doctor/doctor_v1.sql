@@ -40,7 +40,6 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_bloat(p_dead_rows, p_bloat_bytes)
         UNION ALL SELECT * FROM queen._doctor_invalid_indexes()
         UNION ALL SELECT * FROM queen._doctor_index_bloat(p_bloat_bytes)
-        UNION ALL SELECT * FROM queen._doctor_old_index(p_bloat_bytes)
         UNION ALL SELECT * FROM queen._doctor_sessions(p_old_seconds * interval '1 s')
         UNION ALL SELECT * FROM queen._doctor_other_holders(p_old_seconds * interval '1 s')
         UNION ALL SELECT * FROM queen._doctor_slots(p_wal_bytes)

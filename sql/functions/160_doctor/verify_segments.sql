@@ -127,7 +127,7 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT 'id range', format('%s of %s hashes are missing from log_hashes', count(*), t.slots)
         FROM (SELECT unnest(t.hashes) AS hash, generate_subscripts(t.hashes, 1) AS slot WHERE t.out_of_order) u
-        WHERE NOT (SELECT queen._has_uncopied_hashes()) AND NOT EXISTS (
+        WHERE NOT EXISTS (
             SELECT FROM queen.log_hashes h
             WHERE h.partition_id = t.partition_id AND h.hash = u.hash AND h."offset" = t.base_offset + u.slot - 1
             OFFSET 0)

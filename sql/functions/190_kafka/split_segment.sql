@@ -65,9 +65,6 @@ BEGIN
     DELETE FROM queen.log_txns t
     WHERE t.partition_id = r_rest.partition_id AND t.base_offset = p_base_offset
       AND t.base_offset < (SELECT p.txns_start FROM queen.log_partitions p WHERE p.id = r_rest.partition_id);
-    -- _copy_hashes must not write the hashes of the second part at the same time.
-    PERFORM FROM queen.log_txns t
-    WHERE t.partition_id = r_rest.partition_id AND t.base_offset = p_base_offset FOR UPDATE;
     INSERT INTO queen.log_hashes (partition_id, hash, "offset")
     SELECT t.partition_id, unnest(t.hashes[r_rest.base_offset - p_base_offset + 1:]),
            generate_series(r_rest.base_offset, t.end_offset)

@@ -138,7 +138,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- must also disable JIT, because using that type anyway makes the plan look costly enough to compile.
         ('no_jit', '{jit=off}', ARRAY[
             '_configure_order', '_find_stored', '_hash_row_versions', '_measure_kv_usage', '_message_states', '_push', '_scan_consumed',
-            '_searched_partitions', '_start_wide_search', '_uncopied_offsets', '_watermark_since',
+            '_searched_partitions', '_start_wide_search', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'count_timers_v1', 'delete_dead_letter_v1',
             'delete_dead_letters_step_v1', 'doctor_v1', 'enqueue_v2', 'get_consumer_group_v1', 'get_dead_letter_signatures_v1',
             'get_kv_backlog_v1', 'get_message_series_v1', 'get_message_state_v1', 'get_message_v1',

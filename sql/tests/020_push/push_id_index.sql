@@ -100,13 +100,4 @@ BEGIN
     ASSERT (SELECT count(*) = 1000 FROM queen.log_hashes WHERE partition_id = v_id), 'so does that of a deleted queue';
 END $$;
 
--- During an upgrade, a push of one message finds an id whose hash is not yet copied, and which no range includes.
-DO $$
-BEGIN
-    PERFORM pg_temp.push('upgrade', '{z}'), pg_temp.push('upgrade', '{m}');
-    DELETE FROM queen.log_hashes h WHERE h.partition_id = (pg_temp.part('upgrade')).id;
-    INSERT INTO queen.log_hashes_upgrade (state) VALUES ('copying');
-    ASSERT (SELECT m.status = 'duplicate' FROM pg_temp.push('upgrade', '{m}') m), 'the id was stored twice';
-END $$;
-
 ROLLBACK;

@@ -9,8 +9,8 @@ BEGIN
     INSERT INTO queen.log_partitions (queue_id, name) SELECT q.id, 'e' || i FROM queen.queues q, generate_series(1, 2100) i;
     PERFORM queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 6) i;
     PERFORM queen.pop_v1('q', 1, 'g', p_partition => 'p' || i, p_auto_ack => true) FROM generate_series(1, 6) i;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, failed_at)
-    SELECT p.id, 'g', 0, gen_random_uuid(), 't', now() - interval '1 day' FROM queen.log_partitions p WHERE p.name BETWEEN 'p1' AND 'p5';
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, failed_at)
+    SELECT p.queue_id, p.id, 'g', 0, gen_random_uuid(), 't', now() - interval '1 day' FROM queen.log_partitions p WHERE p.name BETWEEN 'p1' AND 'p5';
     UPDATE queen.log_partitions SET last_write_at = now() - interval '1 day';
     DELETE FROM queen.queue_changes;
     PERFORM queen.log_refresh_all_stats_v1(), queen.log_refresh_all_stats_v1();

@@ -137,17 +137,16 @@ BEGIN
     UPDATE queen.queues SET deleted_at = now();
 END $$;
 
--- Dead letters of earlier releases, which have no queue_id, are listed and expire, also with a lifetime that is set later.
+-- Dead letters expire, also with a lifetime that is set later.
 DO $$
 BEGIN
     PERFORM queen.push_v1(q, '1', q), queen.configure_queue_v1(q) FROM unnest('{first,second}'::text[]) q;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, failed_at)
-    SELECT pg_temp.id(p), 'g', 0, gen_random_uuid(), 'x', now() - i * interval '1 hour'
-    FROM unnest('{first,second}'::text[]) p, generate_series(1, 2) i;
+    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, failed_at, queue_id)
+    SELECT p.id, 'g', 0, gen_random_uuid(), 'x', now() - i * interval '1 hour', p.queue_id
+    FROM queen.log_partitions p, generate_series(1, 2) i WHERE p.name IN ('first', 'second');
     ASSERT (SELECT count(*) FROM queen.search_dead_letters_v1('first')) = 2;
     PERFORM queen.configure_queue_v1('first', '{"deadLetterRetentionSeconds": 60}');
     ASSERT (SELECT array_agg(s.worked) FROM generate_series(1, 3) i, queen.log_purge_dead_letters_step_v1(i / i) s) = '{1,1,0}';
-    ASSERT queen._dead_letter_queue(queen._current_tenant(), 'second') IS NOT NULL, 'all have a queue_id now';
     ASSERT (SELECT count(*) FROM queen.search_dead_letters_v1('second')) = 2;
     PERFORM queen.configure_queue_v1('second', '{"deadLetterRetentionSeconds": 60}');
     ASSERT (SELECT s.worked FROM queen.log_purge_dead_letters_step_v1() s) = 2;

@@ -319,8 +319,8 @@ BEGIN
     ASSERT v_doc -> 'throughput' = '[]' AND v_doc ->> 'pointCount' = '0' AND v_doc ->> 'bucketMinutes' = '1' AND v_doc -> 'workers' = '[]', 'nothing was flushed yet, got ' || v_doc::text;
     ASSERT v_doc -> 'leases' = '{"active": 1, "partitionsWithLeases": 1, "totalBatchSize": 7000000000000, "totalAcked": 0}', 'live leases, not those of hidden queues, got ' || (v_doc -> 'leases')::text;
     ASSERT v_doc -> 'deadLetterQueue' = '{"totalMessages": 0, "currentMessages": 0, "affectedPartitions": 0, "topErrors": []}', 'no dead letters, got ' || (v_doc -> 'deadLetterQueue')::text;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, error)
-    SELECT p.id, 'g', 1, gen_random_uuid(), 'x', e FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id, unnest('{a,b,b,c,c,c,d,e,f}'::text[]) e WHERE q.name = 'huge';
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, error)
+    SELECT p.queue_id, p.id, 'g', 1, gen_random_uuid(), 'x', e FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id, unnest('{a,b,b,c,c,c,d,e,f}'::text[]) e WHERE q.name = 'huge';
     ASSERT queen.get_status_v1()::jsonb -> 'deadLetterQueue' = '{"totalMessages": 9, "currentMessages": 9, "affectedPartitions": 1, "topErrors": [{"error": "c", "count": 3},
         {"error": "b", "count": 2}, {"error": "a", "count": 1}, {"error": "d", "count": 1}, {"error": "e", "count": 1}]}', 'dead letters now, got ' || (queen.get_status_v1()::jsonb -> 'deadLetterQueue')::text;
     ASSERT (v_doc #>> '{messages,pending}')::bigint = (pg_temp.row('system', 'global')).pending_messages, 'pending as everywhere';
@@ -348,8 +348,8 @@ BEGIN
     v_doc := queen.get_status_v1(v_now - interval '3 days', v_now);
     ASSERT v_doc ->> 'bucketMinutes' = '60' AND v_doc #>> '{throughput,0,ingestedPerSecond}' IN ('0.05', '0.00') AND (v_doc #>> '{throughput,1,timestamp}')::timestamptz = queen._bucket(v_now - interval '2 days', 60)
         OR v_doc ->> 'pointCount' = '3', 'wider buckets, got ' || (v_doc -> 'throughput')::text;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
-    SELECT p.id, 'g', 31, gen_random_uuid(), 'x' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'when';
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+    SELECT p.queue_id, p.id, 'g', 31, gen_random_uuid(), 'x' FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id WHERE q.name = 'when';
     PERFORM pg_temp.refresh();
     ASSERT pg_temp.counts(pg_temp.of('when')) = '{1,60,60,0,0,1}', 'completed is never negative, got ' || pg_temp.counts(pg_temp.of('when'))::text;
 END $$;

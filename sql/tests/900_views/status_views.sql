@@ -14,8 +14,8 @@ BEGIN
     PERFORM queen.pop_v1('shop.cart', 2, 'fast', 'a', p_subscription_mode => 'all');
     SELECT min(p.lease_id) INTO v_lease FROM queen.pop_v1('shop.cart', 1, 'slow', 'b', p_subscription_mode => 'all') p;
     UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE worker_id = v_lease;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id)
-    SELECT p.id, 'fast', 1, gen_random_uuid(), 't' FROM queen.log_partitions p WHERE p.name = 'a';
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+    SELECT p.queue_id, p.id, 'fast', 1, gen_random_uuid(), 't' FROM queen.log_partitions p WHERE p.name = 'a';
     INSERT INTO queen.queues (tenant_id, name) VALUES ('00000000-0000-0000-0000-0000000000bb', 'foreign');
     INSERT INTO queen.log_partitions (queue_id, name) SELECT q.id, 'x' FROM queen.queues q WHERE q.name = 'foreign';
     INSERT INTO queen.log_consumers (partition_id, consumer_group) SELECT p.id, 'g' FROM queen.log_partitions p WHERE p.name = 'x';

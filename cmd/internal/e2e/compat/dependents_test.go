@@ -2,20 +2,15 @@ package compat
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/dbtest"
-	"regent.local/regent/db/dbtest/overlay"
 )
-
-// firstExactRelease is the first release whose public functions and views keep their exact shape.
-const firstExactRelease = 7
 
 // sqlObject is a function, procedure or view on which an application can depend.
 type sqlObject struct {
@@ -26,16 +21,16 @@ type sqlObject struct {
 	MayGrow    bool
 }
 
-// A row shape is tested through the functions that return it, so one that a log_* function shares with a public
-// function may not grow. The views for users are those that have rows.
+// The log_* functions can change. A row shape is tested through the functions that return it, so one that a log_* function
+// shares with a public function may not grow. The views for users are those that have rows.
 const listSQLObjects = `
 	SELECT proname, CASE prokind WHEN 'p' THEN 'procedure' ELSE 'function' END, oid::regprocedure::text,
 		format('%s(%s)', oid::regproc, (SELECT string_agg('NULL::' || proargtypes[n]::regtype, ', ' ORDER BY n)
 			FROM generate_series(0, pronargs - pronargdefaults - 1) n)),
 		coalesce(pg_get_function_result(oid), ''),
-		proname LIKE 'log\_%' OR (obj_description(oid, 'pg_proc') LIKE '%may gain columns%') IS TRUE
+		(obj_description(oid, 'pg_proc') LIKE '%may gain columns%') IS TRUE
 	FROM pg_proc
-	WHERE pronamespace::regnamespace::text IN ('queen', 'queen_streams') AND proname NOT LIKE '\_%' AND prorettype <> 'trigger'::regtype
+	WHERE pronamespace::regnamespace::text IN ('queen', 'queen_streams') AND proname !~ '^(log)?_' AND prorettype <> 'trigger'::regtype
 	UNION ALL
 	SELECT relname, 'view', oid::regclass::text, oid::regclass::text, 'SETOF ' || oid::regclass,
 		(obj_description(oid, 'pg_class') LIKE '%may gain columns%') IS TRUE
@@ -45,37 +40,31 @@ const listSQLObjects = `
 
 func TestDependentsOfEverySQLObjectSurvive(t *testing.T) {
 	t.Parallel()
-	forEach(t, selected, func(t *testing.T, released *tree) {
-		in := newInstallation(t, dbtest.NewEmpty(t).DSN)
-		in.run(released, "", "migrate", "up")
-		rows, err := in.conn.Query(t.Context(), listSQLObjects)
-		require.NoError(t, err)
-		objects, err := pgx.CollectRows(rows, pgx.RowToStructByPos[sqlObject])
-		require.NoError(t, err)
-		require.Greater(t, len(objects), 100)
+	in := newInstallation(t, dbtest.NewEmpty(t).DSN)
+	in.run(latest, "", "migrate", "up")
+	rows, err := in.conn.Query(t.Context(), listSQLObjects)
+	require.NoError(t, err)
+	objects, err := pgx.CollectRows(rows, pgx.RowToStructByPos[sqlObject])
+	require.NoError(t, err)
+	require.Greater(t, len(objects), 100)
 
-		in.exec(`CREATE SCHEMA app`)
-		var checks []func()
-		for _, o := range objects {
-			if o.Kind != "procedure" { // PostgreSQL records no dependency on a procedure
-				checks = append(checks, in.dependOn(o))
-			}
-			if released.release >= firstExactRelease && !o.MayGrow {
-				checks = append(checks, in.dependOnShape(o))
-			}
+	in.exec(`CREATE SCHEMA app`)
+	var checks []func()
+	for _, o := range objects {
+		if o.Kind != "procedure" { // PostgreSQL records no dependency on a procedure
+			checks = append(checks, in.dependOn(o))
 		}
-		in.run(current, "", "migrate", "up")
-		for _, check := range checks {
-			check()
+		if !o.MayGrow {
+			checks = append(checks, in.dependOnShape(o))
 		}
-		require.Empty(t, in.query(`SELECT proname::text FROM pg_proc JOIN pg_class ON reltype = prorettype
+	}
+	in.run(current, "", "migrate", "up")
+	for _, check := range checks {
+		check()
+	}
+	require.Empty(t, in.query(`SELECT proname::text FROM pg_proc JOIN pg_class ON reltype = prorettype
 			WHERE pronamespace = 'queen'::regnamespace AND proname !~ '^(log)?_' AND relkind IN ('r', 'p')`),
-			"tables gain columns, so a public function must not return their rows")
-
-		in.exec(`DROP SCHEMA app CASCADE`)
-		in.run(current, "", "migrate", "up", "--if-needed")
-		require.Empty(t, in.retiredFunctions())
-	})
+		"tables gain columns, so a public function must not return their rows")
 }
 
 // dependOn creates the objects that must survive even if o grows, and returns a function that checks them.
@@ -129,71 +118,37 @@ func (in *installation) dependOnShape(o sqlObject) (check func()) {
 	return func() {
 		for i, statement := range statements {
 			err := conn.ExecPrepared(in.t.Context(), fmt.Sprint(o.Name, "/", i), nil, nil, nil).Read().Err
+			if o.Kind == "procedure" && err != nil && dberr.From(err).Code == "QN400" {
+				continue // the call has arrived, and the procedure refuses NULL
+			}
 			assert.NoError(in.t, err, "%s is released, and may gain no parameter or column: %s", o.Name, statement)
 		}
 	}
 }
 
-func (in *installation) retiredFunctions() []string {
-	return in.query(`SELECT proname::text FROM pg_proc WHERE starts_with(proname, '_retired_')`)
-}
-
-// set_schedule_v1 gained a parameter in release 7, whose upgrade failed if an object depended on it.
-func TestDependentOfAnEarlierSignatureSurvives(t *testing.T) {
-	partOfCI(t)
+// set_schedule_v1 gained a parameter in release 7. Release 8 left a forwarder for the objects that depended on it.
+func TestDependentOfAnEarlierSignatureStopsTheUpgrade(t *testing.T) {
 	t.Parallel()
-	sixth, seventh := releases[5], releases[6]
-	// A server of its own, because all databases share the roles and the extension's files.
-	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
-	require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(sixth.path("bin/extension"))))
-	for _, way := range []struct {
-		name    string
-		upgrade func(in *installation)
-	}{
-		{"serve", func(in *installation) { in.serve(current, "QUEEN_APPLY_SCHEMA=true")() }},
-		{"script", func(in *installation) { in.exec(in.run(current, "", "migrate", "print", "--plain", "--from", "6")) }},
-		{"up after a failure", func(in *installation) {
-			out, err := in.command(seventh, "migrate", "up").CombinedOutput()
-			require.Error(in.t, err)
-			require.Contains(in.t, string(out), "other objects depend on it")
-			in.run(current, "", "migrate", "up")
-		}},
-		{"extension", func(in *installation) {
-			require.NoError(in.t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
-			require.NoError(in.t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
-			in.exec(`ALTER EXTENSION regent UPDATE`)
-		}},
-	} {
-		t.Run(way.name, func(t *testing.T) {
-			in := newInstallation(t, server.DSN)
-			in.exec(`DROP SCHEMA IF EXISTS queen, queen_streams CASCADE`)
-			in.run(sixth, "", "migrate", "--roles")
-			if way.name == "extension" {
-				in.exec(`CREATE EXTENSION regent`)
-			} else {
-				in.run(sixth, "", "migrate", "up")
-			}
-			in.exec(`CREATE FUNCTION remind(name text) RETURNS SETOF queen.schedule_row
-				BEGIN ATOMIC SELECT * FROM queen.set_schedule_v1('reminders', name, '@yearly', '1'); END`)
-			way.upgrade(in)
-			in.requireReminders()
-		})
-	}
-}
+	const remind = `CREATE FUNCTION remind(name text) RETURNS SETOF queen.schedule_row
+		BEGIN ATOMIC SELECT * FROM queen.set_schedule_v1('reminders', name, '@yearly', '1'); END`
+	const refusal = `function public\.remind\(text\) depends on function %s.*recreate them`
+	const retired = `SELECT proname::text FROM pg_proc WHERE starts_with(proname, '_retired_')`
+	forEachWay(t, releases[5], func(t *testing.T, in *installation, upgrade upgrader) {
+		in.exec(remind)
+		require.Regexp(t, fmt.Sprintf(refusal, "set_schedule_v1"), upgrade(current))
 
-func (in *installation) requireReminders() {
-	in.run(current, "", "migrate", "--roles")
-	in.exec(`SET ROLE queen_writer; SELECT remind('anna'); RESET ROLE`)
-	require.Equal(in.t, []string{"anna"}, in.query(`SELECT name FROM queen.list_schedules_v1()`))
-	_, err := in.conn.Exec(in.t.Context(), `SET ROLE queen_reader; SELECT remind('ben')`)
-	require.ErrorContains(in.t, err, "permission denied for function set_schedule_v1")
+		require.NoError(t, upgrade(releases[7]))
+		require.Len(t, in.query(retired), 1)
+		require.Regexp(t, `"functionsEdited": ?false`, in.run(current, "", "migrate", "status"))
+		require.Regexp(t, fmt.Sprintf(refusal, "_retired_set_schedule_v1"), upgrade(current))
+		in.exec(`SELECT remind('anna')`)
 
-	require.Regexp(in.t, `"state": ?"current"`, in.run(current, "", "migrate", "status"))
-	require.Empty(in.t, in.query(`SELECT d::text FROM queen.doctor_v1() d (topic) WHERE topic IN ('grants', 'functions')`))
-	in.run(current, "", "verify", "--dsn", in.dsn)
-
-	require.Len(in.t, in.retiredFunctions(), 1)
-	in.exec(`DROP FUNCTION remind`)
-	in.run(current, "", "migrate", "up")
-	require.Empty(in.t, in.retiredFunctions())
+		in.exec(`DROP FUNCTION remind`)
+		require.NoError(t, upgrade(current))
+		require.Empty(t, in.query(retired))
+		in.exec(remind + `; SELECT remind('ben')`)
+		require.Equal(t, []string{"anna", "ben"}, in.query(`SELECT name FROM queen.list_schedules_v1() ORDER BY 1`))
+		require.Regexp(t, `"state": ?"current"`, in.run(current, "", "migrate", "status"))
+		require.Empty(t, in.query(`SELECT d::text FROM queen.doctor_v1() d (topic) WHERE topic = 'functions'`))
+	})
 }
