@@ -10,13 +10,7 @@ import (
 
 // interrupter ends a session at its first schema change after the migration that its setting test.stop_after names.
 const interrupter = `
-CREATE FUNCTION public.reached() RETURNS bigint LANGUAGE plpgsql AS $$
-BEGIN
-    IF to_regclass('queen.schema_upgrade') IS NULL THEN
-        RETURN (SELECT max(version_id) FROM queen.schema_migrations);
-    END IF;
-    RETURN (SELECT max(version_id) FROM queen.schema_upgrade);
-END $$;
+CREATE FUNCTION public.reached() RETURNS bigint LANGUAGE sql AS 'SELECT max(version_id) FROM queen.schema_migrations';
 CREATE FUNCTION public.interrupt() RETURNS event_trigger LANGUAGE plpgsql AS $$
 BEGIN
     IF public.reached() >= current_setting('test.stop_after', true)::int THEN
