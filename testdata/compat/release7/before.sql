@@ -53,7 +53,7 @@ SELECT count(*) FROM queen.enqueue_many_v2('sequenced', '{4,5}', '{"partition": 
 -- Deletes from the partition p of a task what retention would if its period had passed.
 CREATE FUNCTION pg_temp.apply_retention(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
-    PERFORM queen.log_retention_step_v1(m.partition_id, p_completed_before => clock_timestamp() + interval '1 minute')
+    PERFORM queen._retention_step(m.partition_id, NULL, clock_timestamp() + interval '1 minute', NULL, NULL, NULL, NULL, 1000, 'retention')
     FROM queen.read_v1(p_queue, 'p', p_max_rows => 1) m, generate_series(1, 4);
 END
 $$;
