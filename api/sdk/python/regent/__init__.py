@@ -27,7 +27,6 @@ from ._operations._jobs import job_reference
 from ._operations._kv import KV, AsyncKV, Entry, WriteResult
 from ._core._middleware import Delivery, HandlerMiddleware, Middleware, Outgoing, PushMiddleware
 from ._worker._options import ConsumeOptions, Options, WorkOptions
-from ._sql._outbox import push_in_transaction, push_in_transaction_async
 from ._core._outcome import HandlerTimeout, JobCanceled, Postpone, RetryAfter
 from ._operations._periodic import AsyncSchedules, Schedules
 from ._operations._queues import AsyncGroup, AsyncQueue, Group, Queue
@@ -62,7 +61,7 @@ from .rest.models.push_result import PushResult
 
 __all__ = [
     "AsyncRegent", "Batcher", "DeadLetter", "Item", "LeaseLost", "Message", "PoppedMessage", "Pushed", "Regent",
-    "RegentError", "canceled", "check", "push_in_transaction", "push_in_transaction_async",
+    "RegentError", "canceled", "check",
     "KV", "AsyncKV", "Entry", "WriteResult", "Timers", "AsyncTimers", "Stream", "AsyncStream", "Cycle", "Transaction",
     "RolledBack", "Schedules", "AsyncSchedules",
     "Queue", "AsyncQueue", "Group", "AsyncGroup", "ConfigureOptions", "Delivery", "Outgoing", "HandlerTimeout",

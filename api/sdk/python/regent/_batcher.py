@@ -4,7 +4,7 @@ from typing import Self
 
 from ._core import _steps
 from ._core._encoding import encode_json
-from ._core._headers import sending
+from ._core._headers import with_middleware
 from ._core._items import encode_items
 from ._core._numbers import check_numbers
 from ._core._steps import Caller, Steps
@@ -49,7 +49,7 @@ class Batcher:
             if isinstance(outcome, Exception):
                 raise outcome
 
-        _steps.run(self._regent, sending(self._regent, messages, add()))
+        _steps.run(self._regent, with_middleware(self._regent._middleware, messages, add()))
 
     def close(self) -> None:
         """Send the remaining messages and wait for them."""

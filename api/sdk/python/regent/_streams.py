@@ -8,7 +8,7 @@ from typing import Any
 import httpx
 
 from ._core._decode import decode_pop
-from ._core._headers import sending
+from ._core._headers import with_middleware
 from ._core._items import encode_items
 from ._core._numbers import check_numbers, parsed
 from ._core._steps import Caller, Request, Resource, Steps, members, segment
@@ -173,7 +173,7 @@ def send_cycle(query: Query, cycle: Cycle, *, release_on_conflict: bool) -> Step
             yield from _release(query, cycle.partition_id, cycle._ack["leaseId"])
         raise RolledBack(response["error"], response["code"])
 
-    return sending(query, pushes, send())
+    return with_middleware(query._middleware, pushes, send())
 
 
 def _release(query: Query, partition_id: str, lease_id: str) -> Steps[None]:

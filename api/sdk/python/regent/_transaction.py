@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Any, Self
 
 from ._core._encoding import to_text
-from ._core._headers import sending
+from ._core._headers import with_middleware
 from ._core._items import encode_items, timer_headers
 from ._core._steps import Caller, Request, Steps, members
 from ._core._types import Item, Message, Priority, RolledBack
@@ -95,7 +95,8 @@ def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResu
     operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
     timers = list(map(dict, body["timers"]))
     messages = [m for op in operations for m in op.get("items", ())] + [t for t in timers if t["op"] == "schedule"]
-    return sending(self, messages, _send(body | {"operations": operations, "timers": timers}, transaction._acked))
+    send = _send(body | {"operations": operations, "timers": timers}, transaction._acked)
+    return with_middleware(self._middleware, messages, send)
 
 
 def _send(body: object, acked: list[PoppedMessage]) -> Steps[list[TransactionResult]]:

@@ -6,7 +6,7 @@ import threading
 import unittest
 from typing import Any
 
-from programs import Config, done, say
+from programs import Config, done, push_and_commit, say
 
 from regent import (
     Batcher,
@@ -16,7 +16,6 @@ from regent import (
     Transaction,
     encode_bytes,
     key_bytes,
-    push_in_transaction,
     value_bytes,
 )
 from regent.testing import message
@@ -27,11 +26,8 @@ def show(value: bytes | None) -> str:
 
 
 async def relay_bytes(client: Any, config: Config) -> None:
-    import psycopg
-
     with unittest.TestCase().assertRaisesRegex(TypeError, "^value must be"):
         encode_bytes(Item("text"))
-    connection = psycopg.connect(config["dsn"], autocommit=True)
     batcher = Batcher(Regent(config["url"]), "batcher", 1)
     stop = threading.Event() if isinstance(client, Regent) else asyncio.Event()
 
@@ -46,7 +42,7 @@ async def relay_bytes(client: Any, config: Config) -> None:
         await done(client.push("push", item))
         batcher.push(item)
         await done(client.commit(Transaction().push("transaction", item)))
-        push_in_transaction(connection, "database", item)
+        await push_and_commit(client, config["dsn"], "database", item)
         await done(client.timers("timer").schedule(str(m.info.id), item.value, delay=0, headers=item.headers))
 
     await done(client.consume("q", handle, group="g", stop=stop))

@@ -8,9 +8,8 @@ from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from typing import Any
 
-from programs import Config, done, outcome, say
+from programs import Config, done, outcome, push_and_commit, say
 
-import regent
 from regent import Batcher, Item, Message, Regent, RegentError, Transaction
 
 BROKEN = "caf\ud83d"
@@ -26,14 +25,11 @@ async def batcher(_: Any, config: Config) -> None:
 
 
 async def inputs(client: Any, config: Config) -> None:
-    import psycopg
-
-    connection = psycopg.connect(config["dsn"], autocommit=True)
     numbers: dict[str, Any] = {"id": 0, "partition": 17}
     items = [Item(1, id=""), Item(2, **numbers), Item(3, id=BROKEN), Item(4, partition=BROKEN)]
     for item in [*items, Item(5, headers={"a": BROKEN}), Item([math.nan])]:
         over_http = await outcome(client.push, "q", item, item)
-        say(over_http, await outcome(regent.push_in_transaction, connection, "sql", item, item))
+        say(over_http, await outcome(push_and_commit, client, config["dsn"], "sql", item, item))
     put, schedule = client.kv("n").put, client.timers("later").schedule
     say(await outcome(put, BROKEN, 1), await outcome(put, "k", math.inf))
     say(await outcome(schedule, BROKEN, 1, delay=0), await outcome(schedule, "k", 1, delay=0, id=""))

@@ -1,6 +1,7 @@
 """The programs of ../../programs_test.go. Each runs with the synchronous and with the asyncio client."""
 
 import asyncio
+import functools
 import inspect
 import os
 import threading
@@ -57,15 +58,21 @@ async def headers(client: Any, config: Config) -> None:
     say(await outcome(stream.commit, cycle))
 
 
-async def outbox_headers(client: Any, config: Config) -> None:
+async def push_and_commit(client: Any, dsn: str, queue: str, *items: Item) -> None:
     import psycopg
 
-    blocking = isinstance(client, Regent)
-    connect = psycopg.connect if blocking else psycopg.AsyncConnection.connect
-    push = regent.push_in_transaction if blocking else regent.push_in_transaction_async
-    connection = await done(connect(config["dsn"], autocommit=True))
-    say(await outcome(push, connection, "q", Item(VALUE, headers={})))
-    say(await outcome(push, connection, "q", Item(VALUE), Item(VALUE, headers={"via": 'outbox é"'})))
+    if isinstance(client, Regent):
+        with psycopg.connect(dsn) as connection:
+            regent.within(connection).push(queue, *items)
+    else:
+        async with await psycopg.AsyncConnection.connect(dsn) as awaitable:
+            await regent.within_async(awaitable).push(queue, *items)
+
+
+async def outbox_headers(client: Any, config: Config) -> None:
+    push = functools.partial(push_and_commit, client, config["dsn"])
+    say(await outcome(push, "q", Item(VALUE, headers={})))
+    say(await outcome(push, "q", Item(VALUE), Item(VALUE, headers={"via": 'outbox é"'})))
 
 
 async def controls(client: Any, _: Config) -> None:

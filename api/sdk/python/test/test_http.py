@@ -23,7 +23,8 @@ class Echo(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         body = f'["{self.path}", "{self.headers.get("Cookie", "")}"]'.encode()
         self.send_response_only(200)
-        self.send_header("Set-Cookie", "node=1; Path=/")
+        if not self.path.endswith("/livez"):
+            self.send_header("Set-Cookie", "node=1; Path=/")
         self.send_header("Content-Length", str(len(body)))
         self.end_headers()
         self.wfile.write(body)

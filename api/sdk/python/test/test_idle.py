@@ -30,12 +30,12 @@ async def echo_async(n: int) -> int:
 
 class Idle(unittest.TestCase):
     def setUp(self) -> None:
-        self.regent, self.paths, self.is_old = self.enterContext(Regent(URL)), list[str](), False
+        self.regent, self.paths, self.refuses_waits = self.enterContext(Regent(URL)), list[str](), False
         send, send_async, send_own = httpx.Client.send, httpx.AsyncClient.send, Requests.send
 
         def note(request: httpx.Request) -> httpx.Response | None:
             self.paths.append(request.url.path)
-            return httpx.Response(404, json={}) if self.is_old and request.url.path == "/api/v1/wait" else None
+            return httpx.Response(404, json={}) if self.refuses_waits and request.url.path == "/api/v1/wait" else None
 
         def blocking(client: httpx.Client, request: httpx.Request, **options: Any) -> httpx.Response:
             return note(request) or send(client, request, **options)
@@ -93,8 +93,8 @@ class Idle(unittest.TestCase):
                 eventually(self.a_wait_has_no_pops)
                 self.assertEqual([job.wait(PATIENCE) for job in [task.enqueue(7) for task in tasks]], [7, 7, 7])
 
-    def test_on_an_older_server_they_pop(self) -> None:
-        tasks, self.is_old = [self.task("first", echo), self.task("second", echo)], True
+    def test_they_pop_if_a_proxy_refuses_the_wait(self) -> None:
+        tasks, self.refuses_waits = [self.task("first", echo), self.task("second", echo)], True
         with self.working(tasks):
             eventually(lambda: self.count("/v1/wait"))
             self.assertEqual([task.enqueue(7).wait(PATIENCE) for task in tasks], [7, 7])

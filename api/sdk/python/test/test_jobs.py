@@ -3,8 +3,6 @@
 import os
 import unittest
 
-import httpx
-
 from regent import AsyncRegent, Item, Regent, RegentError, Transaction, job_reference
 from regent._core._reference import build_reference
 
@@ -42,15 +40,3 @@ class Jobs(unittest.IsolatedAsyncioTestCase):
             calls = regent.retry_job, regent.cancel_job, regent.job_status
             states = [(await call(pushed.reference)).state for call in calls]
             self.assertEqual(states, ["pending", "canceled", "canceled"])
-
-    def test_older_server(self) -> None:
-        def respond(request: httpx.Request) -> httpx.Response:
-            if request.url.path != "/api/v1/push":
-                return httpx.Response(404, json={"error": "Not Found", "code": "no_such_route"})
-            text = "queue is required" if b"{}" in request.content else "headers must be an object"
-            return httpx.Response(400, json={"error": text})
-
-        regent = Regent(URL)
-        regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=httpx.MockTransport(respond)))
-        self.assertRaisesRegex(RegentError, "upgrade", regent.job_status, job_reference("q", None, "a"))
-        self.assertRaisesRegex(RegentError, "support priorities", regent.push, "q", Item(1, priority="high"))

@@ -109,7 +109,7 @@ class Numbers(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "^conflation needs a group"):
             regent.worker().handle("numbers", print, conflation=True)
 
-    def test_a_loop_accepts_the_values_that_released_clients_could_use(self) -> None:
+    def test_a_loop_accepts_numbers_as_text_zero_and_infinity(self) -> None:
         regent.push(self.id(), Item(1), Item(2))
         accepted: list[Any] = [
             {"batch": "50", "lease": "60", "timeout": ""},

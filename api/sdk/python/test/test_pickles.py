@@ -1,17 +1,45 @@
-"""A value from the pickle of a release has the defaults of the fields that were added since."""
+"""Values and errors can be pickled and copied, as multiprocessing and caches do."""
 
 import copy
 import dataclasses
+import inspect
 import pickle
 import unittest
 from collections.abc import Callable
 from typing import Any
 
 import attrs
-from released_pickles import classes, example, stored
 
-from regent import Failure
+import regent.testing
 from regent.rest import models
+
+
+def classes() -> dict[str, type]:
+    """Return the public classes whose instances can be pickled."""
+    found = {name: getattr(models, name) for name in ("Job", "PoppedMessage", "PushResult")}
+    for module in regent, regent.testing:
+        for name in module.__all__:
+            value = getattr(module, name)
+            if isinstance(value, type) and (issubclass(value, Exception) or dataclasses.is_dataclass(value)):
+                found[name] = value
+    del found["PreparedJob"]  # it refers to a client
+    return found
+
+
+def example(kind: type) -> Any:
+    """Return an instance whose optional fields have their defaults."""
+    if not inspect.isfunction(inspect.getattr_static(kind, "__init__")):
+        return kind("text")
+    if kind.__name__ == "HandlersAbandoned":
+        return kind([example(models.PoppedMessage)])
+    nested = {("Message", "info"): "PoppedMessage", ("JobFailed", "status"): "JobStatus"}
+    arguments = {}
+    for name, parameter in inspect.signature(kind).parameters.items():
+        if inner := nested.get((kind.__name__, name)):
+            arguments[name] = example(classes()[inner])
+        elif parameter.default is parameter.empty:
+            arguments[name] = 1 if name == "delay" else name
+    return kind(**arguments)
 
 
 def observe(value: Any) -> dict[str, object]:
@@ -29,29 +57,15 @@ def observe(value: Any) -> dict[str, object]:
 
 
 class Pickles(unittest.TestCase):
-    def test_a_released_value_is_like_a_new_one(self) -> None:
+    def test_a_copy_is_like_its_original(self) -> None:
         copiers: list[Callable[[Any], Any]] = [copy.copy, copy.deepcopy, lambda v: pickle.loads(pickle.dumps(v))]
-        for release, name, data in stored():
-            with self.subTest(name, release=release):
-                value, expected = pickle.loads(data), observe(example(classes()[name]))
-                self.assertEqual(observe(value), expected)
-                for copier in copiers:
-                    self.assertEqual(observe(copier(value)), expected)
+        for name, kind in classes().items():
+            for copier in copiers:
+                with self.subTest(name):
+                    self.assertEqual(observe(copier(example(kind))), observe(example(kind)))
 
-    def test_every_public_value_and_error_has_a_pickle(self) -> None:
-        self.assertEqual({name for _, name, _ in stored()}, set(classes()), "run released_pickles.py")
-
-    def test_any_generated_class_can_gain_a_field(self) -> None:
-        for kind in filter(attrs.has, (getattr(models, name) for name in models.__all__)):
-            with self.subTest(kind.__name__):
-                value: Any = object.__new__(kind)
-                value.__setstate__({})
-                observe(value)
-
-    def test_a_stored_field_is_kept_and_an_unset_one_is_not_sent(self) -> None:
-        failure = dataclasses.replace(example(Failure), headers={"a": "b"})
+    def test_an_unset_field_is_still_not_sent(self) -> None:
         options = {"leaseTime": 5, "unknown": 1}
         for protocol in range(pickle.HIGHEST_PROTOCOL + 1):
-            self.assertEqual(pickle.loads(pickle.dumps(failure, protocol)).headers, {"a": "b"})
             data = pickle.dumps(models.ConfigureOptions.from_dict(options), protocol)
             self.assertEqual(pickle.loads(data).to_dict(), options)

@@ -235,13 +235,6 @@ class Server(Case):
         self.intercept(lambda _: httpx.Response(502) if next(answers) < 2 else None)
         self.assertEqual([status.state for status in handle.watch(PATIENCE)], ["canceled"])
 
-    def test_an_older_server_is_named(self) -> None:
-        job = self.regent.task(self.name)(lambda _: None)
-        refusal = httpx.Response(400, json={"error": 'unknown field "strict"'})
-        self.intercept(lambda request: refusal if request.url.path.endswith("cancel") else httpx.Response(405, json={}))
-        for call in job.counts, job.jobs().cancel, lambda: job.find(id="a"):
-            self.assertRaisesRegex(RegentError, "upgrade it", call)
-
     def test_async(self) -> None:
         async def main() -> None:
             async with AsyncRegent(URL) as regent:

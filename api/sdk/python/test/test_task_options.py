@@ -197,27 +197,17 @@ class Jobs(Case):
             ([job.duplicate for job in jobs], len(pushed(self.regent, self.name))), ([False, False, True], 2)
         )
 
-    def test_an_older_server(self) -> None:
-        self.intercept(lambda request: httpx.Response(405, json={}) if request.url.path == "/api/v1/jobs" else None)
-        task = self.regent.task(self.name)(ignore)
-        for use in lambda: task.enqueue(1, expires=1), lambda: task.enqueue_many([1]):
-            self.assertRaisesRegex(RegentError, "need a newer Regent server", use)
-        self.assertRaisesRegex(RegentError, "debounce needs a newer", task.using(delay=1).debounce, "key", 1)
-        self.assertEqual(task.enqueue(1, id="a", delay=3600).status().state, "scheduled")
-        self.assertEqual(pushed(self.regent, self.name), [])
-
-    def test_older_schemas(self) -> None:
-        task = self.regent.task(self.name, priority="high")(ignore).using(within=self.database)
-        tx = self.regent.within(self.database)
-        for missing in "enqueue_v2", "enqueue_many_v1":
+    def test_a_missing_schema_or_function_names_the_remedy(self) -> None:
+        task = self.regent.task(self.name)(ignore).using(within=self.database)
+        cases = [
+            ("FUNCTION queen.enqueue_v2", [1]),
+            ("FUNCTION queen.enqueue_many_v2", [1, 2]),
+            ("SCHEMA queen", [1]),
+        ]
+        for missing, payloads in cases:
             with self.subTest(missing), self.database.transaction(force_rollback=True):
-                self.database.execute(f"ALTER FUNCTION queen.{missing} RENAME TO missing")
-                self.assertRaisesRegex(RegentError, "migrate up", task.using(delay=60).debounce, "k", 1)
-                jobs = [task.enqueue(1, id="a"), task.enqueue(2, id="a"), task.enqueue(3, delay=3600)]
-                found = [(job.duplicate, tx.job_status(job.reference).state) for job in jobs]
-                self.assertEqual(found, [(False, "pending"), (True, "pending"), (False, "scheduled")])
-        with self.database.transaction():
-            self.assertEqual([task.using(delay=60).debounce("k", n).duplicate for n in (1, 2)], [False, True])
+                self.database.execute(f"ALTER {missing} RENAME TO missing")
+                self.assertRaisesRegex(RegentError, "regent migrate up", task.enqueue_many, payloads)
 
     def test_sql_applies_the_rules_that_the_task_has_stored(self) -> None:
         self.regent.task(self.name, unique=True)(ignore).enqueue(1)

@@ -11,7 +11,7 @@ from regent.testing import drain
 
 
 class Outputs(Case):
-    def test_an_output_outlasts_the_timeout_and_an_older_server(self) -> None:
+    def test_an_output_outlasts_the_timeout_and_a_refused_route(self) -> None:
         paths: list[str] = []
 
         def respond(request: httpx.Request) -> httpx.Response | None:
@@ -79,7 +79,7 @@ class Outputs(Case):
             drain(self.regent, book)
         self.assertEqual([job.wait(0) for job in jobs], [*ways, None, None])
 
-    def test_the_worker_says_how_to_keep_a_result_that_an_older_server_cannot_reserve(self) -> None:
+    def test_the_worker_says_how_to_keep_a_result_whose_reservation_is_refused(self) -> None:
         self.intercept(lambda request: httpx.Response(404) if request.url.path.endswith("/reserve") else None)
         task = self.regent.task(self.name)(lambda _, message: len(self.regent.commit(Transaction().ack(message))))
         task.enqueue(1)

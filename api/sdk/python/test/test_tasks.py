@@ -295,13 +295,13 @@ class Definitions(Case):
             self.assertIn("shop.invalid", str(logs.output))
             self.assertEqual(f"{URL}/api/v1/pop" in str(logs.output), level == "DEBUG")
 
-    def test_a_worker_warns_if_its_server_cannot_run_on_failure(self) -> None:
-        self.regent.task(self.name, on_failure=ignore)(ignore)
+    def test_a_worker_warns_if_its_report_is_refused(self) -> None:
+        self.regent.task(self.name)(ignore)
         self.intercept(lambda request: httpx.Response(404, json={}) if "/workers/" in request.url.path else None)
         with self.assertLogs("regent", "WARNING") as logs, self.working():
-            eventually(lambda: "too old to run on_failure" in str(logs.output))
+            eventually(lambda: "it cannot report itself" in str(logs.output))
 
-    def test_the_restart_of_an_earlier_release_changes_nothing(self) -> None:
+    def test_the_restart_of_an_earlier_deployment_changes_nothing(self) -> None:
         for retry_limit in 1, 2, 1:
             with Regent(URL) as regent:
                 task = regent.task(self.name, retry_limit=retry_limit)(ignore)
@@ -325,12 +325,6 @@ class Definitions(Case):
         with mock.patch("regent._tasks._definition._REPEAT_AFTER", 0):
             task.enqueue(1)
         self.assertEqual((len(sent), len(pushed(self.regent, self.name))), (2, 3))
-
-    def test_an_older_server(self) -> None:
-        self.intercept(lambda _: httpx.Response(404, json={"error": "Not Found", "code": "no_such_route"}))
-        task = self.regent.task(self.name)(ignore)
-        for use in self.regent.work, lambda: task.enqueue(1):
-            self.assertRaisesRegex(RegentError, "support tasks; upgrade it", use)
 
 
 class Jobs(Case):

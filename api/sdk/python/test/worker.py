@@ -273,10 +273,10 @@ def push_in_transactions() -> None:
     import psycopg.rows
 
     with psycopg.connect(CONFIG["dsn"]) as connection:
-        show(regent.push_in_transaction(connection, "q"))
-        show(regent.push_in_transaction(connection, "q", *ITEMS))
+        show(regent.within(connection).push("q"))
+        show(regent.within(connection).push("q", *ITEMS))
         connection.rollback()
-        show(regent.push_in_transaction(connection.cursor(row_factory=psycopg.rows.dict_row), "q", *ITEMS))
+        show(regent.within(connection.cursor(row_factory=psycopg.rows.dict_row)).push("q", *ITEMS))
 
 
 async def main_async() -> None:
@@ -304,7 +304,7 @@ async def push_in_transactions_async() -> None:
 
     async with await psycopg.AsyncConnection.connect(CONFIG["dsn"]) as connection:
         for end in (connection.rollback, connection.commit):
-            show(await regent.push_in_transaction_async(connection, "q", *ITEMS))
+            show(await regent.within_async(connection).push("q", *ITEMS))
             await end()
 
 

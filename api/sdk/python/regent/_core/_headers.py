@@ -6,13 +6,7 @@ from typing import Any
 
 from ._items import Encoded, copy_headers
 from ._middleware import Middleware, Outgoing
-from ._older_servers import send_messages
-from ._steps import Caller, R, Steps, T
-
-
-def sending(caller: Caller, messages: list[Encoded], send: Steps[T]) -> Steps[T]:
-    """Run send inside the push middleware, unless the server would lose the headers of the messages."""
-    return with_middleware(caller._middleware, messages, send_messages(caller, messages, send))
+from ._steps import R, T
 
 
 def with_middleware(

@@ -81,7 +81,7 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
         bool(body.get("retryable", status in (429, 503))),
         float(after) if after.isdigit() else 0,
     )
-    # Before release 8, only its body shows that an error is Regent's. Too large a request must shrink, whoever says so.
+    # A proxy may remove the header, and a mock may lack it. Too large a request must shrink, whoever says so.
     is_regents = "Regent-Release" in headers or "retryable" in body or str(error.code).startswith("QN")
     if not is_regents and rejected(error) and status != 413:
         error._is_proxy_refusal = True
@@ -111,12 +111,6 @@ async def raise_for_error_page_async(response: httpx.Response) -> None:
     raise_for_error_page(response)
 
 
-def has_job_safeguards(response: httpx.Response) -> bool:
-    """Report whether the server withholds the jobs that it cannot decrypt, and takes a definition with a push."""
-    release: str = response.headers.get("Regent-Release", "")
-    return release.isdecimal() and int(release) >= 8
-
-
 def transient(error: Exception) -> bool:
     """Report whether an error is a connection error, a proxy's report of one, or retryable."""
     if isinstance(error, RegentError):
@@ -125,8 +119,10 @@ def transient(error: Exception) -> bool:
 
 
 def rejected(error: Exception) -> bool:
-    """Report whether the server has refused the request itself, so that waiting cannot help."""
-    return isinstance(error, RegentError) and not transient(error) and error.status < 500
+    """Report whether the request itself is refused, or its server is too old, so that waiting cannot help."""
+    if not isinstance(error, RegentError) or transient(error):
+        return False
+    return error.status < 500 or error.code == "unsupported"
 
 
 def retry_delay(attempt: int, error: Exception) -> float:
@@ -145,10 +141,3 @@ def log_task_warnings(response: httpx.Response) -> None:
 @functools.lru_cache(maxsize=1000)
 def warn_once(text: str) -> None:
     logging.getLogger("regent").warning("regent: %s", text)
-
-
-def reject_ignored_headers(response: httpx.Response) -> None:
-    """Raise RegentError if a write has reached an older server than the one that require_headers asked."""
-    if 'unknown member "headers"' in response.headers.get("Regent-Warning", ""):
-        text = "the server does not support headers and has applied the request without them; upgrade all servers"
-        raise RegentError(text, 501, "unsupported")

@@ -28,6 +28,12 @@ class Delayed(Exception):
         """The delay within the range of retryAfterMs, which ends at 24 days."""
         return math.ceil(min(self.delay * 1000, MAX_DELAY_MS)) if self.delay > 0 else 0
 
+    def _ack_members(self) -> dict[str, int]:
+        """Return the members of an ack that ask for the delay."""
+        if self.delay * 1000 > MAX_DELAY_MS:
+            return {"retryAfterSeconds": math.ceil(min(self.delay, 2**31 - 1))}
+        return {"retryAfterMs": self.delay_ms}
+
 
 class RetryAfter(Delayed):
     """Raised by a handler to fail the attempt and have the message redelivered after delay, not the back-off."""

@@ -25,7 +25,7 @@ def depends_on_slashes(path: str) -> bool:
 
 @contextlib.contextmanager
 def unless_rejected() -> Iterator[None]:
-    """Ignore the rejection of PROBE by a server that cannot answer it, as in release 1."""
+    """Ignore the rejection of PROBE for a key that may not read timers."""
     try:
         yield
     except RegentError as error:

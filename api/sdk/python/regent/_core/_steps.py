@@ -4,8 +4,10 @@ An operation is a generator that yields requests and receives their decoded resp
 """
 
 import asyncio
+import contextlib
 import functools
 import json
+import threading
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Generator
 from dataclasses import dataclass, field
@@ -15,8 +17,9 @@ from urllib.parse import quote
 import httpx
 
 from ..rest.client import AuthenticatedClient
-from . import _http, _slashes
+from . import _http, _release, _slashes
 from ._encoding import encode_json
+from ._event_loops import running_loop
 from ._middleware import Middleware
 from ._types import RegentError
 
@@ -31,7 +34,7 @@ class Request:
     repeatable: bool = False
     method: str | None = None
     missing_ok: bool = False  # a 404 gives None
-    outage_ok: bool = False  # so does a 503 from a server with has_job_safeguards
+    outage_ok: bool = False  # so does a 503
     wait: float = 0  # how long the server may wait before it responds
     timeout: float = 0  # replaces the client's
     decode: Callable[[bytes], Any] = json.loads
@@ -52,19 +55,18 @@ class Request:
 
     def attempt(self, http: httpx.Client, number: int) -> Any:
         """Return the decoded response. Attempts are numbered from 1."""
-        return _decode(self, http.send(self.build(http)))
+        require_release(http, self.timeout)
+        return _decode(self, http, http.send(self.build(http)))
 
     async def attempt_async(self, http: httpx.AsyncClient, number: int) -> Any:
-        return _decode(self, await http.send(self.build(http)))
+        await require_release_async(http, self.timeout)
+        return _decode(self, http, await http.send(self.build(http)))
 
 
 @dataclass
 class Checks:
     """What a client has found out about its server."""
 
-    headers: bool = False  # it stores headers
-    priorities: bool = False  # it applies priorities
-    schema: bool = False  # the database of its transactions has the current functions
     slashes: bool = False  # no proxy decodes the slashes in paths
     definitions: dict[str, float] = field(default_factory=dict)  # when it was last sent that of each task
 
@@ -178,11 +180,38 @@ def segment(name: str) -> str:
     return quote(name, safe="").replace(".", "%2E")
 
 
+def require_release(http: httpx.Client, timeout: float = 0) -> None:
+    """Raise RegentError if the server is older than this client. It must precede each attempt at a request."""
+
+    def answer(step: httpx.Request | _release.Wait) -> object:
+        return http.send(step) if isinstance(step, httpx.Request) else step.event.wait(step.seconds)
+
+    if not _release.has_passed(http):
+        drive(_release.check(http, timeout, None, threading.Event), answer)
+
+
+async def require_release_async(http: httpx.AsyncClient, timeout: float = 0) -> None:
+    """Do the same as require_release with asyncio."""
+
+    async def answer(step: httpx.Request | _release.Wait) -> object:
+        if isinstance(step, httpx.Request):
+            return await http.send(step)
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(step.seconds):
+                await step.event.wait()
+        return step.event.is_set()
+
+    if not _release.has_passed(http):
+        place = running_loop() or object()  # under Trio, no caller can wait for another
+        await drive_async(_release.check(http, timeout, place, asyncio.Event), answer)
+
+
 def _send(caller: Caller, request: Request) -> Any:
     http, attempt = caller.rest.get_httpx_client(), 1
     while True:
         try:
             if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                require_release(http, request.timeout)
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(http.get(_slashes.PROBE))
                 caller._checks.slashes = True
@@ -197,6 +226,7 @@ async def _send_async(caller: Caller, request: Request) -> Any:
     while True:
         try:
             if not caller._checks.slashes and _slashes.depends_on_slashes(request.path):
+                await require_release_async(http, request.timeout)
                 with _slashes.unless_rejected():
                     _slashes.reject_decoding_proxy(await http.get(_slashes.PROBE))
                 caller._checks.slashes = True
@@ -206,14 +236,14 @@ async def _send_async(caller: Caller, request: Request) -> Any:
             attempt += 1
 
 
-def _decode(request: Request, response: httpx.Response) -> Any:
+def _decode(request: Request, http: _release.HttpClient, response: httpx.Response) -> Any:
+    _release.note(http, response)
     if request.missing_ok and response.status_code == 404:
         return None
-    if request.outage_ok and response.status_code == 503 and _http.has_job_safeguards(response):
+    if request.outage_ok and response.status_code == 503:
         return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
-    _http.reject_ignored_headers(response)
     _http.log_task_warnings(response)
     body = request.decode(response.content) if response.content else None
     if request.verify:

@@ -4,8 +4,7 @@ import base64
 from typing import Any
 
 from .._core._encoding import to_text
-from .._core._older_servers import require_reference, route_of
-from .._core._reference import build_reference
+from .._core._reference import build_reference, require_reference
 from .._core._steps import Caller, Request, Steps, members, segment
 from ..rest.models.job import Job
 from ..rest.types import Unset
@@ -67,6 +66,5 @@ def is_postponed(reference: str, group: str) -> Steps[bool | None]:
 
 def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Steps[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
-    with route_of("the status, cancellation and retry of jobs"):
-        response: Any = yield Request(path, params=members(consumerGroup=group or None), repeatable=True, method=method)
+    response: Any = yield Request(path, params=members(consumerGroup=group or None), repeatable=True, method=method)
     return Job.from_dict(response)

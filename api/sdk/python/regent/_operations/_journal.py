@@ -6,7 +6,6 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from .._core._encoding import encode_typed
-from .._core._older_servers import route_of
 from .._core._steps import R, Request, Steps, members, segment
 from ..rest.models.journal_entry import JournalEntry
 
@@ -29,13 +28,11 @@ def signal_value(name: str, value: object) -> str:
 
 def send_signal(reference: str, name: str, value: str) -> Steps[bool]:
     body = {"name": name, "value": json.loads(value)}
-    with route_of("signals"):
-        return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
+    return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
 
 
 def journal_page(reference: str, after: str | None) -> Steps[Any]:
-    with route_of("journals"):
-        return (yield Request(f"/api/v1/jobs/{segment(reference)}/journal", None, members(after=after), True))
+    return (yield Request(f"/api/v1/jobs/{segment(reference)}/journal", None, members(after=after), True))
 
 
 def read_journal(

@@ -7,7 +7,6 @@ from typing import Any
 
 from .._core import _http
 from .._core._numbers import check_numbers
-from .._core._older_servers import require_offset, send_output
 from .._core._steps import Caller, Request, Steps
 from .._core._types import Message, RegentError
 from ..rest.models.popped_message import PoppedMessage
@@ -63,7 +62,7 @@ def leased_members(info: PoppedMessage) -> dict[str, Any]:
     """Return the members of a request that name a leased message."""
     return {
         "partitionId": str(info.partition_id),
-        "offset": require_offset(info, "store an output"),
+        "offset": info.offset,
         "leaseId": info.lease_id,
         "consumerGroup": info.consumer_group,
     }
@@ -83,4 +82,4 @@ def set_output(self: Caller, message: Message, value: Any, *, ttl: float | None 
     the message is already acknowledged, RegentError has the status 409.
     """
     body = output_members(message, ttl) | {"output": value}
-    yield from send_output(Request("/api/v1/outputs", body, repeatable=True))
+    yield Request("/api/v1/outputs", body, repeatable=True)

@@ -6,7 +6,6 @@ from typing import Any, Literal
 from .._core._encoding import to_text
 from .._core._http import warn_once
 from .._core._items import copy_headers
-from .._core._older_servers import require_priorities
 from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from .._core._types import Priority
 from ..rest.models.periodic_schedule import PeriodicSchedule
@@ -70,8 +69,6 @@ def _set(
     request = set_request(
         self.queue, name, cron, value, timezone, partition, headers, catch_up, paused, priority, message_key
     )
-    if priority is not None:
-        yield from require_priorities(self)
     return (yield from _send(request))
 
 

@@ -4,7 +4,6 @@ from collections import Counter
 from typing import Any
 
 from .._core._numbers import check_numbers
-from .._core._older_servers import require_headers
 from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from ..rest.models.configure_options import ConfigureOptions
 from ..rest.models.configure_response import ConfigureResponse
@@ -141,7 +140,6 @@ def _redrive(
     body = members(queue=self.name, consumerGroup=group, partition=partition, transactionId=id, error=error)
     if only_group:
         body["onlyGroup"] = True
-        yield from require_headers(self, "onlyGroup")
     # The database's time is the upper bound, so that a message that fails again is not redriven again.
     body["to"] = (yield Request("/api/v1/dlq/summary", params={"queue": self.name}, repeatable=True))["at"]
     counts: Counter[str] = Counter()

@@ -13,7 +13,7 @@ import httpx
 
 from .._core._encoding import encode_json
 from .._core._event_loops import running_loop
-from .._core._headers import sending
+from .._core._headers import with_middleware
 from .._core._http import transient
 from .._core._items import Encoded, encode_items, new_id
 from .._core._steps import Caller, Request, Steps
@@ -57,7 +57,7 @@ def push_items(
             request = _SharedPush(**vars(request), message=texts, destination=(queue, messages[0].get("partition")))
         return [PushResult.from_dict(result) for result in (yield request)]
 
-    return sending(self, messages, encode_and_send())
+    return with_middleware(self._middleware, messages, encode_and_send())
 
 
 def close(http: httpx.Client) -> None:

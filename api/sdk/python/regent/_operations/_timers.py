@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from typing import Any
 
 from .._core._encoding import encode_json, to_text
-from .._core._headers import sending
+from .._core._headers import with_middleware
 from .._core._items import copy_headers, timer_headers
 from .._core._numbers import check_numbers
 from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment, single
@@ -80,7 +80,8 @@ def _schedule(
     """
     headers = timer_headers(headers, message_key)
     operation = schedule_operation(self.queue, key, value, delay, at, partition, id, headers, priority)
-    response = yield from sending(self, [operation], single(Request(_PATH, {"operations": [operation]})))
+    send = single(Request(_PATH, {"operations": [operation]}))
+    response = yield from with_middleware(self._middleware, [operation], send)
     return TimerResult.from_dict(response["results"][0])
 
 

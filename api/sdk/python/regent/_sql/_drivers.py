@@ -8,7 +8,6 @@ import sys
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, NamedTuple, TypeVar
 
-from .._core._older_servers import RELEASE_OF_SCHEMA
 from ._statements import Statement
 
 F = TypeVar("F")
@@ -96,10 +95,8 @@ def _django(connection: Any, statement: Statement, may_commit: bool = False) -> 
     if not may_commit and not connection.in_atomic_block and connection.get_autocommit():
         raise _outside(f"use it inside transaction.atomic(using={connection.alias!r})")
     connection.validate_no_broken_transaction()
-    with connection.cursor() as cursor, connection.wrap_database_errors:
-        # Only the first enqueue asks, so counting it would make assertNumQueries depend on the order of tests.
-        target = cursor.cursor if statement is RELEASE_OF_SCHEMA else cursor
-        target.execute(statement.sql_with("%s"), statement.arguments)
+    with connection.cursor() as cursor:
+        cursor.execute(statement.sql_with("%s"), statement.arguments)
         return cursor.fetchone()[0]
 
 

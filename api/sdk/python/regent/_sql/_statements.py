@@ -4,46 +4,42 @@ Each statement takes only texts, usually one JSON text, and returns one JSON tex
 the application's settings for rows and types, and a payload reaches the database as it was encoded.
 """
 
-import functools
-import itertools
 import json
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
-from .._core import _older_servers
 from .._core._encoding import encode_json, to_text
 from .._core._items import Encoded, copy_headers
 from .._core._reference import build_reference
 from .._core._statement import Operation as Operation
 from .._core._statement import Statement as Statement
 from .._core._statement import query, sqlstate
-from .._core._types import Item, Message
+from .._core._types import Item, Message, RegentError
 from ..rest.models.job import Job
 
 _PUSH = """
 SELECT coalesce(json_agg(json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")
-                         ORDER BY p.item), '[]')::text AS pushed
+                         ORDER BY p.item), '[]')::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i (queue text, payloads text[], partitions text[], ids text[], keys text[], headers text[]),
-     queen.push_many_{version}(i.queue, i.payloads::json[], i.partitions, i.ids, i.keys{headers}) AS p"""
+     queen.push_many_v2(i.queue, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS p"""
 
 # Django and many other libraries prepare no statements. Without arrays and JSON to unpack, PostgreSQL plans and runs
 # the push of one message with a third less work.
 _PUSH_ONE = """
-SELECT json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")::text AS pushed
-FROM queen.push_{version}(?, ?::json, ?, ?, ?{headers}) AS p"""
+SELECT json_build_array(p.status, p.message_id, p.transaction_id, p.partition, p."offset")::text
+FROM queen.push_v2(CAST($1 AS text), CAST($2 AS text)::json, CAST($3 AS text), CAST($4 AS text), CAST($5 AS text),
+                   CAST($6 AS text)::jsonb) AS p"""
 
 _SCHEDULE = """
 SELECT json_build_array(s.status, s.timer_key, s.message_id, s.transaction_id, s.deliver_at)::text
 FROM json_to_record(CAST($1 AS text)::json)
          AS i (queue text, key text, payload text, at timestamptz, delay float8, partition text, id text,
                headers jsonb),
-     queen.schedule_{version}(i.queue, i.payload::json,
-                              coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)), i.key,
-                              i.partition, i.id{headers}) AS s"""
+     queen.schedule_v2(i.queue, i.payload::json, coalesce(i.at, clock_timestamp() + make_interval(secs => i.delay)),
+                       i.key, i.partition, i.id, i.headers) AS s"""
 
 _ENQUEUE_ONE = """
 SELECT to_json(e)::text
@@ -67,11 +63,9 @@ SELECT json_build_object('reference', i.reference, 'state', j.state, 'queue', j.
 FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text),
      queen.{function}(i.reference, i.consumers) AS j"""
 
-# If the schema lacks the column output_pending, the name refers to the default in the outer query.
 _MORE_OF_JOB = """,
     'outputError', j.output_error, 'expired', j.expired, 'expiresAt', j.expires_at, 'progress', j.progress::text,
-    'outputPending', (SELECT (SELECT output_pending FROM (SELECT j.*) AS k) FROM (SELECT false AS output_pending) AS d),
-    'startedAt', j.started_at, 'finishedAt', j.finished_at"""
+    'outputPending', j.output_pending, 'startedAt', j.started_at, 'finishedAt', j.finished_at"""
 
 _ACK = """
 SELECT count(*)::text
@@ -94,6 +88,11 @@ SELECT queen.record_result_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, 
 _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
+
+_NO_SCHEMA = (
+    'the database has no schema for tasks, or an older one; install or upgrade it with "regent migrate up", or start '
+    "a worker that has migrate=True"
+)
 
 
 @dataclass(frozen=True)
@@ -137,7 +136,6 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
 
 def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     queue = to_text("queue", queue) or ""  # psycopg would send the name of an enum's member, not its value
-    yield from _older_servers.require_schema_for(messages)
     if len(messages) == 1:
         rows = [(yield from _push_one(queue, messages[0]))]
     else:
@@ -149,36 +147,25 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
 
 
 def _push_one(queue: str, message: Encoded) -> Operation[Any]:
-    arguments = [queue, message["payload"], _partition(message), message["transactionId"], message["key"]]
-    if headers := message.get("headers"):
-        arguments.append(encode_json(headers).decode())
-    return json.loads((yield Statement(_push_one_sql(bool(headers)), tuple(arguments))))
-
-
-@functools.cache
-def _push_one_sql(has_headers: bool) -> str:
-    sql = _older_servers.versioned(_PUSH_ONE, ", ?::jsonb" * has_headers)
-    numbers = itertools.count(1)
-    return re.sub(r"\?", lambda _: f"CAST(${next(numbers)} AS text)", sql)
+    arguments = queue, message["payload"], _partition(message), message["transactionId"], message["key"]
+    return json.loads((yield Statement(_PUSH_ONE, (*arguments, _headers(message)))))
 
 
 def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
-    headers = [encode_json(m["headers"]).decode() if m.get("headers") else None for m in messages]
     return query(
-        _older_servers.versioned(_PUSH, ", i.headers::jsonb[]" if any(headers) else ""),
+        _PUSH,
         queue=queue,
         payloads=[m["payload"] for m in messages],
         partitions=[_partition(m) for m in messages],
         ids=[m["transactionId"] for m in messages],
         keys=[m["key"] for m in messages],
-        headers=headers,
+        headers=[_headers(m) for m in messages],
     )
 
 
 def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
-    yield from _older_servers.require_schema_for([message])
     status, key, message_id, transaction_id, deliver_at = yield from query(
-        _older_servers.versioned(_SCHEDULE, ", i.headers" if message.get("headers") else ""),
+        _SCHEDULE,
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
         payload=message["payload"],
@@ -186,7 +173,7 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
         at=at,
         partition=_partition(message),
         id=message["transactionId"],
-        headers=message.get("headers"),
+        headers=message.get("headers") or None,
     )
     due = datetime.fromisoformat(deliver_at).astimezone(UTC)
     milliseconds = (due - datetime.fromtimestamp(0, UTC)) // timedelta(milliseconds=1)
@@ -196,14 +183,15 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
 
 def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[Encoded]) -> Operation[Any]:
     """Return a row of enqueued_job for each payload."""
-    if payloads[1:]:
-        return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
-    texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
-    return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
-
-
-def job_status(reference: str, group: str | None) -> Operation[Job]:
-    return (yield from job((yield from _older_servers.status_function()), reference, group))
+    try:
+        if payloads[1:]:
+            return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
+        texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
+        return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
+    except Exception as error:
+        if sqlstate(error) not in ("3F000", "42883"):  # no such schema or function
+            raise
+        raise RegentError(_NO_SCHEMA, 501, "unsupported") from error
 
 
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
@@ -224,8 +212,7 @@ def cancel(queue: str, key: str) -> Operation[bool]:
 
 def ack(message: Message, reserves_output: bool) -> Operation[None]:
     info = message.info
-    offset = _older_servers.require_offset(info, "acknowledge it in a transaction")
-    place = {"partition": info.partition_id, "position": offset, "consumers": info.consumer_group}
+    place = {"partition": info.partition_id, "position": info.offset, "consumers": info.consumer_group}
     yield from query(_ACK, **place, lease=info.lease_id, reserves=reserves_output)
 
 
@@ -256,6 +243,10 @@ def message_of(error: BaseException) -> str:
 
 def _plain_text(name: str) -> str | None:
     return to_text("name", name)  # psycopg would send the name of an enum's member, not its value
+
+
+def _headers(message: Encoded) -> str | None:
+    return encode_json(message["headers"]).decode() if message.get("headers") else None
 
 
 def _partition(message: Encoded) -> str:

@@ -9,7 +9,7 @@ from typing import Any, Concatenate
 from .._core._headers import with_middleware
 from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
-from .._core._older_servers import require_reference
+from .._core._reference import require_reference
 from .._core._steps import Caller, P, T, drive, drive_async
 from .._core._types import Item, Message, Priority
 from .._operations._output import output_members, reserve_output
@@ -65,7 +65,7 @@ def _cancel(self: _Within, queue: str, key: str) -> Operation[bool]:
 
 def _job_status(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:
     """Do the same as Regent.job_status, and see the transaction's pushes. An encrypted output is returned as stored."""
-    return _statements.job_status(require_reference(reference), group)
+    return _statements.job("get_job_v2", require_reference(reference), group)
 
 
 def _cancel_job(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:

@@ -13,11 +13,9 @@ from typing import Any
 import httpx
 
 from .._core._http import transient
-from .._core._older_servers import warnings_of_refused_report
 from .._core._steps import Request, Steps, members
 from .._core._types import RegentError
 from .._worker._options import default_name
-from .._worker._task_failure import HOOK_SUFFIX
 from .._worker._worker import Worker
 
 _REPORT_INTERVAL = 15  # the server lists a worker for four times as long
@@ -66,7 +64,7 @@ class Reporter:
         except RegentError as error:
             if transient(error) or error.status >= 500:
                 return
-            warnings = warnings_of_refused_report(error, any(queue.endswith(HOOK_SUFFIX) for queue in self.definitions))
+            warnings = [f"it cannot report itself: {error}"]
         except (httpx.HTTPError, ValueError, TypeError, KeyError):  # also for a proxy's page with status 200
             return
         for warning in warnings:

@@ -204,8 +204,7 @@ class _Supervisor:
     def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
         """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
         is_final = declaration.outage.is_final(error, attempt, self._has_reached_server)
-        is_unsupported = isinstance(error, RegentError) and error.code == "unsupported"
-        if is_final or is_unsupported or attempt == self._client._tries:
+        if is_final or attempt == self._client._tries:
             raise error
         _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
         if not declaration.is_definition:

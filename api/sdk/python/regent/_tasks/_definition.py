@@ -1,14 +1,12 @@
 """Sends the definition of a task's queue to the server."""
 
 import contextlib
-import functools
 import logging
 import time
 from typing import Any
 
 import httpx
 
-from .._core._older_servers import send_definition
 from .._core._steps import Caller, Request, Steps, segment
 from .._core._types import RegentError
 
@@ -43,5 +41,4 @@ def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
 def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool, outage_ok: bool = False) -> Steps[Any]:
     path = f"/api/v1/resources/queues/{segment(queue)}/definition"
     params = {"reports": "true"} if method == "PUT" else None
-    request = functools.partial(Request, path, params=params, repeatable=repeatable, method=method, outage_ok=outage_ok)
-    return send_definition(request, definition)
+    return (yield Request(path, definition, params, repeatable, method, outage_ok=outage_ok))

@@ -6,12 +6,11 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, TypedDict
 
-from .._core import _older_servers
 from .._core._encoding import encode_json, to_text
 from .._core._headers import with_middleware
 from .._core._items import Encoded, copy_headers
 from .._core._numbers import check_numbers
-from .._core._older_servers import require_reference
+from .._core._reference import require_reference
 from .._core._steps import Caller, Request, Steps, members
 from .._core._types import Item, Priority
 from .._operations import _shared_push, _timers
@@ -150,7 +149,7 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
 
     def request() -> Steps[Any]:
         body = encode_json({"queue": queue, "jobs": without(messages, "queue")})
-        return (yield from _older_servers.send_jobs(Request("/api/v1/jobs", body, repeatable=True), queue, messages))
+        return (yield Request("/api/v1/jobs", body, repeatable=True))["jobs"]
 
     results = yield from with_middleware(client._middleware, messages, request())
     # After a lost response, the server reports a job as a duplicate of itself.
@@ -165,8 +164,8 @@ def insert(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob]) 
     messages = as_messages(queue, jobs)
 
     def statement() -> Operation[Any]:
-        given = queue, definition, [encode_json(j.data).decode() for j in jobs], without(messages, "queue", "payload")
-        return (yield from _older_servers.insert_jobs(client._checks, _statements.enqueue(*given), *given))
+        payloads = [encode_json(job.data).decode() for job in jobs]
+        return (yield from _statements.enqueue(queue, definition, payloads, without(messages, "queue", "payload")))
 
     rows = yield from with_middleware(client._middleware, messages, statement())
     return [Enqueued(r["reference"], _COMMIT_TIME, r["duplicate"], r.get("canceling", False)) for r in rows]

@@ -18,7 +18,6 @@ from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from .._core._event_loops import running_loop
 from .._core._journal_errors import RecordedFailure, Suspended
-from .._core._older_servers import route_of
 from .._core._outcome import JobCanceled, Postpone
 from .._core._steps import Request, Steps, drive, drive_async, single
 from .._core._types import DeadLetter, LeaseLost, Message, RegentError
@@ -201,8 +200,7 @@ class Run:
     def ask(self, requests: Steps[Any]) -> Work[Any]:
         """Return the last response. An error stops the run."""
         try:
-            with route_of("steps"):
-                response = yield from requests
+            response = yield from requests
         except Exception as error:
             self.stop(_as_reason(error))
         self.is_canceled |= bool(response and response.get("canceled"))

@@ -7,8 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Generic, TypeVar
 
-from .._core._older_servers import send_job_query
-from .._core._steps import Caller, Request, Steps, members, run, run_async
+from .._core._steps import Caller, Request, Steps, members, run, run_async, single
 from ._enqueue import check_key
 from ._filter import STATES, JobFilter, Signature, filter_members
 from ._listed_job import AsyncListedJob, ListedJob
@@ -95,7 +94,7 @@ def signature_of(task: BaseTask[Any, Any]) -> Signature:
 
 
 def _post(route: str, body: Row, after: str | None) -> Steps[Row]:
-    return send_job_query(Request(f"/api/v1/jobs/{route}", body | members(after=after), repeatable=True))
+    return single(Request(f"/api/v1/jobs/{route}", body | members(after=after), repeatable=True))
 
 
 def _responses(route: str, body: Row) -> Steps[list[Row]]:

@@ -105,9 +105,8 @@ class Acker:
         """Record that a message other than the last has been completed."""
         lease.completed += 1
         lease.call = "idle"
-        # The next message may have crashed the previous consumer, or the outputs cannot wait.
-        most = _MAX_LINGERING if self._worker.server.awaits_outputs else 1
-        if (lease.distinct and lease.redelivered) or len(lease.outputs) >= most:
+        # The next message may have crashed the previous consumer, or the outputs are worth a request.
+        if (lease.distinct and lease.redelivered) or len(lease.outputs) >= _MAX_LINGERING:
             lease.answered = asyncio.Event()
             self.submit(lease)
             await lease.answered.wait()
@@ -230,7 +229,7 @@ def _unsent_acks(lease: Lease, is_task: bool) -> tuple[list[Ack], AcksState]:
     # If a handler's own ack has ended the lease of a task, the server still awaits the results.
     if lease.hold == "dropped" and not is_task:
         return [], "settled"
-    last_is_enough = lease.separate and lease.distinct and not lease.ending
+    last_is_enough = lease.distinct and not lease.ending
     first = max(lease.sent, lease.completed - 1) if last_is_enough else lease.sent
     with_outputs = [i for i in lease.outputs if lease.sent <= i < lease.completed]
     completed = sorted({*with_outputs, *range(first, lease.completed)})

@@ -5,14 +5,14 @@ import contextvars
 import inspect
 import logging
 from collections.abc import Awaitable, Callable, Coroutine
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 import httpx
 
+from .._core import _release
 from .._core._http import raise_unless_result, retry_delay
-from .._core._older_servers import ServerFeatures
 from .._core._pool import Inbox, Pool
-from .._core._steps import Caller, Steps, run_async
+from .._core._steps import Caller, Steps, require_release_async, run_async
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
@@ -76,7 +76,6 @@ class WorkerBase:
         self.lease_seconds = int(options.lease)
         self.stopping = Interrupter()  # no further handler may start
         self.canceled = Interrupter()  # the grace period is over
-        self.server = ServerFeatures()
         self.gate = process_gate()
         self.running_calls: set[RunningCall] = set()
         self.django = AsyncRequests(self.canceled)
@@ -151,9 +150,18 @@ class WorkerBase:
         """Run an operation of the client."""
         return await run_async(caller, steps)
 
+    async def require_release(self) -> None:
+        """Raise RegentError if the server is too old. A worker's other requests all follow a pop."""
+        if not _release.has_passed(self._requests.client):
+            await self.stopping.limit(self._check_release())
+
+    async def _check_release(self) -> None:
+        await require_release_async(cast(httpx.AsyncClient, self._requests.client))
+
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""
         response = await self._requests.send(method, path, **arguments)
+        _release.note(self._requests.client, response)
         raise_unless_result(response)
         self.has_reached_server = True
         return response

@@ -45,7 +45,7 @@ class Cancellations:
 
     def _check(self) -> None:
         before = time.monotonic() - _AGE
-        if held := [lease for lease in self._dispatcher.running.values() if lease.governed and lease.granted <= before]:
+        if held := [lease for lease in self._dispatcher.running.values() if lease.granted <= before]:
             self._worker.spawn(self._ask(held), self._schedule)
         elif self._dispatcher.running:
             self._schedule()

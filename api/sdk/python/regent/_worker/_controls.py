@@ -58,7 +58,7 @@ class Controls:
         Under either rate limit, or if the read has failed, only the first call may be late. That lets a slow connection
         make progress, and exceeds the limit by at most one call for each slot.
         """
-        if not lease.governed or time.monotonic() - lease.granted < HOLD_TIME:
+        if time.monotonic() - lease.granted < HOLD_TIME:
             return True
         if self.older_than(HOLD_TIME) and lease.reads < _MAX_READS:
             return None

@@ -13,7 +13,6 @@ import httpx
 
 from .._core import _http
 from .._core._encoding import encode_json, encode_typed
-from .._core._older_servers import describe_refusal
 from .._core._types import Message, RegentError
 from .._core._waiting import Interrupter
 from .._operations._output import leased_members
@@ -164,7 +163,7 @@ class ProgressSender:
     def _warn(self, error: Exception) -> None:
         status = error.status if isinstance(error, RegentError) else None
         if status != 409:  # the lease has ended, which the ack reports
-            _warn_once(self._worker.options.queue, describe_refusal(error))
+            _warn_once(self._worker.options.queue, repr(error))
 
 
 @functools.lru_cache(maxsize=1000)

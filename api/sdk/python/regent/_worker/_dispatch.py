@@ -92,9 +92,6 @@ class Dispatcher:
                 self._release(lease)
             elif self.free and not running:
                 self._start(lease)  # even if the response is older than the hold time, as the controls may permit it
-            elif lease.counts and not self.free:
-                # If this lease waited, another message's crash could dead-letter it.
-                self._release(lease)
             elif lease.unordered and not self.pace.measured and not self.room:
                 # The pop was sent before this worker released the leases that it could not start, and may have brought
                 # them back. Another worker may have a free slot.
@@ -140,11 +137,11 @@ class Dispatcher:
     def finish(self, lease: Lease) -> None:
         """Take back a lease from the runner.
 
-        A lease that counts or has the turn keeps its slot until it has ended, because otherwise a crash in the next
-        handler could dead-letter its finished work.
+        A lease that has the turn keeps its slot until it has ended, because otherwise a crash in the next handler could
+        dead-letter its finished work.
         """
         del self.running[lease.lane]
-        self._move(lease, "finishing" if lease.state == "running" and (lease.counts or lease.has_turn) else "finished")
+        self._move(lease, "finishing" if lease.state == "running" and lease.has_turn else "finished")
         self._submit(lease)
         self.dispatch()
 

@@ -14,7 +14,6 @@ import httpx
 
 from .._core import _slashes
 from .._core._decode import decode_pop
-from .._core._http import has_job_safeguards
 from .._core._steps import segment
 from .._core._waiting import Interrupted
 from ._base import WorkerBase
@@ -43,11 +42,8 @@ class Fetcher:
         self._worker = worker
         self._dispatcher = dispatcher
         self._controls = controls
-        self._in_flight = 0
+        self._is_in_flight = False  # a pop, or the read of the controls before one
         self._returned = asyncio.Event()  # a pop has ended
-        # The latest messages came from a server that ignores the parameter leases. Each free slot then needs a pop of
-        # its own, and nothing is leased ahead.
-        self._one_per_pop = False
         # A pop asks for the lower of these numbers of messages per lease; see fit_batch.
         self._permitted = self._timely = worker.options.batch or _DEFAULT_BATCH
         self._unchecked_slashes = "/" in worker.options.queue
@@ -57,14 +53,14 @@ class Fetcher:
         worker.stopping.progress = lambda: math.nan if count["finishing"] + count["finished"] else count["ended"]
 
     def reconsider(self) -> None:
-        """Start the pops that can be made now."""
+        """Start the next pop if it can be made now."""
         worker = self._worker
-        while (count := self._plan()) > 0 and not (worker.stop_requested() or worker.is_retiring()):
+        if (count := self._plan()) > 0 and not (worker.stop_requested() or worker.is_retiring()):
             if worker.gate.blocks():
                 self._gate_timer = self._gate_timer or worker.loop.call_later(_GATE_INTERVAL, self._check_gate)
                 return
-            self._in_flight += 1
-            if not self._one_per_pop and self._dispatcher.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
+            self._is_in_flight = True
+            if self._dispatcher.pace.ahead and self._controls.older_than(SHARE_INTERVAL):
                 worker.spawn(self._controls.refresh(SHARE_INTERVAL), self._refreshed)
             else:
                 share = worker.share
@@ -99,22 +95,20 @@ class Fetcher:
 
     async def close(self) -> None:
         """Wait for the last pop of a worker that is stopping."""
-        while self._in_flight:
+        while self._is_in_flight:
             self._returned.clear()
             await self._returned.wait()
 
     def _plan(self) -> int:
         """Return the number of leases for the next pop, which is 0 if there should be none yet."""
-        if self._in_flight and not self._one_per_pop:  # the usual case, which is checked several times for each job
+        if self._is_in_flight:  # the usual case, which is checked several times for each job
             return 0
         dispatcher, share = self._dispatcher, self._controls.share
         free, waiting, ahead = dispatcher.free, len(dispatcher.waiting), min(dispatcher.pace.ahead, share)
         if dispatcher.count["finishing"] + dispatcher.count["finished"] >= _MAX_UNACKNOWLEDGED or dispatcher.late:
             return 0
         if self._worker.share:
-            return 0 if self._in_flight else self._plan_shared(self._worker.share, ahead)
-        if self._one_per_pop:
-            return 1 if self._in_flight < free else 0
+            return self._plan_shared(self._worker.share, ahead)
         if free:  # any waiting lease waits for its lane, not for a slot
             return min(free + ahead, MAX_LEASES_PER_POP)
         return ahead - waiting if waiting <= ahead / 2 else 0  # refilling any earlier would make many small pops
@@ -135,7 +129,7 @@ class Fetcher:
         if brief and worker.share and worker.share.is_urgent():
             wait = 0
         try:
-            leases = await self._split(*await self._pop(count, ahead, wait), ahead)
+            leases = await self._split(*await self._pop(count, ahead, wait))
         except Interrupted:
             return []
         if not (leases or brief):
@@ -155,19 +149,17 @@ class Fetcher:
                 await worker.stopping.limit(named.wait())
 
     def _refreshed(self, _: None) -> None:
-        self._in_flight -= 1
+        self._is_in_flight = False
         self._returned.set()
         self.reconsider()
 
     def _fetched(self, count: int, brief: bool, leases: list[Lease] | None) -> None:
         dispatcher = self._dispatcher
-        self._in_flight -= 1
+        self._is_in_flight = False
         self._returned.set()
         if share := self._worker.share:
             self._update_share(share, leases or [], count)
-        if leases:
-            self._one_per_pop = not leases[0].separate
-        elif not brief:
+        if not (leases or brief):
             dispatcher.pace.reset()  # the measurements are no longer recent
         dispatcher.add(leases or [])
         if share:
@@ -186,8 +178,8 @@ class Fetcher:
         elif len(leases) >= count:
             share.expected = 2 * count
 
-    async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant, bool]:
-        """Return a response, the time at which its request was sent, and whether its jobs may still be encrypted."""
+    async def _pop(self, count: int, ahead: bool, wait: float) -> tuple[dict[str, Any], Instant]:
+        """Return a response and the time at which its request was sent."""
         worker, options = self._worker, self._worker.options
         if self._unchecked_slashes:
             await worker.retry(self._check_slashes, worker.stopping)
@@ -210,30 +202,32 @@ class Fetcher:
             **({} if options.group is None else {"consumerGroup": options.group}),
         }
 
-        async def attempt() -> tuple[dict[str, Any], Instant, bool]:
+        async def attempt() -> tuple[dict[str, Any], Instant]:
+            await worker.require_release()
             sent = Instant.now()
             response = await worker.pop(path, params)
             response.stream = httpx.ByteStream(b"")  # it refers to the response, which would keep the content alive
-            return decode_pop(response.content) if response.content else {}, sent, not has_job_safeguards(response)
+            return decode_pop(response.content) if response.content else {}, sent
 
         return await worker.retry(attempt, worker.stopping, worker.pop_linger)
 
     async def _check_slashes(self) -> None:
+        await self._worker.require_release()
         with _slashes.unless_rejected():
             _slashes.reject_decoding_proxy(await self._worker.request("GET", _slashes.PROBE))
 
-    async def _split(self, popped: dict[str, Any], sent: Instant, may_be_encrypted: bool, ahead: bool) -> list[Lease]:
+    async def _split(self, popped: dict[str, Any], sent: Instant) -> list[Lease]:
         """Divide a response into its leases, and report the messages that they skip."""
         runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
-        leases = [Lease(list(messages), popped, ahead, sent) for _, messages in runs]
+        leases = [Lease(list(messages), popped, sent) for _, messages in runs]
         options = self._worker.options
         if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
             # The dispatcher releases the leases of a worker that is stopping.
             owner = f"group {options.group!r} of queue {options.queue!r}"
             self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))
         for lease in leases:
-            lease.may_be_encrypted, first = may_be_encrypted, lease.messages[0]
-            if skipped := (first if lease.separate else popped).get("skipped"):
+            first = lease.messages[0]
+            if skipped := first.get("skipped"):
                 text = f"retention deleted {skipped} unread messages of partition {first['partition']!r}"
                 await self._worker.report("messages skipped", RuntimeError(text))
         return leases

@@ -7,7 +7,7 @@ popping until a request has it, and one that gets a job at least once in each wa
 The server also names a task that may have no job for this worker: on all workers when a retry is due, sometimes after a
 lease is renewed, and whenever its rate limit has no tokens. The task then pops for itself until it is idle again.
 
-After any failure, as on a server without the route, the tasks pop again. Their pops report and retry the errors.
+After any failure, the tasks pop again. Their pops report and retry the errors.
 """
 
 import threading

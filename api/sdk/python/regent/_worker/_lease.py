@@ -10,7 +10,6 @@ from datetime import datetime
 from typing import Any, Literal
 
 from .._core._journal_errors import RecordedFailure
-from .._core._older_servers import LeaseTerms
 from .._core._tracebacks import format_from_application
 from .._core._types import DeadLetter
 from ..rest.models.popped_message import PoppedMessage
@@ -42,7 +41,7 @@ AcksState = Literal["settled", "due", "sending", "due_again"]
 HoldState = Literal["valid", "superseded", "dropped"]
 
 
-class Lease(LeaseTerms):
+class Lease:
     """One popped batch, which belongs to a single partition.
 
     An unordered lease has the messages of one call. Times are those of time.monotonic.
@@ -67,15 +66,14 @@ class Lease(LeaseTerms):
     canceled: Sequence[bool] = ()  # for each message, once a cancellation is found
     answered: asyncio.Event | None = None  # set when the acks are settled
 
-    # Only the renewer writes these fields, and counts and renewed.
+    # Only the renewer writes these fields, and renewed.
     renewing = False
     reported_timeout = reported_stop = False  # by the latest renewal
     offered = False  # a renewal has offered the tokens of the messages that wait behind a slow handler
     # The message whose handler the renewer has seen, since when, and the running time of the next warning.
     watch = (-1, 0.0, 0.0)
 
-    def __init__(self, messages: list[Popped], response: dict[str, Any], ahead: bool, sent: Instant):
-        super().__init__(response, ahead, sent.monotonic)
+    def __init__(self, messages: list[Popped], response: dict[str, Any], sent: Instant):
         self.id: str = messages[0]["leaseId"]
         self.partition: str = messages[0]["partitionId"]
         # An ack affects only its own message, except for a completion by offset.
@@ -84,8 +82,10 @@ class Lease(LeaseTerms):
         self.conflated: bool = response.get("conflation", False)
         self.lane: Lane = (self.partition, messages[0]["offset"] if self.unordered else -1)
         self.messages, self._received = messages, time.monotonic()
+        # The earliest time at which the server can have sent it.
+        self.granted: float = sent.monotonic + response["waitedMs"] / 1000
         # The earliest time at which the server can have granted or last extended it.
-        self.renewed = sent.plus(self.leased_after)
+        self.renewed = sent.plus(response["leasedAfterMs"] / 1000)
         self.handling: str | None = messages[0].get("handling")  # "singly" or "alone", if the server asks for it
         # If a transaction id occurs twice, the batch cannot be acknowledged in parts, because a retried ack of the
         # first occurrence would complete the second.
@@ -114,8 +114,8 @@ class Lease(LeaseTerms):
 
         With conflation, a later message can also be another attempt at it.
         """
-        first, last = self.messages[0].get("offset"), earlier.messages[index].get("offset")
-        return first is not None and last is not None and first > last and not (self.conflated and self.redelivered)
+        is_later: bool = self.messages[0]["offset"] > earlier.messages[index]["offset"]
+        return is_later and not (self.conflated and self.redelivered)
 
     def has_canceled(self, start: int, end: int) -> bool:
         """Report whether a message from start to before end is known to be canceled."""
@@ -146,9 +146,9 @@ class Lease(LeaseTerms):
 
     def ack(self, index: int, status: str, **members: object) -> Ack:
         """Return an ack for one of the messages."""
-        ids = {"transactionId": self.messages[index]["transactionId"], "partitionId": self.partition}
-        if self.separate:  # after a handler's own ack, a repeated id would match the wrong message
-            ids["offset"] = self.messages[index]["offset"]
+        m = self.messages[index]
+        # Without the offset, a repeated id would match the wrong message after a handler's own ack.
+        ids = {"transactionId": m["transactionId"], "partitionId": self.partition, "offset": m["offset"]}
         return {**ids, "leaseId": self.id, "status": status, **members}
 
     def release(self, index: int) -> list[Ack]:

@@ -42,9 +42,7 @@ async def post_acks(worker: WorkerBase, items: list[Ack], can_split: bool) -> ht
     group = {"consumerGroup": worker.options.group} if worker.options.group else {}
     if outputs := [item for item in items if not _MEMBERS.isdisjoint(item)]:
         try:
-            response = await worker.request("POST", "/api/v1/ack/outputs", json={"acknowledgments": items, **group})
-            worker.server.awaits_outputs = True
-            return response
+            return await worker.request("POST", "/api/v1/ack/outputs", json={"acknowledgments": items, **group})
         except RegentError as error:
             if not _is_refusal(error) or (error.status == 413 and can_split):
                 raise

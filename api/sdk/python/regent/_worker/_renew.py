@@ -9,7 +9,6 @@ from typing import Any, NamedTuple
 import httpx
 
 from .._core._http import results
-from .._core._older_servers import extend_each, lacks_route
 from .._core._steps import members
 from .._core._types import LeaseLost, RegentError
 from .._core._waiting import Interrupted, Interrupter
@@ -37,14 +36,11 @@ class _State(NamedTuple):
 
 
 def _state(worker: WorkerBase, lease: Lease) -> _State:
-    return _State(lease.has_turn, lease.timed_out and lease.governed, worker.stopping.is_set() and lease.governed)
+    return _State(lease.has_turn, lease.timed_out, worker.stopping.is_set())
 
 
 class Renewer:
-    """Extends the running leases together.
-
-    It never extends one that is waiting; see LeaseTerms.counts.
-    """
+    """Extends the running leases together."""
 
     def __init__(self, worker: WorkerBase, dispatcher: Dispatcher):
         self._worker = worker
@@ -91,7 +87,6 @@ class Renewer:
             needed = old or has_news or overdue(worker, lease)
             if needed and lease.hold != "dropped" and not lease.renewing:
                 lease.renewing = True
-                lease.note_extension()
                 due.setdefault(state, []).append(lease)
         for state, leases in due.items():
             for i in range(0, len(leases), MAX_LEASES_PER_POP):
@@ -138,7 +133,6 @@ class Renewer:
         By default it gives up when the worker is stopping.
         """
         worker = self._worker
-        lease.note_extension()
         until = until or worker.stopping
 
         async def extend() -> dict[str, Any]:
@@ -191,17 +185,15 @@ class Renewer:
             timedOut=state.timed_out if self._worker.options.timeout else None,
             unstarted=unstarted if any(unstarted) else None,
         )
+        seconds = self._worker.lease_seconds
+        body = {"seconds": seconds, "leaseIds": [lease.id for lease in leases], **told}
         try:
-            response = await self._post("/api/v1/leases/extend", leaseIds=[lease.id for lease in leases], **told)
+            response = await self._worker.request(
+                "POST", "/api/v1/leases/extend", json=body, timeout=max(seconds / 4, 1)
+            )
             extensions = results(response, len(leases), "leases", "results")
         except (RegentError, httpx.TransportError) as error:
-            if lacks_route(error):
-                return await extend_each(self._post, [lease.id for lease in leases])
             return [error] * len(leases)
         for lease, count, result in zip(leases, unstarted, extensions, strict=True):
             lease.offered |= count > 0 and result["success"]
         return list(extensions)
-
-    async def _post(self, path: str, **more: object) -> httpx.Response:
-        seconds = self._worker.lease_seconds
-        return await self._worker.request("POST", path, json={"seconds": seconds, **more}, timeout=max(seconds / 4, 1))

@@ -5,10 +5,8 @@ import logging
 import random
 import time
 
-from .._core._older_servers import delay_members, is_envelope
 from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
 from .._core._types import DeadLetter
-from .._operations._output import leased_members
 from ..rest.models.popped_message import PoppedMessage
 from ._ack import Acker
 from ._call import CallingWorker, Outcome
@@ -20,16 +18,7 @@ from ._lease import Ack, Lease, error_text, stack_text
 from ._pace import ROTATION_TIME
 from ._renew import Renewer
 from ._scope import attempt_scope
-from ._task_failure import (
-    REFUSAL_RETRY_MS,
-    REPORTED,
-    WITHHELD_ERROR,
-    Refused,
-    Undecodable,
-    capture,
-    refusal_delay_ms,
-    refusal_members,
-)
+from ._task_failure import REPORTED, Refused, Undecodable, capture, refusal_delay_ms, refusal_members
 
 _MAX_BACKOFF = 86_400  # the server takes the delay as 32 bits of milliseconds
 _ALONE_RETRY_MS = 5000  # the delay of a suspect that cannot start, because another one is running
@@ -61,7 +50,6 @@ class Runner:
         self._acker = acker
         self._rotates = worker.options.batch is None  # leases are kept within ROTATION_TIME
         self._tasks: dict[asyncio.Task[None], Lease] = {}
-        self._lacks_key = False  # WITHHELD_ERROR has been logged
 
     def start(self, lease: Lease, i: int = 0) -> None:
         """Run a lease that has a slot, from message i on."""
@@ -125,16 +113,13 @@ class Runner:
                 return [lease.ack(0, "retry", unstarted=True, defaultRetryAfterMs=_ALONE_RETRY_MS)]
             self._acker.flush()  # a crash would lose the lingering acks
             _log.warning("regent: message may have crashed a consumer, and runs alone (%s)", context)
-        unconfirmed = lease.has_turn or (lease.is_blamed_only_if_extended and lease.redelivered)
-        return lease.release(0) if unconfirmed and not await self._renewer.confirm(lease) else []
+        return lease.release(0) if lease.has_turn and not await self._renewer.confirm(lease) else []
 
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
         """Call the handler, and return the acks that end the lease unless it succeeds."""
         worker = self._worker
         if lease.hold == "dropped" or worker.stopping.is_set() or (start and self._must_give_way(lease)):
             return lease.release(start)
-        if lease.may_be_encrypted and worker.options.retries and is_envelope(lease.messages[start].get("data")):
-            return await self._withhold(lease, start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
         with attempt_scope(worker.options.queue, lease.messages[start], attempt):
@@ -144,22 +129,12 @@ class Runner:
                 return await self._ending(error, lease, start, end, attempt)
             return [] if result is None else await self._ending(result, lease, start, end, attempt)
 
-    async def _withhold(self, lease: Lease, i: int) -> list[Ack]:
-        """Make a job that is still encrypted wait for a server with its key, however long that takes."""
-        worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
-        if not self._lacks_key:
-            self._lacks_key = True
-            _log.warning("regent: jobs are waiting (%s): %s", worker.describe(m), WITHHELD_ERROR)
-        members = leased_members(m) | {"error": WITHHELD_ERROR, "rolloutSeconds": 2**31 - 1}
-        delay_ms = await refusal_delay_ms(worker.request, members) or REFUSAL_RETRY_MS
-        return lease.end_at(lease.ack(i, "retry", unstarted=True, defaultRetryAfterMs=delay_ms), i, i + 1)
-
     def _must_give_way(self, lease: Lease) -> bool:
         """Report whether a lease has had its slot for so long that other partitions come before its next call.
 
         The batch size cannot prevent that for the first lease, or if the handler has become slower.
         """
-        return self._rotates and lease.governed and time.monotonic() - lease.first_call >= ROTATION_TIME
+        return self._rotates and time.monotonic() - lease.first_call >= ROTATION_TIME
 
     async def _ending(
         self, why: BaseException | Outcome, lease: Lease, start: int, end: int, attempt: int
@@ -188,7 +163,7 @@ class Runner:
     async def _failure_ack(self, error: BaseException, lease: Lease, i: int, end: int, attempt: int) -> Ack:
         """Report the error of a call, and return the ack for its first message."""
         if isinstance(error, Postpone) and not isinstance(error, Refused):
-            return lease.ack(i, "retry", unstarted=True, **delay_members(error))
+            return lease.ack(i, "retry", unstarted=True, **error._ack_members())
         worker, m = self._worker, PoppedMessage.from_dict(lease.messages[i])
         delay_ms, rollout = error.delay_ms if isinstance(error, Refused) else 0, worker.options.rollout
         if rollout and isinstance(error, Undecodable):
@@ -232,7 +207,7 @@ class Runner:
         if verdict == "reject" or isinstance(error, DeadLetter):
             return lease.ack(i, "dlq", **details)
         if isinstance(error, RetryAfter):
-            return lease.ack(i, "failed", **details, **delay_members(error))
+            return lease.ack(i, "failed", **details, **error._ack_members())
         return lease.ack(i, "failed", **details, defaultRetryAfterMs=_backoff_ms(worker.options.backoff, attempt))
 
     async def _stop_excuses(self, error: BaseException, lease: Lease, attempt: int) -> bool:

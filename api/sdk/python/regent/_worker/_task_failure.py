@@ -27,9 +27,6 @@ _REFUSAL_TIMEOUT = 5
 REFUSAL_RETRY_MS = 1000
 """The delay of a job that the worker does not understand, if the server cannot be asked."""
 
-WITHHELD_ERROR = "the payload cannot be decrypted, because a worker's server lacks its encryption key"
-"""The text by which the database recognizes a job that waits for its key."""
-
 NO_STEPS_ERROR = "the job has recorded steps, but this version of the task has none"
 
 current_rollout = contextvars.ContextVar("regent.rollout", default=0)
@@ -52,9 +49,6 @@ class Failure(Generic[V]):
     """It is the same if the hook runs again for the same failure."""
     headers: dict[str, str] = field(default_factory=dict, compare=False)
     """Those of the job, except for Regent's own."""
-
-    def __setstate__(self, state: dict[str, Any]) -> None:
-        vars(self).update({"headers": {}} | state)  # a pickle of release 6 has none
 
 
 def application_headers(headers: Mapping[str, str]) -> dict[str, str]:

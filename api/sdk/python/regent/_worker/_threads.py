@@ -16,7 +16,7 @@ import httpx
 
 from .._core import _http
 from .._core._pool import GrowingPool
-from .._core._steps import Caller, Steps, run
+from .._core._steps import Caller, Steps, require_release, run
 from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from .._django_support import _django
@@ -77,6 +77,9 @@ class ThreadedWorker(Worker):
     async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
         """Run an operation of the client in a request thread."""
         return await self._request_threads.run(run, caller, steps)
+
+    async def _check_release(self) -> None:
+        await self._request_threads.run(require_release, self._requests.client)
 
     def interrupt(self) -> None:
         """Do the same as cancel from any thread."""

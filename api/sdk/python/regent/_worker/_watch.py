@@ -39,6 +39,6 @@ def overdue(worker: WorkerBase, lease: Lease) -> int:
     Under a rate limit they will not start, so a renewal offers their tokens to other partitions.
     """
     index, since, _ = lease.watch
-    if not lease.governed or lease.offered or index != lease.completed or time.monotonic() - since < HOLD_TIME:
+    if lease.offered or index != lease.completed or time.monotonic() - since < HOLD_TIME:
         return 0
     return max(len(lease.messages) - index - lease.call_size(worker.batches), 0)

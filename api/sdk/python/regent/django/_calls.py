@@ -65,7 +65,7 @@ class Error:
 class Record:
     """The output, which each attempt stores when it ends.
 
-    It is needed even for a task that returns None: every release takes a completed job without one for expired.
+    It is needed even for a task that returns None: a completed job without one is taken for expired.
     """
 
     worker_ids: list[str] = field(default_factory=list)

@@ -11,7 +11,7 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from .. import Regent
-from .._core._older_servers import require_reference
+from .._core._reference import require_reference
 from .._core._statement import sqlstate
 from .._core._steps import Steps, drive, run
 from .._core._types import Message, Priority, RegentError

@@ -4,31 +4,14 @@ Each model is imported when it is first used, because defining all of them takes
 rest of the client.
 """
 
+import copyreg
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING
 
-import attrs
+from ..types import Unset
 
-from ..types import UNSET, Unset
-
-_Model = TypeVar("_Model", bound=type)
-
-
-def _restorable(model: _Model) -> _Model:
-    """Let a model read the pickles of releases in which it had fewer fields."""
-    setattr(model, "__setstate__", _restore)
-    return model
-
-
-def _restore(self: Any, state: dict[str, Any]) -> None:
-    for field in attrs.fields(type(self)):
-        value = state.get(field.name, field.default)
-        if type(value) is attrs.Factory:
-            value = value.factory()
-        elif value is attrs.NOTHING or isinstance(value, Unset):
-            value = UNSET  # == and to_dict recognize only this instance
-        object.__setattr__(self, field.name, value)
-
+# == and to_dict recognize only the instance UNSET, so a pickle or a copy of a model must refer to it.
+copyreg.pickle(Unset, lambda _: "UNSET")
 
 _MODULES = {
     "AckBatchRequest": "ack_batch_request",

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.ack_item import AckItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="AckBatchRequest")
 
 
-@_restorable
 @_attrs_define
 class AckBatchRequest:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.ack_output_item import AckOutputItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="AckOutputsRequest")
 
 
-@_restorable
 @_attrs_define
 class AckOutputsRequest:
     """

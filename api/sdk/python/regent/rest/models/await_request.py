@@ -10,12 +10,9 @@ from attrs import field as _attrs_field
 from ..models.await_request_kind import AwaitRequestKind
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="AwaitRequest")
 
 
-@_restorable
 @_attrs_define
 class AwaitRequest:
     """

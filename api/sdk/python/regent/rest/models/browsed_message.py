@@ -17,12 +17,9 @@ if TYPE_CHECKING:
     from ..models.segment_place import SegmentPlace
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="BrowsedMessage")
 
 
-@_restorable
 @_attrs_define
 class BrowsedMessage:
     """

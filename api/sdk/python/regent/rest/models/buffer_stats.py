@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.failed_files import FailedFiles
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="BufferStats")
 
 
-@_restorable
 @_attrs_define
 class BufferStats:
     """

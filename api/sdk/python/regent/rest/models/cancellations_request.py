@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.offset_range import OffsetRange
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="CancellationsRequest")
 
 
-@_restorable
 @_attrs_define
 class CancellationsRequest:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.canceled_message import CanceledMessage
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="CancellationsResponse")
 
 
-@_restorable
 @_attrs_define
 class CancellationsResponse:
     """

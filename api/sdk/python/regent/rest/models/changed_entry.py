@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.changed_partition import ChangedPartition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ChangedEntry")
 
 
-@_restorable
 @_attrs_define
 class ChangedEntry:
     """

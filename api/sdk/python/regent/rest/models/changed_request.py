@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.changed_query import ChangedQuery
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ChangedRequest")
 
 
-@_restorable
 @_attrs_define
 class ChangedRequest:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.changed_entry import ChangedEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ChangedResponse")
 
 
-@_restorable
 @_attrs_define
 class ChangedResponse:
     """

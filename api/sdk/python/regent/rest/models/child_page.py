@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.child import Child
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ChildPage")
 
 
-@_restorable
 @_attrs_define
 class ChildPage:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.configure_options import ConfigureOptions
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ConfigureRequest")
 
 
-@_restorable
 @_attrs_define
 class ConfigureRequest:
     """

@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.retention_preview import RetentionPreview
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ConfigureResponse")
 
 
-@_restorable
 @_attrs_define
 class ConfigureResponse:
     """

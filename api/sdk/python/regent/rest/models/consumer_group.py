@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.group_controls_type_0 import GroupControlsType0
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ConsumerGroup")
 
 
-@_restorable
 @_attrs_define
 class ConsumerGroup:
     """

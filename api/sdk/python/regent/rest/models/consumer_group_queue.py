@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.kafka_group_type_0 import KafkaGroupType0
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ConsumerGroupQueue")
 
 
-@_restorable
 @_attrs_define
 class ConsumerGroupQueue:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.dead_letter import DeadLetter
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="DeadLetterPage")
 
 
-@_restorable
 @_attrs_define
 class DeadLetterPage:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.retry_count import RetryCount
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="DeadLetterSignatures")
 
 
-@_restorable
 @_attrs_define
 class DeadLetterSignatures:
     """

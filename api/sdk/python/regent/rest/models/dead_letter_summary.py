@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.dead_letter_cause import DeadLetterCause
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="DeadLetterSummary")
 
 
-@_restorable
 @_attrs_define
 class DeadLetterSummary:
     """

@@ -8,12 +8,9 @@ from attrs import field as _attrs_field
 
 from ..models.doctor_finding_severity import DoctorFindingSeverity
 
-from . import _restorable
-
 T = TypeVar("T", bound="DoctorFinding")
 
 
-@_restorable
 @_attrs_define
 class DoctorFinding:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.doctor_finding import DoctorFinding
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="DoctorReport")
 
 
-@_restorable
 @_attrs_define
 class DoctorReport:
     """

@@ -9,12 +9,9 @@ if TYPE_CHECKING:
     from ..models.new_job import NewJob
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="EnqueueRequest")
 
 
-@_restorable
 @_attrs_define
 class EnqueueRequest:
     """

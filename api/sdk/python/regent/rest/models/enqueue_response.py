@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.enqueued_job import EnqueuedJob
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="EnqueueResponse")
 
 
-@_restorable
 @_attrs_define
 class EnqueueResponse:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.lease_extension import LeaseExtension
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ExtendLeasesResponse")
 
 
-@_restorable
 @_attrs_define
 class ExtendLeasesResponse:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.fetch_entry import FetchEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="FetchRequest")
 
 
-@_restorable
 @_attrs_define
 class FetchRequest:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.fetched_entry import FetchedEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="FetchResponse")
 
 
-@_restorable
 @_attrs_define
 class FetchResponse:
     """

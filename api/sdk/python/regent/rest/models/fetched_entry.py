@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.fetched_record import FetchedRecord
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="FetchedEntry")
 
 
-@_restorable
 @_attrs_define
 class FetchedEntry:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.consumer_group_queue import ConsumerGroupQueue
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="GetConsumerGroupResponse200")
 
 
-@_restorable
 @_attrs_define
 class GetConsumerGroupResponse200:
     additional_properties: dict[str, ConsumerGroupQueue] = _attrs_field(

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.rate_limit_type_0 import RateLimitType0
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="GroupControlsRequest")
 
 
-@_restorable
 @_attrs_define
 class GroupControlsRequest:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.group_controls_type_0 import GroupControlsType0
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="GroupStats")
 
 
-@_restorable
 @_attrs_define
 class GroupStats:
     """

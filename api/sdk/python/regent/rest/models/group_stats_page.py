@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.group_stats import GroupStats
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="GroupStatsPage")
 
 
-@_restorable
 @_attrs_define
 class GroupStatsPage:
     """

@@ -10,12 +10,9 @@ from ..models.health_database import HealthDatabase
 from ..models.health_status import HealthStatus
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="Health")
 
 
-@_restorable
 @_attrs_define
 class Health:
     """

@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.job_wait import JobWait
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="Job")
 
 
-@_restorable
 @_attrs_define
 class Job:
     """

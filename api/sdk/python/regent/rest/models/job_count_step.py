@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.job_count_step_counts import JobCountStepCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JobCountStep")
 
 
-@_restorable
 @_attrs_define
 class JobCountStep:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.job_awaiting import JobAwaiting
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JobDetails")
 
 
-@_restorable
 @_attrs_define
 class JobDetails:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.listed_job import ListedJob
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JobPage")
 
 
-@_restorable
 @_attrs_define
 class JobPage:
     """

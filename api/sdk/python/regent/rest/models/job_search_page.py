@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.found_job import FoundJob
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JobSearchPage")
 
 
-@_restorable
 @_attrs_define
 class JobSearchPage:
     """

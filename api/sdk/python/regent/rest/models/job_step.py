@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.job_state_count import JobStateCount
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JobStep")
 
 
-@_restorable
 @_attrs_define
 class JobStep:
     """

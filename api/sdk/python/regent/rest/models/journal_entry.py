@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.child_counts import ChildCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="JournalEntry")
 
 
-@_restorable
 @_attrs_define
 class JournalEntry:
     """

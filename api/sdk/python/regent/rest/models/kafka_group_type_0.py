@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.kafka_member import KafkaMember
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KafkaGroupType0")
 
 
-@_restorable
 @_attrs_define
 class KafkaGroupType0:
     """

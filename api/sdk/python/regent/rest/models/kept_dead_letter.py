@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 
 from ..models.kept_dead_letter_result import KeptDeadLetterResult
 
-from . import _restorable
-
 T = TypeVar("T", bound="KeptDeadLetter")
 
 
-@_restorable
 @_attrs_define
 class KeptDeadLetter:
     """

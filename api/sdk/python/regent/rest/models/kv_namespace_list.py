@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.kv_namespace import KVNamespace
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVNamespaceList")
 
 
-@_restorable
 @_attrs_define
 class KVNamespaceList:
     """

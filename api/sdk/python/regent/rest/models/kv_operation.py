@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 from ..models.kv_operation_op import KVOperationOp
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVOperation")
 
 
-@_restorable
 @_attrs_define
 class KVOperation:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.kv_entry import KVEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVPage")
 
 
-@_restorable
 @_attrs_define
 class KVPage:
     """

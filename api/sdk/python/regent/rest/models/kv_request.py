@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.kv_operation import KVOperation
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVRequest")
 
 
-@_restorable
 @_attrs_define
 class KVRequest:
     """

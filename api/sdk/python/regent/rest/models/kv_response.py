@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.kv_result import KVResult
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVResponse")
 
 
-@_restorable
 @_attrs_define
 class KVResponse:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.kv_entry import KVEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="KVResult")
 
 
-@_restorable
 @_attrs_define
 class KVResult:
     """

@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 
 from ..models.limited_partition_limit import LimitedPartitionLimit
 
-from . import _restorable
-
 T = TypeVar("T", bound="LimitedPartition")
 
 
-@_restorable
 @_attrs_define
 class LimitedPartition:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.limited_partition import LimitedPartition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="LimitedPartitionPage")
 
 
-@_restorable
 @_attrs_define
 class LimitedPartitionPage:
     """

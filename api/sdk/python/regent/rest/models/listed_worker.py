@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.worker_task import WorkerTask
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ListedWorker")
 
 
-@_restorable
 @_attrs_define
 class ListedWorker:
     """

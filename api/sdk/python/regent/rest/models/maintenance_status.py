@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.buffer_stats import BufferStats
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MaintenanceStatus")
 
 
-@_restorable
 @_attrs_define
 class MaintenanceStatus:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.maintenance_task import MaintenanceTask
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MaintenanceTaskList")
 
 
-@_restorable
 @_attrs_define
 class MaintenanceTaskList:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.my_cluster import MyCluster
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="Me")
 
 
-@_restorable
 @_attrs_define
 class Me:
     """

@@ -17,12 +17,9 @@ if TYPE_CHECKING:
     from ..models.queue_options import QueueOptions
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageDetail")
 
 
-@_restorable
 @_attrs_define
 class MessageDetail:
     """

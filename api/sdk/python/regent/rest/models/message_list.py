@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.message_mode import MessageMode
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageList")
 
 
-@_restorable
 @_attrs_define
 class MessageList:
     """

@@ -8,12 +8,9 @@ from attrs import field as _attrs_field
 
 from ..models.message_mode_type import MessageModeType
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageMode")
 
 
-@_restorable
 @_attrs_define
 class MessageMode:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.stored_message import StoredMessage
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageSearchPage")
 
 
-@_restorable
 @_attrs_define
 class MessageSearchPage:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.message_point import MessagePoint
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageSeries")
 
 
-@_restorable
 @_attrs_define
 class MessageSeries:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.stored_message import StoredMessage
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="MessageState")
 
 
-@_restorable
 @_attrs_define
 class MessageState:
     """

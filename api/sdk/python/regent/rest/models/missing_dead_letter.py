@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 from ..models.missing_dead_letter_result import MissingDeadLetterResult
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="MissingDeadLetter")
 
 
-@_restorable
 @_attrs_define
 class MissingDeadLetter:
     """

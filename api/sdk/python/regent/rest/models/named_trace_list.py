@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.pagination import Pagination
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="NamedTraceList")
 
 
-@_restorable
 @_attrs_define
 class NamedTraceList:
     """

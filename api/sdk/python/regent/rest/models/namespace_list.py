@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.namespace_numbers import NamespaceNumbers
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="NamespaceList")
 
 
-@_restorable
 @_attrs_define
 class NamespaceList:
     """

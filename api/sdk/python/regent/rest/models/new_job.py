@@ -8,12 +8,9 @@ from attrs import define as _attrs_define
 
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="NewJob")
 
 
-@_restorable
 @_attrs_define
 class NewJob:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.journal_entry import JournalEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="OpenJournalResponse")
 
 
-@_restorable
 @_attrs_define
 class OpenJournalResponse:
     """

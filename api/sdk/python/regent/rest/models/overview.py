@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.overview_throughput import OverviewThroughput
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="Overview")
 
 
-@_restorable
 @_attrs_define
 class Overview:
     """

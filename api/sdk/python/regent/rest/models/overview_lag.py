@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.lag_numbers import LagNumbers
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="OverviewLag")
 
 
-@_restorable
 @_attrs_define
 class OverviewLag:
     """

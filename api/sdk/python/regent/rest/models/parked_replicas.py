@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.time_range import TimeRange
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ParkedReplicas")
 
 
-@_restorable
 @_attrs_define
 class ParkedReplicas:
     """

@@ -8,12 +8,9 @@ from attrs import field as _attrs_field
 
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="PartitionDepth")
 
 
-@_restorable
 @_attrs_define
 class PartitionDepth:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.queue_liveness import QueueLiveness
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PartitionLiveness")
 
 
-@_restorable
 @_attrs_define
 class PartitionLiveness:
     """

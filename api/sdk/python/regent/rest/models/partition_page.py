@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.partition_state import PartitionState
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PartitionPage")
 
 
-@_restorable
 @_attrs_define
 class PartitionPage:
     """

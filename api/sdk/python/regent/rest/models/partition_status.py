@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.queue_counts import QueueCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PartitionStatus")
 
 
-@_restorable
 @_attrs_define
 class PartitionStatus:
     """

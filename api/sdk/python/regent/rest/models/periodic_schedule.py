@@ -11,12 +11,9 @@ from ..models.periodic_schedule_catch_up import PeriodicScheduleCatchUp
 from ..models.periodic_schedule_status import PeriodicScheduleStatus
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="PeriodicSchedule")
 
 
-@_restorable
 @_attrs_define
 class PeriodicSchedule:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.pin import Pin
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PinPage")
 
 
-@_restorable
 @_attrs_define
 class PinPage:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.popped_message import PoppedMessage
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PopResponse")
 
 
-@_restorable
 @_attrs_define
 class PopResponse:
     """

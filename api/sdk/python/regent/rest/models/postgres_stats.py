@@ -28,12 +28,9 @@ if TYPE_CHECKING:
     from ..models.postgres_stats_table_sizes_item import PostgresStatsTableSizesItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PostgresStats")
 
 
-@_restorable
 @_attrs_define
 class PostgresStats:
     """

@@ -6,12 +6,9 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
-from . import _restorable
-
 T = TypeVar("T", bound="PostgresStatsIndexCacheItem")
 
 
-@_restorable
 @_attrs_define
 class PostgresStatsIndexCacheItem:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)

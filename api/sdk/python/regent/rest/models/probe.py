@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 from ..models.probe_status import ProbeStatus
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="Probe")
 
 
-@_restorable
 @_attrs_define
 class Probe:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.throughput import Throughput
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ProcessMetrics")
 
 
-@_restorable
 @_attrs_define
 class ProcessMetrics:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.push_item import PushItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="PushRequest")
 
 
-@_restorable
 @_attrs_define
 class PushRequest:
     """

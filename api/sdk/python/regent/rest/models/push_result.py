@@ -10,12 +10,9 @@ from attrs import field as _attrs_field
 from ..models.push_result_status import PushResultStatus
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="PushResult")
 
 
-@_restorable
 @_attrs_define
 class PushResult:
     """

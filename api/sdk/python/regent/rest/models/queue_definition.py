@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.task_schedule import TaskSchedule
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueDefinition")
 
 
-@_restorable
 @_attrs_define
 class QueueDefinition:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.partition_depth import PartitionDepth
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueDepth")
 
 
-@_restorable
 @_attrs_define
 class QueueDepth:
     """

@@ -17,12 +17,9 @@ if TYPE_CHECKING:
     from ..models.queue_segments import QueueSegments
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueDetail")
 
 
-@_restorable
 @_attrs_define
 class QueueDetail:
     """

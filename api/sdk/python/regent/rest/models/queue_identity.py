@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.queue_status_config import QueueStatusConfig
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueIdentity")
 
 
-@_restorable
 @_attrs_define
 class QueueIdentity:
     """

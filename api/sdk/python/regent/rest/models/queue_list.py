@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.queue_summary import QueueSummary
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueList")
 
 
-@_restorable
 @_attrs_define
 class QueueList:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.time_range import TimeRange
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueOps")
 
 
-@_restorable
 @_attrs_define
 class QueueOps:
     """

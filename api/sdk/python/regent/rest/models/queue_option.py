@@ -8,12 +8,9 @@ from attrs import field as _attrs_field
 
 from ..models.queue_option_type import QueueOptionType
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueOption")
 
 
-@_restorable
 @_attrs_define
 class QueueOption:
     """

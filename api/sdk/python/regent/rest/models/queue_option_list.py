@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.queue_option import QueueOption
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueOptionList")
 
 
-@_restorable
 @_attrs_define
 class QueueOptionList:
     """

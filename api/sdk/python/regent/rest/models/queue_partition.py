@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.queue_counts import QueueCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueuePartition")
 
 
-@_restorable
 @_attrs_define
 class QueuePartition:
     """

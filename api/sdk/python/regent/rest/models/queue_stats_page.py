@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.queue_stats import QueueStats
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueStatsPage")
 
 
-@_restorable
 @_attrs_define
 class QueueStatsPage:
     """

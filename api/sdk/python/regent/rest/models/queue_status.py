@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.queue_status_totals_doc import QueueStatusTotalsDoc
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueStatus")
 
 
-@_restorable
 @_attrs_define
 class QueueStatus:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.stored_counts import StoredCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueStatusItem")
 
 
-@_restorable
 @_attrs_define
 class QueueStatusItem:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.queue_status_item import QueueStatusItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueStatusList")
 
 
-@_restorable
 @_attrs_define
 class QueueStatusList:
     """

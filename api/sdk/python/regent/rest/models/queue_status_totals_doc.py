@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.queue_counts import QueueCounts
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueStatusTotalsDoc")
 
 
-@_restorable
 @_attrs_define
 class QueueStatusTotalsDoc:
     """

@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.queue_totals_list import QueueTotalsList
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="QueueSummary")
 
 
-@_restorable
 @_attrs_define
 class QueueSummary:
     """

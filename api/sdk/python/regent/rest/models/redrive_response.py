@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.redrive_result import RedriveResult
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RedriveResponse")
 
 
-@_restorable
 @_attrs_define
 class RedriveResponse:
     """

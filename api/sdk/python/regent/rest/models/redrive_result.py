@@ -11,12 +11,9 @@ from attrs import field as _attrs_field
 from ..models.redrive_result_result import RedriveResultResult
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="RedriveResult")
 
 
-@_restorable
 @_attrs_define
 class RedriveResult:
     """

@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 from ..models.reopen_request_kind import ReopenRequestKind
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="ReopenRequest")
 
 
-@_restorable
 @_attrs_define
 class ReopenRequest:
     """

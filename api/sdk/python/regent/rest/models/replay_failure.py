@@ -10,12 +10,9 @@ from attrs import field as _attrs_field
 from ..models.replay_failure_result import ReplayFailureResult
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="ReplayFailure")
 
 
-@_restorable
 @_attrs_define
 class ReplayFailure:
     """

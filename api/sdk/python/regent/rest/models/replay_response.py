@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.replayed_as import ReplayedAs
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ReplayResponse")
 
 
-@_restorable
 @_attrs_define
 class ReplayResponse:
     """

@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 
 from ..models.replayed_as_status import ReplayedAsStatus
 
-from . import _restorable
-
 T = TypeVar("T", bound="ReplayedAs")
 
 
-@_restorable
 @_attrs_define
 class ReplayedAs:
     """

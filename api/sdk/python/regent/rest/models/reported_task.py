@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.queue_definition import QueueDefinition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="ReportedTask")
 
 
-@_restorable
 @_attrs_define
 class ReportedTask:
     """

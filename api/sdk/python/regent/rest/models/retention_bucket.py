@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.retention_bucket_rules import RetentionBucketRules
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionBucket")
 
 
-@_restorable
 @_attrs_define
 class RetentionBucket:
     """

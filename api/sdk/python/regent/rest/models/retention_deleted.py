@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.retention_deleted_rules import RetentionDeletedRules
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionDeleted")
 
 
-@_restorable
 @_attrs_define
 class RetentionDeleted:
     """

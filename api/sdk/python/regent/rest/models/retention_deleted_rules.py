@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.retention_rule_done import RetentionRuleDone
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionDeletedRules")
 
 
-@_restorable
 @_attrs_define
 class RetentionDeletedRules:
     """The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction,

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.retention_grouped_rules import RetentionGroupedRules
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionGrouped")
 
 
-@_restorable
 @_attrs_define
 class RetentionGrouped:
     """

@@ -19,12 +19,9 @@ if TYPE_CHECKING:
     from ..models.retention_sums import RetentionSums
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionPreview")
 
 
-@_restorable
 @_attrs_define
 class RetentionPreview:
     """

@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.retention_range import RetentionRange
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="RetentionSeries")
 
 
-@_restorable
 @_attrs_define
 class RetentionSeries:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.periodic_schedule import PeriodicSchedule
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SchedulePage")
 
 
-@_restorable
 @_attrs_define
 class SchedulePage:
     """

@@ -9,12 +9,9 @@ from attrs import field as _attrs_field
 from ..models.schedule_request_catch_up import ScheduleRequestCatchUp
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="ScheduleRequest")
 
 
-@_restorable
 @_attrs_define
 class ScheduleRequest:
     """

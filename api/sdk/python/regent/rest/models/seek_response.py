@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.seek_preview import SeekPreview
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SeekResponse")
 
 
-@_restorable
 @_attrs_define
 class SeekResponse:
     """

@@ -8,12 +8,9 @@ from attrs import field as _attrs_field
 
 from ..models.server_status_status import ServerStatusStatus
 
-from . import _restorable
-
 T = TypeVar("T", bound="ServerStatus")
 
 
-@_restorable
 @_attrs_define
 class ServerStatus:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.sink_status import SinkStatus
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SinkList")
 
 
-@_restorable
 @_attrs_define
 class SinkList:
     """

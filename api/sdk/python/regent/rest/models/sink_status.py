@@ -7,12 +7,9 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
-from . import _restorable
-
 T = TypeVar("T", bound="SinkStatus")
 
 
-@_restorable
 @_attrs_define
 class SinkStatus:
     """

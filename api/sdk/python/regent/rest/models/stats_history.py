@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.stats_point import StatsPoint
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StatsHistory")
 
 
-@_restorable
 @_attrs_define
 class StatsHistory:
     """

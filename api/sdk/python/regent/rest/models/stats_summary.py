@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.stats_summary_tasks_struct import StatsSummaryTasksStruct
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StatsSummary")
 
 
-@_restorable
 @_attrs_define
 class StatsSummary:
     """

@@ -19,12 +19,9 @@ if TYPE_CHECKING:
     from ..models.time_range import TimeRange
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="Status")
 
 
-@_restorable
 @_attrs_define
 class Status:
     """

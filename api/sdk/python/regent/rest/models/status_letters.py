@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.letter_error import LetterError
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StatusLetters")
 
 
-@_restorable
 @_attrs_define
 class StatusLetters:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.request_efficiency import RequestEfficiency
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StatusMessages")
 
 
-@_restorable
 @_attrs_define
 class StatusMessages:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.stored_job import StoredJob
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StoredJobPage")
 
 
-@_restorable
 @_attrs_define
 class StoredJobPage:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.stream_state_op import StreamStateOp
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamCycleRequest")
 
 
-@_restorable
 @_attrs_define
 class StreamCycleRequest:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.stream_push_result import StreamPushResult
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamCycleResult")
 
 
-@_restorable
 @_attrs_define
 class StreamCycleResult:
     """

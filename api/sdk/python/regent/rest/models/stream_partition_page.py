@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.stream_partition import StreamPartition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamPartitionPage")
 
 
-@_restorable
 @_attrs_define
 class StreamPartitionPage:
     """

@@ -6,12 +6,9 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamPushResult")
 
 
-@_restorable
 @_attrs_define
 class StreamPushResult:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.stream_query import StreamQuery
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamQueryList")
 
 
-@_restorable
 @_attrs_define
 class StreamQueryList:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.stream_state_row import StreamStateRow
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="StreamStatePage")
 
 
-@_restorable
 @_attrs_define
 class StreamStatePage:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.system_values import SystemValues
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SystemPoint")
 
 
-@_restorable
 @_attrs_define
 class SystemPoint:
     """

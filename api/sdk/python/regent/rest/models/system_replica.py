@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.system_point import SystemPoint
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SystemReplica")
 
 
-@_restorable
 @_attrs_define
 class SystemReplica:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.system_values_shared_state_struct import SystemValuesSharedStateStruct
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SystemValues")
 
 
-@_restorable
 @_attrs_define
 class SystemValues:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.leaf import Leaf
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="SystemValuesCPUStruct")
 
 
-@_restorable
 @_attrs_define
 class SystemValuesCPUStruct:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.percentiles import Percentiles
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskActivity")
 
 
-@_restorable
 @_attrs_define
 class TaskActivity:
     """

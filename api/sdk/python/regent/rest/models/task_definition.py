@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.queue_definition import QueueDefinition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskDefinition")
 
 
-@_restorable
 @_attrs_define
 class TaskDefinition:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.task_definition import TaskDefinition
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskDefinitions")
 
 
-@_restorable
 @_attrs_define
 class TaskDefinitions:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.task_error_cause import TaskErrorCause
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskErrors")
 
 
-@_restorable
 @_attrs_define
 class TaskErrors:
     """

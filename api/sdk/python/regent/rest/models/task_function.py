@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.unfinished_jobs import UnfinishedJobs
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskFunction")
 
 
-@_restorable
 @_attrs_define
 class TaskFunction:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.task_point import TaskPoint
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskHistory")
 
 
-@_restorable
 @_attrs_define
 class TaskHistory:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.task_numbers import TaskNumbers
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskList")
 
 
-@_restorable
 @_attrs_define
 class TaskList:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.label_messages import LabelMessages
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskNumbers")
 
 
-@_restorable
 @_attrs_define
 class TaskNumbers:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.percentiles import Percentiles
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskPoint")
 
 
-@_restorable
 @_attrs_define
 class TaskPoint:
     """

@@ -16,12 +16,9 @@ if TYPE_CHECKING:
     from ..models.unfinished_jobs import UnfinishedJobs
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskStats")
 
 
-@_restorable
 @_attrs_define
 class TaskStats:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.task_stats import TaskStats
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TaskStatsPage")
 
 
-@_restorable
 @_attrs_define
 class TaskStatsPage:
     """

@@ -8,12 +8,9 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
-from . import _restorable
-
 T = TypeVar("T", bound="Timer")
 
 
-@_restorable
 @_attrs_define
 class Timer:
     """

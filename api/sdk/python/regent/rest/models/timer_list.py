@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.timer import Timer
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimerList")
 
 
-@_restorable
 @_attrs_define
 class TimerList:
     """

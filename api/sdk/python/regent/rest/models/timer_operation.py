@@ -10,12 +10,9 @@ from attrs import field as _attrs_field
 from ..models.timer_operation_op import TimerOperationOp
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimerOperation")
 
 
-@_restorable
 @_attrs_define
 class TimerOperation:
     """

@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.timer_queue import TimerQueue
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimerQueuePage")
 
 
-@_restorable
 @_attrs_define
 class TimerQueuePage:
     """

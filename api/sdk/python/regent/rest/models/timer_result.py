@@ -11,12 +11,9 @@ from attrs import field as _attrs_field
 from ..models.timer_result_status import TimerResultStatus
 from ..types import UNSET, Unset
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimerResult")
 
 
-@_restorable
 @_attrs_define
 class TimerResult:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.timer_operation import TimerOperation
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimersRequest")
 
 
-@_restorable
 @_attrs_define
 class TimersRequest:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.timer_result import TimerResult
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TimersResponse")
 
 
-@_restorable
 @_attrs_define
 class TimersResponse:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.trace import Trace
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TraceList")
 
 
-@_restorable
 @_attrs_define
 class TraceList:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.trace_name import TraceName
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TraceNameList")
 
 
-@_restorable
 @_attrs_define
 class TraceNameList:
     """

@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.transaction_item import TransactionItem
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TransactionOperation")
 
 
-@_restorable
 @_attrs_define
 class TransactionOperation:
     """

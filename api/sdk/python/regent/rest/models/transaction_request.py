@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.transaction_operation import TransactionOperation
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TransactionRequest")
 
 
-@_restorable
 @_attrs_define
 class TransactionRequest:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.transaction_result import TransactionResult
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TransactionResponse")
 
 
-@_restorable
 @_attrs_define
 class TransactionResponse:
     """

@@ -15,12 +15,9 @@ if TYPE_CHECKING:
     from ..models.kv_entry import KVEntry
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="TransactionResult")
 
 
-@_restorable
 @_attrs_define
 class TransactionResult:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.waiting_group import WaitingGroup
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WaitResponse")
 
 
-@_restorable
 @_attrs_define
 class WaitResponse:
     """

@@ -10,12 +10,9 @@ if TYPE_CHECKING:
     from ..models.listed_worker import ListedWorker
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkerList")
 
 
-@_restorable
 @_attrs_define
 class WorkerList:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.worker_summary import WorkerSummary
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkerMetrics")
 
 
-@_restorable
 @_attrs_define
 class WorkerMetrics:
     """

@@ -11,12 +11,9 @@ if TYPE_CHECKING:
     from ..models.reported_task import ReportedTask
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkerReport")
 
 
-@_restorable
 @_attrs_define
 class WorkerReport:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     )
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkerReportResponse")
 
 
-@_restorable
 @_attrs_define
 class WorkerReportResponse:
     """

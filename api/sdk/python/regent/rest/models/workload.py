@@ -13,12 +13,9 @@ if TYPE_CHECKING:
     from ..models.workload_sums import WorkloadSums
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="Workload")
 
 
-@_restorable
 @_attrs_define
 class Workload:
     """

@@ -14,12 +14,9 @@ if TYPE_CHECKING:
     from ..models.workload_window import WorkloadWindow
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkloadRow")
 
 
-@_restorable
 @_attrs_define
 class WorkloadRow:
     """

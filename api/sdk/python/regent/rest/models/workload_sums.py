@@ -12,12 +12,9 @@ if TYPE_CHECKING:
     from ..models.workload_window import WorkloadWindow
 
 
-from . import _restorable
-
 T = TypeVar("T", bound="WorkloadSums")
 
 
-@_restorable
 @_attrs_define
 class WorkloadSums:
     """
