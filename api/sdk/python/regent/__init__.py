@@ -235,7 +235,8 @@ class Regent:
         Args:
             name: The name of the task and of its queue.
             arguments: Stores even a single argument by name, and makes every keyword of enqueue an argument.
-            supplied: The names of the parameters that the function's decorators pass. A job has only the others.
+            supplied: The names of the parameters that the function's decorators pass, by default none. A job has only
+                the others.
             retry_limit: The number of retries before a job becomes a dead letter; 12 for a new queue.
             backoff: The delay before the first retry; 5 for a new queue. It doubles up to max_backoff.
             max_backoff: The longest delay between attempts; an hour for a new queue.

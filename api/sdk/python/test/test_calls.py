@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import inspect
-import linecache
+import itertools
 import os
 import random
 import threading
@@ -56,9 +56,7 @@ def decorate(statement: str, function: Function, seen: list[Any]) -> Function:
         {statement.format(call="await " * is_async + "function")}
     return wrapper"""
     names: dict[str, Any] = {"seen": seen}
-    file = f"<{hash(source)}>"
-    linecache.cache[file] = len(source), None, source.splitlines(keepends=True), file
-    exec(compile(source, file, "exec"), names)
+    exec(source, names)
     return functools.wraps(function)(names["wrap"](function))
 
 
@@ -74,8 +72,7 @@ def draw_parameters(draw: random.Random, decorator: str | None) -> list[str]:
     has_rest = decorator != "last" and draw.random() < 0.2
     db = "db" + draw.choice([": threading.Thread", ": OnlyForTheTypeChecker", ": str", ""])
     if decorator == "first":
-        # A call that is complete without the decorator is read as if there were none, as the manual says.
-        parts.insert(0, "db: threading.Thread" if required < count or has_rest else db)
+        parts.insert(0, db)
     if decorator == "last":
         parts.append(db + " = None" * (required < count or draw.random() < 0.5))
     keywords = [parameter(name, draw.random() < 0.7) for name in ["more", "options"][: draw.randint(0, 2)]]
@@ -115,7 +112,7 @@ class Calls(unittest.TestCase):
     def test_random_signatures_decorators_and_calls(self) -> None:
         for seed in SEEDS:
             draw, seen = random.Random(seed), list[Any]()
-            decorator = draw.choice([None, None, *DECORATORS])
+            decorator = draw.choice([None, None, "plain"])
             source = f"{'async ' * (draw.random() < 0.1)}def run({', '.join(draw_parameters(draw, decorator))})"
             function = define(source, decorator, seen)
             task = self.regent.task(str(seed), arguments=draw.random() < 0.2, retry_limit=0)(function)
@@ -134,7 +131,7 @@ class Calls(unittest.TestCase):
     def test_a_message_in_any_position_displaces_no_argument(self) -> None:
         for seed in SEEDS:
             draw, seen = random.Random(seed), list[Any]()
-            decorator = draw.choice([None, "first", *DECORATORS])
+            decorator = draw.choice([None, "plain"])
             parts = draw_parameters(draw, decorator)
             if not (places := [i + 1 for i, part in enumerate(parts) if not part.startswith("**")]):
                 continue
@@ -142,7 +139,7 @@ class Calls(unittest.TestCase):
             place = draw.choice(places)
             parts.insert(place, "message: Message" + " = None" * any("=" in part for part in parts[:place]))
             source = f"def run({', '.join(parts)})"
-            options = {"arguments": draw.random() < 0.2, "retry_limit": 0}
+            options: Any = {"arguments": draw.random() < 0.2, "retry_limit": 0, "supplied": [] if decorator else None}
             task = self.regent.task(str(seed), **options)(define(source, decorator, seen))
             args, kwargs = draw_call(draw, without)
             with self.subTest(source, seed=seed, decorator=decorator, args=args, kwargs=kwargs, **options):
@@ -153,27 +150,17 @@ class Calls(unittest.TestCase):
                 self.assertIsInstance(seen[-1].pop("message"), Message)
                 self.assertEqual(seen[-1], expected)
 
-    def test_a_second_parameter_without_an_annotation_follows_a_supplied_one(self) -> None:
-        seen = list[Any]()
-        function = define("def run(db: threading.Thread, user, copies: int = 1, day: date = None)", "first", seen)
-        task = self.regent.task("t", retry_limit=0)(function)
-        for user in 7, date.min:
-            task.enqueue(user).wait()
-            self.assertEqual(seen[-1], {"db": "db", "user": user, "copies": 1, "day": None})
-        task.enqueue(8, day=None)
-        self.assertEqual(self.jobs.of(task)[-1].payload, {"user": 8, "day": None})
-
-    def test_only_arguments_supplied_before_those_of_the_call_move_the_message(self) -> None:
+    def test_supplied_arguments_do_not_displace_the_message(self) -> None:
         cases = [
             ("user: int, message: Message, db: str", "{call}(*args, 'db')"),
             ("db: threading.Thread, message: Message, user: int", "{call}(*('db', *args))"),
-            ("db, user, message=None", DECORATORS["first"]),  # earlier releases pass the payload and the message
+            ("db, user, message: Message = None", DECORATORS["first"]),
         ]
         for i, (parameters, statement) in enumerate(cases):
             with self.subTest(parameters):
                 seen = list[Any]()
                 function = decorate(statement, define(f"def run({parameters})", None, seen), [])
-                self.regent.task(str(i), retry_limit=0)(function).enqueue(7).wait()
+                self.regent.task(str(i), retry_limit=0, supplied=["db"])(function).enqueue(7).wait()
                 self.assertIsInstance(seen[0].pop("message"), Message)
                 self.assertEqual(seen, [{"db": "db", "user": 7}])
 
@@ -185,41 +172,23 @@ class Calls(unittest.TestCase):
         def wrapper(name: str, *args: Any) -> str:
             return run(threading.Thread(name=name), *args)
 
-        self.assertEqual(self.regent.task("t", retry_limit=0)(wrapper).enqueue("a").wait(), "a 1")
+        self.assertEqual(self.regent.task("t", retry_limit=0, supplied=["thread"])(wrapper).enqueue("a").wait(), "a 1")
 
-    def test_cron_passes_the_default_unless_a_decorator_supplies_that_parameter(self) -> None:
+    def test_cron_passes_nothing_in_place_of_what_a_decorator_supplies(self) -> None:
         cases = [
-            ("payload=None", "{call}(args[0])", {"payload": None}),
-            ("payload=None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
-            ("payload: 'Later' = None, db=None", "{call}(*args, 'db')", {"payload": None, "db": "db"}),
-            ("db: 'OnlyForTheTypeChecker' = None, n=5", "{call}(*args, **dict(db='db'))", {"db": "db", "n": 5}),
-            ("db: 'OnlyForTheTypeChecker' = None, n: int | None = 5", "{call}(*args)", {"db": None, "n": 5}),
-            ("db=None", "kwargs.update(db='db'); {call}(*args, **kwargs)", {"db": "db"}),
-            ("db=None", "{call}(*args, 'db')", {"db": "db"}),
+            ("payload=None, db=None", "{call}(*args, db='db')", {"payload": None, "db": "db"}),
+            ("db: 'OnlyForTheTypeChecker' = None, n=5", "{call}(*args, db='db')", {"db": "db", "n": 5}),
             ("db=None, n=5", DECORATORS["first"], {"db": "db", "n": 5}),
-            ("db: threading.Thread = None", "{call}(*args, **dict(db='db'))", {"db": "db"}),
             *(("db=None", DECORATORS[name], {"db": "db"}) for name in ("first", "last", "keyword")),
         ]
-        for i, (parameters, statement, expected) in enumerate(cases):
-            with self.subTest(parameters, statement=statement):
+        for i, ((parameters, statement, expected), supplied) in enumerate(itertools.product(cases, [None, ["db"]])):
+            with self.subTest(parameters, statement=statement, supplied=supplied):
                 seen = list[Any]()
                 decorated = decorate(statement, define(f"def run({parameters})", None, seen), [])
-                function = self.regent.task(str(i), cron="@daily")(decorated)._function
+                function = self.regent.task(str(i), cron="@daily", supplied=supplied)(decorated)._function
                 job = function.periodic()
-                inspect.unwrap(decorated).__globals__["Later"] = date
                 function.call(new_message(function.read(job.data, job.headers), headers=job.headers))
                 self.assertEqual(seen, [expected])
-
-    def test_cron_passes_nothing_to_a_wrapper_without_parameters(self) -> None:
-        def run(db: str | None = None) -> str | None:
-            return db
-
-        inner = functools.wraps(run)(lambda: run("db"))
-        for name, decorated in {"alone": inner, "stacked": functools.wraps(inner)(lambda *args: inner(*args))}.items():
-            function = self.regent.task(name, cron="@daily")(decorated)._function
-            job = function.periodic()
-            message = new_message(function.read(job.data, job.headers), headers=job.headers)
-            self.assertEqual(function.call(message), "db")
 
     def test_equal_calls_are_one_job_with_one_key(self) -> None:
         def run(user: int = 1, language: str = "en") -> None: ...
@@ -270,22 +239,8 @@ class Calls(unittest.TestCase):
         statements = *list(DECORATORS.values())[1:], "kwargs['db'] = 'db'; {call}(*args, **kwargs)"
         for i, function in enumerate([Connected(run), *(decorate(statement, run, seen) for statement in statements)]):
             seen.clear()
-            self.regent.task(str(i), retry_limit=0)(function).enqueue(1).wait()
+            self.regent.task(str(i), retry_limit=0, supplied=["db"])(function).enqueue(1).wait()
             self.assertEqual(seen, [((1,), []), {1, "db"}])
-
-        seen.clear()
-        task = self.regent.task("indirect", retry_limit=0)(decorate("{call}(*args, **dict(db='db'))", run, seen))
-        task.enqueue(1)
-        self.assertRaisesRegex(TypeError, "option supplied", self.jobs.run)
-        task.enqueue(2).wait()
-        self.assertEqual(seen[1:], [((2,), []), {2, "db"}])
-
-    def test_a_deployment_has_replaced_the_source_of_a_decorator(self) -> None:
-        seen = list[Any]()
-        function = decorate(DECORATORS["plain"], lambda user, message: seen.append(message.value), [])
-        linecache.getlines(function.__code__.co_filename)[1:] = ['def other(): """\n']
-        self.regent.task("replaced", retry_limit=0)(function).enqueue(1).wait()
-        self.assertEqual(seen, [1])
 
     def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
         remedies = r"using\(id=.*arguments=True"
@@ -306,11 +261,11 @@ class Calls(unittest.TestCase):
         def implied(user, message, language="en"):  # type: ignore[no-untyped-def]
             return [message.attempt, language]
 
-        for i, function in enumerate(list[Function]([declared, implied])):
-            wrapped = functools.wraps(function)(functools.partial(function))
-            for task in self.regent.task(f"{i}")(function), self.regent.task(f"{i} wrapped")(wrapped):
-                jobs = task.enqueue(1), task.enqueue(user=1), task.enqueue(1, language="de")
-                self.assertEqual([job.wait() for job in jobs], [[1, "en"], [1, "en"], [1, "de"]])
+        wrapped = functools.wraps(declared)(functools.partial(declared))
+        for i, function in enumerate(list[Function]([declared, implied, wrapped])):
+            task = self.regent.task(str(i), supplied=[] if function is wrapped else None)(function)
+            jobs = task.enqueue(1), task.enqueue(user=1), task.enqueue(1, language="de")
+            self.assertEqual([job.wait() for job in jobs], [[1, "en"], [1, "en"], [1, "de"]])
 
     def test_a_wrapper_with_parameters_of_its_own(self) -> None:
         def run(thread: threading.Thread, day: date) -> str:
@@ -320,7 +275,7 @@ class Calls(unittest.TestCase):
         def wrapper(name: str, day: date, *, suffix: str = "") -> str:
             return run(threading.Thread(name=name + suffix), day)
 
-        task = self.regent.task("t")(wrapper)
+        task = self.regent.task("t", supplied=["thread"])(wrapper)
         self.assertEqual(task.enqueue("a", date(2030, 1, 2), suffix="b").wait(), "ab 2030")
         self.assertRaises(TypeError, task.enqueue, "a")
 
@@ -331,9 +286,9 @@ class Calls(unittest.TestCase):
         def wrapper(name: Any, **kwargs: Any) -> None:
             run(threading.Thread(name=name), **kwargs)
 
-        task = self.regent.task("t", unique=True)(wrapper)
+        task = self.regent.task("t", unique=True, supplied=["thread"])(wrapper)
         self.assertEqual([task.enqueue("a").duplicate, task.enqueue(name="a").duplicate], [False, True])
-        self.assertEqual(self.jobs.of(task)[0].payload, {"name": "a"})
+        self.assertEqual(self.jobs.of(task)[0].payload, "a")
 
     def test_the_hook_receives_either_form(self) -> None:
         def run(day: date, language: str = "en") -> None:
@@ -345,10 +300,3 @@ class Calls(unittest.TestCase):
             self.assertRaises(OSError, self.jobs.run)
         self.jobs.run()
         self.assertEqual([failure.payload for failure in failures], [date.min, {"day": date.min, "language": "de"}])
-
-    def test_a_key_is_not_guessed(self) -> None:
-        def run(db: str, user: str, language: str) -> None: ...
-
-        task = self.regent.task("t", unique=lambda user: user)(decorate(DECORATORS["first"], run, []))
-        self.assertRaisesRegex(TypeError, "by keyword", task.enqueue, "ada", "en")
-        self.assertEqual([task.enqueue(user="ada", language=text).duplicate for text in "ab"], [False, True])

@@ -52,8 +52,8 @@ class Case(unittest.IsolatedAsyncioTestCase):
         with httpx.HTTPTransport(verify=False) as server:
             (response := server.handle_request(request)).read()
         self.assertEqual(response.headers["Regent-Release"], str(RELEASE))
-        response.headers["Regent-Release"] = str(self.release)
-        return response
+        headers = {"Content-Type": "application/json", "Regent-Release": str(self.release)}
+        return httpx.Response(response.status_code, headers=headers, content=response.content)
 
     def hold_the_first_check(self) -> threading.Event:
         """Return the event that lets it go on."""

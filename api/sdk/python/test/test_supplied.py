@@ -5,15 +5,24 @@ import itertools
 import os
 import random
 import unittest
-import warnings
 from datetime import date
 from typing import Any
 
-from test_calls import DECORATORS, SEEDS, decorate, define, draw_call, draw_parameters
+from test_calls import DECORATORS, SEEDS, MessageKind, decorate, define, draw_call, draw_parameters
 
 from regent import Message, Regent
+from regent._tasks._function import MISMATCH
 from regent.testing import capture
 from regent.testing import message as new_message
+
+
+def for_tenant(function: Any) -> Any:
+    return functools.wraps(function)(lambda tenant="main", *args, **kwargs: function(*args, **kwargs))
+
+
+def stored_headers(by_name: bool, positional: str | None) -> dict[str, str]:
+    headers = {"regent-arguments": "true"} if by_name else {}
+    return headers if positional is None else headers | {"regent-positional": positional}
 
 
 class Case(unittest.TestCase):
@@ -33,11 +42,11 @@ class Case(unittest.TestCase):
 
 
 class WithTheOption(Case):
-    def test_a_job_is_a_direct_call_and_nothing_is_guessed(self) -> None:
+    def test_a_job_is_a_direct_call(self) -> None:
         for seed in SEEDS:
             draw = random.Random(seed)
             decorator = draw.choice(list(DECORATORS))
-            parts = [part.replace(": threading.Thread", "") for part in draw_parameters(draw, decorator)]
+            parts = draw_parameters(draw, decorator)
             direct = define(f"def run({', '.join(parts)})", decorator, self.seen)
             places = [i + 1 for i, part in enumerate(parts) if not part.startswith("**")]
             if has_message := bool(places and draw.random() < 0.3):
@@ -73,14 +82,6 @@ class WithTheOption(Case):
             self.assertEqual(self.receive(task, job.data, job.headers), {"db": "db", "days": 30})
             self.assertEqual(self.receive(task, 7, {}), {"db": "db", "days": 7})
 
-    def test_jobs_from_before_the_option(self) -> None:
-        calls: Any = [([7], {}), ([7, True], {}), ([7, True, 1, 2], {}), ([7], {"force": True}), ([], {"user": 7})]
-        for db, (args, kwargs) in itertools.product(["db", "db: threading.Thread"], calls):
-            function = define(f"def run({db}, user, force=False, *rest)", "first", self.seen)
-            function(*args, **kwargs)
-            expected, job = self.seen[-1], self.task(function).prepare(*args, **kwargs)
-            self.assertEqual(self.receive(self.task(function, supplied=["db"]), job._data, job._headers), expected)
-
     def test_jobs_from_before_the_parameters_moved(self) -> None:
         job = self.task(define("def run(db, user, day)", "first", []), supplied=["db"]).prepare(7, 1)
         task = self.task(define("def run(db, day, user)", "first", self.seen), supplied=["db"])
@@ -115,49 +116,78 @@ class WithTheOption(Case):
 
 
 class WithoutTheOption(Case):
-    def test_an_omitted_argument_is_not_the_message(self) -> None:
-        cases: list[tuple[str, str, dict[str, Any]]] = [
-            ("db, user, force=False", DECORATORS["first"], {}),
-            ("db, user, force=False", DECORATORS["first"], {"force": True}),
-            ("db, user, force: bool = False, copies=1", DECORATORS["first"], {"copies": 2}),
-            ("db, user, message='Goodbye'", DECORATORS["first"], {}),
-            ("db, user, message: str = None", DECORATORS["first"], {}),
-            ("db, user, *others", DECORATORS["first"], {}),
-            ("db, cache, user=1, force=False", "{call}('db', 'cache', *args)", {}),
-            ("user, db, force=False", "{call}(*args, 'db')", {}),
+    def test_a_call_that_does_not_fit_is_refused(self) -> None:
+        cases = [
+            ("db, user", "first", [7]),
+            ("db, user, force=False", "first", [7]),
+            ("db: str, user: int = 1", "first", [7]),
+            ("db: threading.Thread, user: int = 1", "first", [7]),
+            ("user, job", "plain", [7]),
         ]
-        for (parameters, statement, kwargs), kind in itertools.product(cases, ["def", "async def"]):
-            with self.subTest(parameters, kind=kind, kwargs=kwargs):
-                decorate(statement, define(f"def run({parameters})", None, self.seen), [])(7, **kwargs)
-                function = decorate(statement, define(f"{kind} run({parameters})", None, self.seen), [])
-                self.task(function).enqueue(7, **kwargs).wait()
-                self.assertEqual(self.seen[-1], self.seen[-2])
+        for parameters, decorator, args in cases:
+            with self.subTest(parameters):
+                task = self.task(define(f"def run({parameters})", decorator, []))
+                self.assertRaisesRegex(TypeError, "option supplied", task.enqueue, *args)
+        self.assertEqual(list(self.jobs), [])
 
-    def test_a_parameter_that_may_be_meant_for_the_message_keeps_it(self) -> None:
-        cases = [(f"db, user, job{kind} = None", DECORATORS["first"]) for kind in ("", ": Any", ": object")]
-        for parameters, statement in *cases, ("user, job, db='default'", "{call}(*args, 'db')"):
-            with self.subTest(parameters), self.assertLogs("regent"):
-                self.task(decorate(statement, define(f"def run({parameters})", None, self.seen), [])).enqueue(7).wait()
-                self.assertIsInstance(self.seen[-1]["job"], Message)
+    def test_a_definition_that_cannot_work_is_refused(self) -> None:
+        function = define("def run(db: threading.Thread)", "first", [])
+        self.assertRaisesRegex(TypeError, "option supplied", self.task(function)._function.check_types)
+        self.assertRaisesRegex(TypeError, "option supplied", self.task, function, cron="@daily")
 
-    def test_a_wrapper_that_takes_the_message_keeps_it(self) -> None:
-        for parameters in "attempt, user", "attempt, user, force=False":
-            run = define(f"def run({parameters})", None, self.seen)
-            self.task(functools.wraps(run)(lambda user, job, run=run: run(job.attempt, user))).enqueue(7).wait()
-            self.assertEqual((self.seen[-1]["attempt"], self.seen[-1]["user"]), (1, 7))
+    def test_a_value_that_json_would_change_needs_an_annotation(self) -> None:
+        task = self.task(define("def run(db, day: date = None, *rest, **others)", "first", []))
+        for value in date.min, (1, 2), {1: "a"}, [MessageKind.MAIL], {"a": {1}}:
+            for args, kwargs in ([value], {}), ([1, None, value], {}), ([1], {"other": value}):
+                with self.subTest(args=args, kwargs=kwargs):
+                    self.assertRaisesRegex(TypeError, "annotation.*option supplied", task.enqueue, *args, **kwargs)
+        task = self.task(define("def run(value, day: date, *rest)", "plain", self.seen))
+        task.enqueue({"a": [1.5, None]}, date.min, "b").wait()
+        self.assertEqual(self.seen[-1], {"value": {"a": [1.5, None]}, "day": date.min, "rest": ("b",)})
 
-    def test_a_wrapper_that_repeats_the_parameters_keeps_its_default(self) -> None:
-        run = define("def run(db, user, force=False)", None, self.seen)
-        self.task(functools.wraps(run)(lambda user, force=False: run("db", user, force))).enqueue(7).wait()
-        self.assertEqual(self.seen, [{"db": "db", "user": 7, "force": False}])
+    def test_the_message_does_not_reach_another_parameter(self) -> None:
+        task = self.task(define("def run(db, message: Message, user=1)", "first", []))
+        self.assertRaisesRegex(TypeError, "needs the option supplied", task.enqueue, 7)
+        self.assertRaisesRegex(TypeError, "needs the option supplied", self.receive, task, 7, {})
 
-    def test_a_guess_is_logged_once(self) -> None:
-        self.enterContext(warnings.catch_warnings(action="error"))
-        for parameters, decorator in ("db, user=1", "first"), ("db, user: int", "first"), ("user, job", "plain"):
-            task = self.task(define(f"def run({parameters})", decorator, []))
-            with self.assertLogs("regent") as logs:
-                task.enqueue(7).wait()
-                task.enqueue(8).wait()
-            self.assertEqual(["supplied=" in line for line in logs.output], [True])
-        with self.assertNoLogs("regent"):
-            self.task(define("def run(user: int, day: date)", "plain", [])).enqueue(7, date.min).wait()
+    def test_the_parameters_of_a_wrapper_come_first(self) -> None:
+        task = self.task(for_tenant(define("def run(x=1, y=2)", None, self.seen)))
+        for args, kwargs, expected in (["a", 5], {}, (5, 2)), ([], {"x": 5}, (5, 2)), ([], {"tenant": "a"}, (1, 2)):
+            task.enqueue(*args, **kwargs).wait()
+            self.assertEqual(tuple(self.seen[-1].values()), expected)
+
+
+class JobsWithGuessedNames(Case):
+    """The jobs are as version 0.8.0 has stored them for tasks without the option."""
+
+    def test_they_run_as_they_were_called_or_else_name_the_option(self) -> None:
+        day = date.min.isoformat()
+        cases: list[tuple[str, list[Any], dict[str, Any], Any, str | None, bool]] = [
+            # The parameters, the call, the payload, the positional names, and whether it runs without the option.
+            ("db, user", [7], {}, 7, None, False),
+            ("db, user", [{"id": 7}], {}, {"id": 7}, None, False),
+            ("db, user=1", [7], {}, 7, None, True),
+            ("db, user, force=False", [7, True], {}, {"db": 7, "user": True}, None, True),
+            ("db, user, force=False", [7], {"force": True}, {"user": 7, "force": True}, "1,user", False),
+            ("db, user, force=False", [], {"user": 7}, {"user": 7}, None, False),
+            ("db, user, *rest", [7, 8, 9], {}, {"db": 7, "user": 8, "rest": [9]}, None, True),
+            ("db: threading.Thread, day: date", [date.min], {}, {"day": day}, "1,day", False),
+            ("db=None, day: date = None, n: int = 1", [date.min, 2], {}, {"day": day, "n": 2}, "1,day,n", False),
+            ("db: str, user=1, n: int = 1", [7], {}, {"n": 7}, "2,n", False),
+        ]
+        for parameters, args, kwargs, data, positional, needs_no_option in cases:
+            with self.subTest(parameters, args=args, kwargs=kwargs):
+                function = define(f"def run({parameters})", "first", self.seen)
+                function(*args, **kwargs)
+                expected, headers = self.seen[-1], stored_headers([data] != args, positional)
+                self.assertEqual(self.receive(self.task(function, supplied=["db"]), data, headers), expected)
+                if needs_no_option:
+                    self.assertEqual(self.receive(self.task(function), data, headers), expected)
+                else:
+                    self.assertRaisesRegex(MISMATCH, "supplied", self.receive, self.task(function), data, headers)
+
+    def test_names_that_leave_out_a_parameter_of_the_wrapper_are_refused(self) -> None:
+        task = self.task(for_tenant(define("def run(x=1, y=2)", None, self.seen)))
+        for data, positional in ({"x": "a", "y": 5}, None), ({"x": "a", "y": 5}, "0,x"), (5, "0"):
+            headers = stored_headers(isinstance(data, dict), positional)
+            self.assertRaisesRegex(ValueError, "supplied", self.receive, task, data, headers)

@@ -7,16 +7,16 @@ import contextlib
 import functools
 import itertools
 import json
-from collections.abc import Callable, Mapping, Sequence
-from inspect import Parameter, Signature
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from inspect import Parameter
 from typing import Any
 
 from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
-from ._arrival import check_arrival
+from ._arrival import check_arrival, is_plain_json
 from ._celery_names import no_option
-from ._function import POSITIONAL, Bound, TaskFunction, signature_of, with_parameters
+from ._function import POSITIONAL, Bound, TaskFunction, declared_signature_of, supplied_hint, with_parameters
 from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
 
@@ -24,9 +24,14 @@ ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
 
 POSITIONAL_HEADER = "regent-positional"
-"""A number that only _guesses uses, and the names that a call has passed by position, such as 0,user."""
+"""A number and the names that a call has passed by position, such as 0,user.
+
+Unless the number is 0, the names need not be the first ones that the function itself declares.
+"""
 
 AMBIGUOUS = "it can be either the arguments by name or a bare value for"
+
+DOUBTFUL_NAMES = "its arguments are named for other parameters than they would reach under the task's decorators"
 
 
 class _ByName(dict[str, Any]):
@@ -43,7 +48,10 @@ class ArgumentFunction(TaskFunction):
         """A parameter without an annotation that receives the Message unless the call has given it a value."""
         self._types: dict[str, tuple[Any, Decoder]] = {}
         self._supplied = supplied or ()
-        self._declared = signature_of(task, function)
+        self._lacks_supplied = supplied is None and bool(self._wrappers)
+        """Whether the function has decorators, and the task does not say what they pass."""
+        self._declared = declared_signature_of(task, function)
+        self._hint = supplied_hint(function)
         self._by_keyword: list[str] = []
         """The parameters from the first supplied one on. A keyword reaches them however the decorator passes that."""
         if all(any(p.kind is p.VAR_KEYWORD for p in wrapper.parameters.values()) for wrapper in self._wrappers):
@@ -52,7 +60,12 @@ class ArgumentFunction(TaskFunction):
     @functools.cached_property
     def _message(self) -> Parameter | None:
         """The parameter that is declared as the Message."""
-        return self._find_message()
+        message = self._find_message()
+        by_position = [p for p in self._signature.parameters.values() if p.kind in (*POSITIONAL, p.VAR_POSITIONAL)]
+        if self._lacks_supplied and message in by_position[1:-1]:  # a decorator's argument would move it to the next
+            problem = f"task {self._task!r} has decorators, and its Message is between other parameters"
+            raise TypeError(f"{problem}, so it needs the option supplied, even if that is []")
+        return message
 
     def _find_message(self) -> Parameter | None:
         single = (p for p in self._signature.parameters.values() if p.kind in (*POSITIONAL, p.KEYWORD_ONLY))
@@ -65,53 +78,63 @@ class ArgumentFunction(TaskFunction):
 
     def _without(self, message: Parameter | None) -> Parameters:
         kept = [p for p in self._signature.parameters.values() if p is not message]
-        parameters = self._parameters_of(with_parameters(self._signature, kept), self._by_keyword)
+        parameters = Parameters(with_parameters(self._signature, kept), self._by_keyword)
         if self._implied:
             parameters.required.remove(self._implied.name)
         return parameters
 
-    def _parameters_of(self, signature: Signature, by_keyword: Sequence[str] = ()) -> Parameters:
-        return Parameters(signature, by_keyword)
+    @functools.cached_property
+    def _declared_positional(self) -> list[str]:
+        return [n for n, p in self._declared.parameters.items() if p.kind in POSITIONAL and not self._is_message(p)]
+
+    @functools.cached_property
+    def _is_shifted(self) -> bool:
+        """Whether a task without the option supplied has a wrapper whose parameters displace those of its function."""
+        declared = self._declared_positional
+        return self._lacks_supplied and self._parameters.positional[: len(declared)] != declared
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
-        return self._bind(args, kwargs, self._parameters.positional)
-
-    def _bind(self, args: Sequence[Any], kwargs: Mapping[str, Any], positional: list[str], order: int = 0) -> Bound:
         parameters, headers = self._parameters, {ARGUMENTS_HEADER: "true"}
         try:
             if supplied := kwargs.keys() & self._supplied:
                 raise TypeError(f"a decorator supplies {min(supplied)!r}")
-            values = _ByName(parameters.by_name(args, kwargs, positional))
+            values = _ByName(parameters.by_name(args, kwargs))
             if self._message and self._message.name in kwargs.keys() - parameters.named.keys():
                 raise TypeError(f"the worker passes {self._message.name!r}")
             if self._wrappers:
-                if order or set(parameters.as_call(values)[1]) != set(kwargs):
-                    headers[POSITIONAL_HEADER] = ",".join([str(order), *positional[: len(args)]])
+                if self._is_shifted or set(parameters.as_call(values)[1]) != set(kwargs):
+                    number = "1" if self._is_shifted else "0"
+                    headers[POSITIONAL_HEADER] = ",".join([number, *parameters.positional[: len(args)]])
                 passed = self._call_of(values, headers, None)
                 self._wrappers[0].bind(*passed[0], **passed[1])
-            if missing := self._unfilled(values):
+            if missing := self._missing(values):
                 raise TypeError(f"missing a required argument: {missing[0]!r}")
         except TypeError as error:
             unknown = set() if parameters.others else kwargs.keys() - {*parameters.named, *self._supplied}
             hint = f"; {no_option('enqueue', unknown)}, and options such as delay go in using()" if unknown else ""
-            raise TypeError(f"the arguments do not fit task {self._task!r}: {error}{hint}") from None
+            raise TypeError(f"the arguments do not fit task {self._task!r}: {error}{hint}{self._hint}") from None
         text = encode_typed(values)
+        if self._wrappers:
+            self._require_annotations(values)
         try:
             for name, decoded in self._read_names(json.loads(text), are_names=True).items():
                 check_arrival(values[name], decoded, self._type(name)[0], name)
         except MISMATCH as error:
-            raise TypeError(f"an argument does not match the type that task {self._task!r} takes: {error}") from error
+            problem = f"an argument does not match the type that task {self._task!r} takes"
+            raise TypeError(f"{problem}: {error}{self._hint}") from error
         return Bound(values, json.loads(text), len(text), headers)
 
+    def _require_annotations(self, values: Named) -> None:
+        """Refuse a value that JSON would change, because a decorator may pass it to a parameter that needs its type."""
+        for name, value in values.items():
+            parameter = self._parameter(name)
+            is_plain = is_plain_json(list(value) if parameter.kind is parameter.VAR_POSITIONAL else value)
+            if parameter.annotation is parameter.empty and not is_plain:
+                problem = f"JSON would change the argument {name!r} of task {self._task!r}"
+                raise TypeError(f"{problem}: give its parameter an annotation{self._hint}")
+
     def _missing(self, values: Named) -> list[str]:
-        return [name for name in self._parameters.required if name not in values and not self._is_supplied(name)]
-
-    def _unfilled(self, values: Named) -> list[str]:
-        """Return the missing arguments for which a call is refused."""
-        return self._missing(values)
-
-    def _is_supplied(self, name: str) -> bool:
-        return name in self._supplied
+        return [name for name in self._parameters.required if name not in values]
 
     def call(self, message: Message) -> Any:
         args, kwargs = self._call_of(self.arguments(message.value), message.headers, message)
@@ -129,7 +152,7 @@ class ArgumentFunction(TaskFunction):
             return call
         if parameter in self._positional:
             index = self._positional.index(parameter)
-            before = self._positional[self._leading_supplied() : index]
+            before = self._positional[:index]
             if len(before) < len(args) or parameter.kind is parameter.POSITIONAL_ONLY:
                 args, index = args + [p.default for p in before[len(args) :] if p.default is not p.empty], len(before)
             elif parameter.name in self._by_keyword:
@@ -138,12 +161,8 @@ class ArgumentFunction(TaskFunction):
                 return [*args[:index], message, *args[index:]], kwargs
         return args, kwargs | {parameter.name: message}
 
-    def _leading_supplied(self) -> int:
-        """Return how many parameters of the signature precede those that the arguments of a call reach."""
-        return 0
-
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        key_of = self._parameters_of(self._signature).key_function(option, function)
+        key_of = Parameters(self._signature).key_function(option, function)
         return lambda value: key_of(self.arguments(value))
 
     def arguments(self, value: Any) -> dict[str, Any]:
@@ -157,20 +176,35 @@ class ArgumentFunction(TaskFunction):
     def periodic(self) -> Bound:
         if required := self._without(self._find_message()).required:
             problem = f"task {self._task!r} cannot have cron, whose jobs have no arguments"
-            raise TypeError(f"{problem}: give {required[0]} a default")
+            raise TypeError(f"{problem}: give {required[0]} a default{self._hint}")
         return Bound(_ByName(), {}, 0, {ARGUMENTS_HEADER: "true"})
 
     def check_types(self) -> None:
-        for name in self._missing({}):
-            self._type(name)
+        with self._hinting():
+            for name in self._missing({}):
+                self._type(name)
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
+        with self._hinting():
+            return self._read(data, headers, prefer_names)
+
+    @contextlib.contextmanager
+    def _hinting(self) -> Iterator[None]:
+        """Name the option supplied in the error of a function with decorators."""
+        try:
+            yield
+        except MISMATCH as error:
+            if not self._hint:
+                raise
+            raise (TypeError if isinstance(error, TypeError) else ValueError)(f"{error}{self._hint}") from error
+
+    def _read(self, data: Any, headers: Mapping[str, str], prefer_names: bool) -> Any:
         """Without the header, a job may be from SQL, or from before the function had a second parameter."""
         if ARGUMENTS_HEADER in headers and isinstance(data, dict):
-            if not data.keys().isdisjoint(self._supplied):  # it was stored before the task had that option
+            if self._supplied or (self._wrappers and not prefer_names):  # on_failure lacks the positional names
                 data = self._renamed(data, headers)
             return self._read_names(data, are_names=True)
-        named_first = next((name for name in self._parameters.positional if not self._is_supplied(name)), "")
+        named_first = next(iter(self._parameters.positional), "")
         first, required = self._parameters.named.get(named_first), self._missing({})
         if ARGUMENTS_HEADER in headers or first is None or required not in ([], [first.name]):
             if not isinstance(data, dict | None) and required[1:]:
@@ -196,11 +230,32 @@ class ArgumentFunction(TaskFunction):
         return named
 
     def _renamed(self, data: Named, headers: Mapping[str, str]) -> Named:
-        """Bind a call again whose positional arguments were named as if no parameter were supplied."""
-        declared = [p for p in self._declared.parameters.values() if not self._is_message(p)]
-        earlier, names = Parameters(with_parameters(self._declared, declared)), _positional_names(headers)
-        call = earlier.as_call(data, names if set(names or ()) <= earlier.named.keys() else None)
-        return dict(json.loads(encode_typed(self._parameters.by_name(*call))))
+        """Return the arguments of a job whose producer may have taken other parameters for the supplied ones.
+
+        A wrapper receives the call as it was written, so the positions of the arguments are right even if their names
+        are not. Only the option supplied tells which parameters they reach; without it, the job is refused.
+        """
+        declared, current = self._declared_positional, self._parameters.positional
+        names = _positional_names(headers)
+        if names is None:
+            names = list(itertools.takewhile(data.__contains__, declared))
+        reached = current[: len(names)]
+        if names == reached:
+            is_misnamed = False
+        elif headers.get(POSITIONAL_HEADER, "0").partition(",")[0] == "0":
+            is_misnamed = self._lacks_supplied and names == declared[: len(names)] and not set(reached) <= data.keys()
+        else:  # any other names are from before a deployment has moved the parameters
+            is_misnamed = any(names == declared[start : start + len(names)] for start in range(1, len(declared)))
+        if not is_misnamed and data.keys().isdisjoint(self._supplied):
+            return data
+        if self._lacks_supplied:
+            raise ValueError(DOUBTFUL_NAMES)
+        kwargs = dict(data)
+        args = [kwargs.pop(name) for name in names if name in kwargs]
+        for name, parameter in self._declared.parameters.items():
+            if parameter.kind is parameter.VAR_POSITIONAL:
+                args += kwargs.pop(name, ())
+        return dict(json.loads(encode_typed(self._parameters.by_name(args, kwargs))))
 
     def _read_bare(self, name: str, data: Any, by_name: Exception) -> Named:
         try:
@@ -225,14 +280,18 @@ class ArgumentFunction(TaskFunction):
                 values[name] = self._type(name)[1](member)
             except MISMATCH as error:
                 raise ValueError(f"{name if are_names else 'a keyword'}: {error}") from error
-        if missing := self._unfilled(values):
+        if missing := self._missing(values):
             raise ValueError(f"{missing[0]} is missing")
         return values
 
-    def _type(self, name: str) -> tuple[Any, Decoder]:
-        """Return the type and the decoder of an argument, or raise TypeError."""
+    def _parameter(self, name: str) -> Parameter:
         parameter = self._parameters.named.get(name) or self._parameters.others
         assert parameter
+        return parameter
+
+    def _type(self, name: str) -> tuple[Any, Decoder]:
+        """Return the type and the decoder of an argument, or raise TypeError."""
+        parameter = self._parameter(name)
         if parameter.name not in self._types:
             kind = self._type_of(parameter)
             if parameter.kind is parameter.VAR_POSITIONAL:

@@ -58,6 +58,15 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
         raise ValueError(f"{path} would arrive with another value")  # it may be a secret
 
 
+def is_plain_json(value: Any) -> bool:
+    """Report whether a value arrives as it is without an annotation."""
+    if isinstance(value, dict):
+        return all(isinstance(key, str) and is_plain_json(key) and is_plain_json(value[key]) for key in value)
+    if isinstance(value, list):
+        return all(map(is_plain_json, value))
+    return isinstance(value, _JSON_SCALARS) and not isinstance(value, enum.Enum)
+
+
 def _is_unchanged(sent: Any, got: Any, annotation: Any) -> bool:
     """Report whether two values of one type are known to be the same without a look at their parts."""
     if isinstance(sent, _JSON_SCALARS):

@@ -142,13 +142,16 @@ def is_callable(function: object) -> bool:
     return callable(function) and not (inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function))
 
 
-def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None) -> inspect.Signature:
-    """With supplied, return what a caller sees: the parameters of the function and its wrappers, except those."""
+def declared_signature_of(task: str, function: Callable[..., Any]) -> inspect.Signature:
+    """Return the signature of a function as it is written below its decorators."""
     if not is_callable(function):
         raise TypeError(f"task {task!r} must be a plain or async function")
-    signature = _signature(function, follow_wrapped=True)
-    if supplied is None:
-        return signature
+    return _signature(function, follow_wrapped=True)
+
+
+def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str] | None) -> inspect.Signature:
+    """Return what a caller sees: the parameters of the function and its wrappers, except the supplied ones."""
+    signature, supplied = declared_signature_of(task, function), supplied or ()
     if supplied and inspect.isfunction(function) and not hasattr(function, "__wrapped__"):
         raise TypeError(f"supplied needs a decorator with functools.wraps below that of task {task!r}")
     found = dict(signature.parameters)
@@ -160,6 +163,11 @@ def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str
         raise TypeError(f"supplied names {min(unknown)!r}, which is not a parameter of task {task!r}")
     kept = (p for p in found.values() if p.name not in supplied)
     return with_parameters(signature, sorted(kept, key=lambda p: max(p.kind, p.POSITIONAL_OR_KEYWORD)))
+
+
+def supplied_hint(function: Callable[..., Any]) -> str:
+    """Return what to add to the error for a call or a job that does not fit a function."""
+    return "; if a decorator passes an argument, name it in the option supplied" if wrappers_of(function) else ""
 
 
 def with_parameters(signature: inspect.Signature, parameters: Sequence[inspect.Parameter]) -> inspect.Signature:

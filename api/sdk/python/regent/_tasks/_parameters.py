@@ -26,9 +26,9 @@ class Parameters:
         self._rest = next((n for n, p in self.named.items() if p.kind is p.VAR_POSITIONAL), None)
         self.positional = [n for n, p in self.named.items() if p.kind in POSITIONAL]
 
-    def by_name(self, args: Sequence[Any], kwargs: Mapping[str, Any], positional: Sequence[str] | None = None) -> Named:
+    def by_name(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Named:
         """Raise TypeError as the call would, except for a missing argument."""
-        values = dict(zip(self.positional if positional is None else positional, args, strict=False))
+        values = dict(zip(self.positional, args, strict=False))
         if rest := tuple(args[len(values) :]):
             if not self._rest:
                 raise TypeError("too many positional arguments")

@@ -13,10 +13,10 @@ from .._core._decoders import MISMATCH, Decoder
 from .._core._encoding import encode_typed
 from .._core._http import warn_once
 from .._core._types import Message
-from ._arguments import ARGUMENTS_HEADER, ArgumentFunction, _ByName
+from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
-from ._parameters import Call, Named
+from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
 
 _NAMES_OPTIONAL = (
@@ -31,7 +31,7 @@ class PayloadFunction(ArgumentFunction):
     def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
         super().__init__(task, function, supplied)
         self._first = self._positional[0] if self._positional else None
-        if supplied is None:
+        if supplied is None and not self._wrappers:
             self._implied = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
 
     def takes_payload(self) -> bool:
@@ -55,16 +55,13 @@ class PayloadFunction(ArgumentFunction):
         return {p.name: p.default is p.empty and (p is self._first or not given) for p in by_keyword}
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
-        if self._is_one_value(args, kwargs) and not self._wrappers:
+        if len(args) == 1 and not (kwargs or self._parameters.required[1:] or self._wrappers):
             return Bound(args[0], *self.encode(args[0]), {})
         call = super().bind(args, kwargs)
         if not self._first or call.value.keys() != {name := self._first.name}:
             return call
         del call.headers[ARGUMENTS_HEADER]
         return call._replace(value=call.value[name], data=call.data[name])
-
-    def _is_one_value(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:
-        return len(args) == 1 and not kwargs and not self._parameters.required[1:]
 
     def encode(self, value: Any) -> tuple[Any, int]:
         """Return a payload as plain JSON, and its size."""
@@ -82,18 +79,20 @@ class PayloadFunction(ArgumentFunction):
 
     def periodic(self) -> Bound:
         if self._first and (default := self._first.default) is not Parameter.empty:
+            if self._lacks_supplied:  # if a decorator passes the first parameter, its default would reach the second
+                return super().periodic()
             return Bound(default, json.loads(encode_typed(default)), 0, {})
         with contextlib.suppress(*MISMATCH):
             if self._first is None or self._payload_type[0] is not Any:
                 return Bound(self._payload_type[1](None), None, 0, {})
         return super().periodic()
 
-    def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
-        if ARGUMENTS_HEADER not in headers and not (self._first and self._is_supplied(self._first.name)):
+    def _read(self, data: Any, headers: Mapping[str, str], prefer_names: bool) -> Any:
+        if ARGUMENTS_HEADER not in headers:
+            if headers.get(POSITIONAL_HEADER) == "0" and self._is_shifted:  # the keyword is the function's first one
+                raise ValueError(DOUBTFUL_NAMES)
             return self._read_unmarked(data) if prefer_names and isinstance(data, dict) else self._payload_type[1](data)
-        if data is None and self._first and self._first.default is None:
-            return _ByName()  # cron stores the first parameter's default as null; do not pass it to a later one
-        values = super().read(data, headers, prefer_names=prefer_names)
+        values = super()._read(data, headers, prefer_names)
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
 
     def _read_unmarked(self, data: dict[str, Any]) -> Any:
@@ -104,7 +103,7 @@ class PayloadFunction(ArgumentFunction):
         try:
             return self._payload_type[1](data)
         except MISMATCH:
-            return self.read(data, {ARGUMENTS_HEADER: "true"})
+            return self._read(data, {ARGUMENTS_HEADER: "true"}, prefer_names=True)
 
     def arguments(self, value: Any) -> dict[str, Any]:
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
@@ -125,7 +124,7 @@ class PayloadFunction(ArgumentFunction):
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         """A function of one value receives the first argument, whatever it names: stored keys depend on that."""
-        parameters, message = self._parameters_of(self._signature), self._implied or self._find_message()
+        parameters, message = Parameters(self._signature), self._implied or self._find_message()
         names = parameters.named_by(function)
         takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
         if not _takes_one(function) and (takes_all or not wrappers_of(function)):
@@ -138,7 +137,7 @@ class PayloadFunction(ArgumentFunction):
 
         def key_of(value: Any) -> object:
             is_bare = type(value) is not _ByName
-            has_first = is_bare or (first in parameters.with_defaults(value) and not self._is_supplied(first))
+            has_first = is_bare or first in parameters.with_defaults(value)
             if names_optional and has_first:
                 warn_once(_NAMES_OPTIONAL.format(option=option, task=self._task))
             elif of_all and not is_bare and needed <= value.keys():

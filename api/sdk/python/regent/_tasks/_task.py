@@ -13,7 +13,6 @@ from .._worker._task_failure import HOOK_SUFFIX
 from ._celery_names import METHODS, no_option
 from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_options
 from ._function import Bound, TaskFunction
-from ._guesses import task_function
 from ._hook import hook_function
 from ._journal_run import call_function
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
@@ -52,7 +51,7 @@ class BaseTask(Generic[V, R]):
         """client can be a function, which is called at each use, for a framework that learns its database late."""
         functools.update_wrapper(cast(Any, self), function, updated=())
         self.name, self._client, self._original = name, client, function
-        self._function = task_function(self._function_kind, name, function, options.get("supplied"))
+        self._function = self._function_kind(name, function, options.get("supplied"))
         self._plain = self  # the task without using
         given: Any = dict(options)
         for option in (*KEY_OPTIONS, "unique"):

@@ -11,8 +11,7 @@ from django.utils.module_loading import import_string
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from .._tasks._enqueue import NewJob, check_key
-from .._tasks._function import signature_of, with_parameters, wrappers_of
-from .._tasks._guesses import django_key_check
+from .._tasks._function import signature_of, supplied_hint, with_parameters
 from .._tasks._options import KEY_OPTIONS
 from .._tasks._parameters import Parameters
 from .._tasks._payload import PayloadFunction
@@ -58,7 +57,6 @@ class QueueTask(DjangoTask[Call, Record]):
         options = with_functions(options)
         self._cron_arguments = options.pop("args", []), options.pop("kwargs", {})
         self._supplied = options.pop("supplied", None)
-        self._guesses = bool(owner and self._supplied is None and wrappers_of(owner.func))
         if owner:
             self._adapt_keys(options)
             options["priority"] = priority_of(owner.priority) if owner.priority else None
@@ -74,26 +72,22 @@ class QueueTask(DjangoTask[Call, Record]):
     def _adapt_keys(self, options: dict[str, Any]) -> None:
         """Make the key functions take a Call."""
         parameters = parameters_of(self._owner, self._supplied)
-        check_guess = django_key_check(self._owner.module_path, self._owner.func, parameters) if self._guesses else None
 
-        def by_name(call: Call, needs_names: bool) -> dict[str, Any]:
-            values = parameters.by_name(call.args, call.kwargs)
-            missing = [name for name in parameters.required if name not in values]
-            if missing and not self._guesses:
-                raise TypeError(f"missing a required argument: {missing[0]!r}")
-            if check_guess and needs_names and call.args:
-                check_guess(missing)
-            return values
+        def by_name(call: Call) -> dict[str, Any]:
+            try:
+                return _complete(parameters, call.args, call.kwargs)
+            except TypeError as error:
+                raise TypeError(f"{error}{supplied_hint(self._owner.func)}") from None
 
         def adapt(name: str, finish: Callable[[str], str]) -> Callable[[Call], str]:
             key_of = parameters.key_function(name, options[name])
-            return lambda call: finish(check_key(f"the key from {name}", key_of(by_name(call, needs_names=True))))
+            return lambda call: finish(check_key(f"the key from {name}", key_of(by_name(call))))
 
         options |= {name: adapt(name, short_partition) for name in KEY_OPTIONS if callable(options.get(name))}
         if callable(options.get("unique")):
             options["unique"] = adapt("unique", str)
         elif options.get("unique") is True:  # the payload also has the time, so the server cannot compute the key
-            options["unique"] = lambda call: payload_key(parameters.without_defaults(by_name(call, needs_names=False)))
+            options["unique"] = lambda call: payload_key(parameters.without_defaults(by_name(call)))
 
     def _has_steps(self, task: Any) -> bool:
         """Report whether a task of django.tasks has steps. Its jobs from before it had options are in this queue."""
@@ -105,12 +99,10 @@ class QueueTask(DjangoTask[Call, Record]):
     def _periodic(self) -> NewJob:
         args, kwargs = self._cron_arguments
         try:
-            parameters = parameters_of(self._owner, self._supplied)
-            missing = parameters.required - parameters.by_name(args, kwargs).keys()
-            if missing and not self._guesses:  # a decorator may supply it
-                raise TypeError(f"missing a required argument: {min(missing)!r}")
+            _complete(parameters_of(self._owner, self._supplied), args, kwargs)
         except TypeError as error:
             remedy = "give its parameters defaults, or set args and kwargs in TASK_OPTIONS"
+            remedy += supplied_hint(self._owner.func)
             raise TypeError(f"the jobs of cron do not fit task {self.name!r} ({error}): {remedy}") from None
         call = Call(self.name, list(args), dict(kwargs), int(self._owner.priority))
         return self._new_job(self.prepare(call))
@@ -164,6 +156,14 @@ def with_functions(options: dict[str, Any]) -> dict[str, Any]:
         return (retry_test(import_string(path)) if name == "retry_on" else import_string(path))(*args, **kwargs)
 
     return options | {name: functools.partial(call, name, path) for name, path in dotted_paths(options).items()}
+
+
+def _complete(parameters: Parameters, args: list[Any], kwargs: dict[str, Any]) -> dict[str, Any]:
+    """Return the arguments of a call by name, or raise TypeError as the call would."""
+    values = parameters.by_name(args, kwargs)
+    if missing := [name for name in parameters.required if name not in values]:
+        raise TypeError(f"missing a required argument: {missing[0]!r}")
+    return values
 
 
 def parameters_of(task: Any, supplied: list[str] | None) -> Parameters:

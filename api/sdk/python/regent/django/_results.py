@@ -71,7 +71,7 @@ def _find(reference: str, group: str) -> Operation[tuple[Job, Any]]:
     """Return a job and its payload, which is None if it is gone."""
     job = yield from _statements.job("get_job_v1", reference, group)
     if job.state.value == "completed" and not job.output:
-        job = yield from _statements.job("get_job_v2", reference, group)  # this tells whether the output is pending or lost
+        job = yield from _statements.job("get_job_v2", reference, group)  # it tells if the output is pending or lost
     payload = None
     if job.state.value == "scheduled":
         _, partition, id, _ = fields_of(reference)

@@ -409,13 +409,12 @@ class Captured(SimpleTestCase):
     def test_a_key_needs_arguments_with_known_names(self) -> None:
         with capture(regent):
             self.assertRaisesRegex(TypeError, "missing a required argument: 'amount'", tasks.book.enqueue, "ada")
-            # A decorator could supply the first parameter, and the amount would then be taken for the customer.
+            # If the decorator supplies the first parameter, the amount would be taken for the customer.
             owner = tasks.task(decorated_book)
             self.addCleanup(declared.pop, owner.module_path)
             backend = Backend("default", {"TASK_OPTIONS": {owner.module_path: {"unique": lambda customer: customer}}})
-            self.assertRaisesRegex(TypeError, "by keyword", backend.enqueue, owner, ("ada", 1), {})
-            ids = {backend.enqueue(owner, (), {"customer": name, "amount": 1}).id for name in ("ada", "ben", "ada")}
-            self.assertEqual(len(ids), 2)
+            for args, kwargs in (("ada", 1), {}), ((), {"customer": "ada", "amount": 1}):
+                self.assertRaisesRegex(TypeError, "option supplied", backend.enqueue, owner, args, kwargs)
 
     def test_a_key_leaves_out_what_a_decorator_supplies(self) -> None:
         owner = tasks.task(decorated_book)
