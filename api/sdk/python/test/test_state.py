@@ -31,8 +31,8 @@ class State(unittest.TestCase):
     def test_only_reads_are_repeated_after_a_lost_response(self) -> None:
         client, failures = Regent(URL), [False, True, True]
 
-        def lose(_: httpx.Response) -> None:
-            if failures.pop():
+        def lose(response: httpx.Response) -> None:
+            if response.url.path != "/livez" and failures.pop():
                 raise httpx.ReadError("lost")
 
         client.rest.get_httpx_client().event_hooks = {"response": [lose]}

@@ -501,7 +501,7 @@ class Misuse(StepsCase):
 
     def test_errors_of_the_journal_cannot_be_swallowed(self) -> None:
         responses = {
-            "upgrade it": httpx.Response(404, json={"error": "no route", "code": "no_such_route"}),
+            "no route": httpx.Response(404, json={"error": "no route", "code": "no_such_route"}),
             "LeaseLost": httpx.Response(409, json={"error": "lost", "code": "QN409"}),
             "broken": httpx.Response(500, json={"error": "broken"}),
         }

@@ -211,6 +211,8 @@ class Definitions(Case):
         popped = threading.Event()
 
         def respond(request: httpx.Request) -> httpx.Response | None:
+            if request.url.path == "/livez":
+                return None
             if "/workers/" not in request.url.path:
                 requests.append(request.method)
             if "/pop/" in request.url.path:
