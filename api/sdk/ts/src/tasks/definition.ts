@@ -36,7 +36,7 @@ export class QueueCreator {
     const attempt = (caller: Caller) =>
       caller.once(async (client) => {
         const result = await ensureJobQueue({ client, path: { queue: this.queue }, body: this.definition });
-        isOutage = forPush && result.response?.status === 503;
+        isOutage = forPush && result.response?.status === 503 && result.response.headers.has('Regent-Release'); // a proxy has no spool
         return result;
       });
     const send = (caller: Caller) => caller.retry(() => attempt(caller), (error) => !isOutage && transient(error));
