@@ -3,6 +3,7 @@ package integration
 import (
 	"context"
 	"fmt"
+	"log"
 	"net/http"
 	"slices"
 	"strings"
@@ -19,7 +20,9 @@ func (p program) echoWorker() {
 	worker := regent.NewWorker(p.c)
 	echo := func(_ context.Context, m regent.Message[string]) (string, error) { return m.Value, nil }
 	worker.Add(regent.NewTaskWithOutput("echo", regent.TaskOptions[string]{}, echo), regent.Consumer{})
-	check(worker.Run(context.Background()))
+	if err := worker.Run(context.Background()); err != nil {
+		log.Fatal(err)
+	}
 }
 
 func (f *fixture) startEcho() {

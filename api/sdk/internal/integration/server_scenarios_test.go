@@ -2,15 +2,35 @@ package integration
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
+	"regent.local/regent/db/migrate"
 )
 
 // serverScenarios show that the state of a server or a queue neither ends a job that has not run, nor keeps other jobs from running.
 var serverScenarios = []scenario{
+	{name: "a worker refuses an older server and pops nothing", tier: quick, run: func(f *fixture) {
+		older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			f.output.addLine("request", r.URL.Path)
+			w.Header().Set("Regent-Release", fmt.Sprint(migrate.Release-1))
+		}))
+		f.Cleanup(older.Close)
+		f.url = older.URL
+		refusal := fmt.Sprintf("the server is Regent 0.%d.0, but this client needs 0.%d.0 or later; upgrade the server first", migrate.Release-1, migrate.Release)
+		for _, cfg := range []workerConfig{{}, {Program: "echoWorker"}} {
+			before := strings.Count(f.output.String(), refusal)
+			f.start(cfg)
+			f.requireExit(1)
+			f.await(before+1, refusal)
+		}
+		require.Empty(f, f.linesExcept("request", "/livez"))
+		require.NotContains(f, f.output.String(), "retrying")
+	}},
 	{name: "a job waits for a server that has its key", run: func(f *fixture) {
 		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", RetryLimit: new(0)}}})
 		keyed := apitest.NewServerOn(f.T, f.db, apitest.WithKeys(apitest.KeyA, ""))
