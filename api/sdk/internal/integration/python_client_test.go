@@ -44,7 +44,7 @@ func TestPythonLibraries(t *testing.T) {
 		t.Skip("run .tools/test/newest python")
 	}
 	runPythonTests(t, []string{"test_within", "test_http", "test_requests", "test_decoders", "test_payloads", "test_fastapi", "test_otel",
-		"test_testing", "test_task_failures.LastFailures"})
+		"test_testing", "test_http_routes", "test_task_failures.LastFailures"})
 }
 
 func TestPythonEnqueuesManyJobs(t *testing.T) {

@@ -14,7 +14,7 @@ import httpx
 
 from regent import Regent
 from regent._core._steps import Request
-from regent._transport._socket_transport import SocketTransport
+from regent._transport._pools import BlockingPool
 
 
 class Echo(http.server.BaseHTTPRequestHandler):
@@ -46,7 +46,7 @@ class Http(unittest.TestCase):
 
     def test_connections_to_a_socket_are_reused_and_closed(self) -> None:
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        transport = SocketTransport(self.serve(socketserver.ThreadingUnixStreamServer(f"{directory}/socket", Echo)))
+        transport = BlockingPool(uds=self.serve(socketserver.ThreadingUnixStreamServer(f"{directory}/socket", Echo)), verify=False)
         client = self.enterContext(httpx.Client(base_url="http://localhost", transport=transport))
 
         def overlapping(count: int) -> set[Any]:
@@ -63,7 +63,7 @@ class Http(unittest.TestCase):
         sockets = overlapping(103)
         self.assertEqual((len(sockets), count_open()), (103, 100))
         self.assertLess(overlapping(3), sockets)
-        with mock.patch("regent._transport._socket_transport.time") as clock:
+        with mock.patch("regent._transport._pools.time") as clock:
             clock.monotonic.return_value = time.monotonic() + 60
             overlapping(1)
         self.assertEqual(count_open(), 1)

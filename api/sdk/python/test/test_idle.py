@@ -14,7 +14,6 @@ import httpx
 from patience import PATIENCE, eventually
 
 from regent import AsyncRegent, Item, JobFailed, Regent
-from regent._transport._requests import Requests
 from regent._worker._own_ack import dispatchers
 
 URL = os.environ["REGENT_URL"]
@@ -31,7 +30,7 @@ async def echo_async(n: int) -> int:
 class Idle(unittest.TestCase):
     def setUp(self) -> None:
         self.regent, self.paths, self.refuses_waits = self.enterContext(Regent(URL)), list[str](), False
-        send, send_async, send_own = httpx.Client.send, httpx.AsyncClient.send, Requests.send
+        send, send_async = httpx.Client.send, httpx.AsyncClient.send
 
         def note(request: httpx.Request) -> httpx.Response | None:
             self.paths.append(request.url.path)
@@ -43,13 +42,6 @@ class Idle(unittest.TestCase):
         async def awaitable(client: httpx.AsyncClient, request: httpx.Request, **options: Any) -> httpx.Response:
             return note(request) or await send_async(client, request, **options)
 
-        async def own(requests: Requests, method: str, path: str, **options: Any) -> httpx.Response:
-            if requests.direct_address():
-                self.paths.append(path)
-            return await send_own(requests, method, path, **options)
-
-        self.enterContext(mock.patch("regent._transport._requests.is_patched", lambda _: False))  # as in production
-        self.enterContext(mock.patch.object(Requests, "send", own))
         self.enterContext(mock.patch("httpx.Client.send", blocking))
         self.enterContext(mock.patch("httpx.AsyncClient.send", awaitable))
 

@@ -14,7 +14,7 @@ import httpx
 
 from .._core._steps import Caller
 from .._core._types import RegentError
-from .._transport._httpx_internals import transport_of
+from .._transport._clients import transport_of
 from ._embed import URL, ChildTransport
 
 Event = MutableMapping[str, Any]

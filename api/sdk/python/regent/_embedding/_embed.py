@@ -5,23 +5,22 @@ import contextlib
 import inspect
 import logging
 import os
+import ssl
 import sys
 import threading
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any, TypedDict, cast
+from typing import Any, TypedDict
 
 import httpx
 
-from .._core._event_loops import PerLoop
 from .._core._middleware import HandlerMiddleware, PushMiddleware
 from .._core._types import RegentError
 from .._django_support._django_database import Alias, Database, resolve
 from .._django_support._django_tests import Follower, command_is_loading
-from .._transport._clients import LIMITS, EmbeddedTransport
-from .._transport._httpx_internals import skip_absent_cookies
-from .._transport._socket_transport import SocketTransport
+from .._transport._clients import AsyncClient, Client
+from .._transport._pools import AsyncPool, BlockingPool
 from ..rest.client import AuthenticatedClient
 from ._child import Child, this_process
 from ._program import find_program
@@ -49,11 +48,11 @@ class _Connections:
     """The connections of one process to one socket."""
 
     socket: str
-    blocking: SocketTransport
-    awaitable: PerLoop[httpx.AsyncHTTPTransport]
+    blocking: BlockingPool
+    awaitable: AsyncPool
 
 
-class ChildTransport(EmbeddedTransport):
+class ChildTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
     """Gives each process its own server. A request waits while that starts, and fails if the latest start has."""
 
     _started = False  # by start, which has shown that the settings work
@@ -86,11 +85,8 @@ class ChildTransport(EmbeddedTransport):
 
     def attach(self, rest: AuthenticatedClient) -> None:
         """Send all requests of a client here, including those of both kinds of generated functions."""
-        settings = {"base_url": URL, "timeout": rest._timeout, "transport": self}
-        rest.set_httpx_client(httpx.Client(**cast(Any, settings)))
-        rest.set_async_httpx_client(httpx.AsyncClient(**cast(Any, settings)))
-        skip_absent_cookies(rest.get_httpx_client())
-        skip_absent_cookies(rest.get_async_httpx_client())
+        rest.set_httpx_client(Client(self, base_url=URL, timeout=rest._timeout))
+        rest.set_async_httpx_client(AsyncClient(self, base_url=URL, timeout=rest._timeout))
 
     def start(self) -> None:
         """Return when the server is ready."""
@@ -185,11 +181,6 @@ class ChildTransport(EmbeddedTransport):
 
         return Child(self._program, settings, self.environment)
 
-    def running_socket(self) -> str | None:
-        """Return the server's socket, unless a request must wait for that or may belong to a test database."""
-        child = self._children.get(this_process())
-        return child.socket if child and not (self._test_database or self._django.in_tests()) else None
-
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         wait = _Wait(self._child(self._django.route(request)), request)
         if int(request.headers.get("Content-Length", 0)) > _PIECE_SIZE:
@@ -209,9 +200,9 @@ class ChildTransport(EmbeddedTransport):
             if socket := wait.socket():
                 current, stale = self._connect(socket)
                 if stale:
-                    await stale.awaitable.get().aclose()
+                    await stale.awaitable.aclose()
                 with wait.unless_refused(socket):
-                    return await current.awaitable.get().handle_async_request(request)
+                    return await current.awaitable.handle_async_request(request)
             await asyncio.sleep(_POLL_INTERVAL)
 
     def _connect(self, socket: str) -> tuple[_Connections, _Connections | None]:
@@ -219,9 +210,8 @@ class ChildTransport(EmbeddedTransport):
         previous = self._connections.get(this_process())
         if previous and previous.socket == socket:
             return previous, None
-        options: dict[str, Any] = {"uds": socket, "limits": LIMITS, "verify": False}  # no TLS, so load no certificates
-        awaitable = PerLoop(lambda: httpx.AsyncHTTPTransport(**options))
-        current = _Connections(socket, SocketTransport(socket), awaitable)
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # it is not used, but each transport would create one
+        current = _Connections(socket, BlockingPool(uds=socket, verify=tls), AsyncPool(uds=socket, verify=tls))
         self._connections[this_process()] = current
         return current, previous
 
@@ -239,7 +229,7 @@ class ChildTransport(EmbeddedTransport):
         if child := self._children.get(this_process()):
             child.request_stop()  # also if this task is canceled
             if connections := self._connections.get(this_process()):
-                await connections.awaitable.get().aclose()
+                await connections.awaitable.aclose()
             await asyncio.to_thread(child.stop)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from .._core._steps import Caller
 from .._embedding._embed import ChildTransport
-from .._transport._httpx_internals import transport_of
+from .._transport._clients import transport_of
 from . import _drivers
 from ._statements import Statement
 

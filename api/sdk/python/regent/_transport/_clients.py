@@ -1,25 +1,16 @@
-"""HTTP clients that open their own connections after a fork, and in each event loop.
-
-Two processes that share a connection read each other's responses. The clients compare process ids, because some servers
-fork without running Python's hooks. They stay the same objects, so that an application's settings are kept.
-"""
+"""The clients of httpx that a client of Regent has, unless the application replaces them."""
 
 import math
-import os
+import urllib.request
 from typing import Any, cast
 
 import httpx
 
-from .._core._event_loops import PerLoop
 from .._core._http import raise_for_error_page, raise_for_error_page_async
 from .._core._numbers import check_numbers
 from ..rest import client as generated
-from ._httpx_internals import DelegatingAsyncClient, skip_absent_cookies, take_transports, transport_of
-
-# Every waiting pop holds a connection, so a limit could keep acks and renewals from being sent. httpx examines all
-# idle connections for each request, so keeping more of them would cost more than it saves.
-MAX_IDLE, IDLE_SECONDS = 100, 30
-LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=MAX_IDLE, keepalive_expiry=IDLE_SECONDS)
+from ._background import BackgroundPool
+from ._pools import LIMITS, BlockingPool
 
 
 def _timeout(timeout: float) -> httpx.Timeout:
@@ -43,63 +34,43 @@ def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:
     return {"base_url": url, "timeout": _timeout(timeout), "headers": headers}
 
 
-def _leave_inherited(client: "Client | AsyncClient") -> None:
-    """Replace inherited connections without closing them, because the parent still uses them."""
-    if client.pid != os.getpid():
-        fresh = type(client)()
-        take_transports(client, fresh)
-        client.pid, client.own_transport = fresh.pid, fresh.own_transport
+def _route(base_url: httpx.URL | str) -> dict[str, Any]:
+    """Return the options of the transports to a server. httpx applies the proxy variables only to its own transport."""
+    url, proxies = httpx.URL(base_url), urllib.request.getproxies()
+    proxy = proxies.get(url.scheme) or proxies.get("all")
+    options: dict[str, Any] = {"verify": httpx.create_ssl_context()}  # each transport would load the certificates again
+    if proxy and not any(_is_exempt(url, entry) for entry in proxies.get("no", "").split(",")):
+        options["proxy"] = httpx.Proxy(proxy if "://" in proxy else f"http://{proxy}")
+    return options
+
+
+def _is_exempt(url: httpx.URL, entry: str) -> bool:
+    """Report whether an entry of NO_PROXY names a server or one of its domains."""
+    scheme, _, name = entry.strip().lower().rpartition("://")
+    suffix = "." + name.lstrip("*.")
+    is_named = any(own == name or own.endswith(suffix) for own in (url.host, url.netloc.decode()))
+    return name == "*" or (scheme in ("", "all", url.scheme) and is_named)
 
 
 class Client(httpx.Client):
-    def __init__(self, **settings: Any):
-        super().__init__(limits=LIMITS, **settings)
-        self.pid = os.getpid()
-        skip_absent_cookies(self)
-        self.own_transport = transport_of(self)  # an application or its instrumentation can replace it
-
-    def send(self, request: httpx.Request, **options: Any) -> httpx.Response:
-        _leave_inherited(self)
-        return super().send(request, **options)
-
-    def close(self) -> None:
-        _leave_inherited(self)
-        super().close()
+    def __init__(self, transport: httpx.BaseTransport | None = None, **settings: Any):
+        self.transport = transport or BlockingPool(**_route(settings["base_url"]))
+        super().__init__(transport=self.transport, **settings)
 
 
-class AsyncClient(DelegatingAsyncClient):
-    """The first event loop uses the client's own transports, and each further one those of another client."""
-
-    def __init__(self, **settings: Any):
-        super().__init__(limits=LIMITS, **settings)
-        self.pid = os.getpid()
-        skip_absent_cookies(self)
-        self.own_transport = transport_of(self)
-        first = [self]
-        self._owners: PerLoop[AsyncClient] = PerLoop(lambda: first.pop() if first else AsyncClient())
-
-    def owner_of_transports(self) -> httpx.AsyncClient:
-        _leave_inherited(owner := self._owners.get())
-        return owner
-
-    async def aclose(self) -> None:
-        take_transports(self, self.owner_of_transports())  # those of other loops cannot be closed here
-        await super().aclose()
+class AsyncClient(httpx.AsyncClient):
+    def __init__(self, transport: httpx.AsyncBaseTransport | None = None, **settings: Any):
+        self.transport = transport or BackgroundPool(**_route(settings["base_url"]))
+        super().__init__(transport=self.transport, **settings)
 
 
-class EmbeddedTransport(httpx.BaseTransport, httpx.AsyncBaseTransport):
-    """The transport of a client whose server is a child process."""
-
-    def running_socket(self) -> str | None:
-        """Return the path of the server's socket, or None if the next request must go through this transport."""
-        raise NotImplementedError
+def transport_of(client: httpx.Client | httpx.AsyncClient | None) -> object:
+    """Return the transport of a client, or None for a client of the application."""
+    return client.transport if isinstance(client, Client | AsyncClient) else None
 
 
 def is_unchanged(client: httpx.Client | httpx.AsyncClient) -> bool:
     """Report whether a client sends requests without code of the application, which may depend on who makes them."""
     ours = raise_for_error_page, raise_for_error_page_async
-    if client.auth or any(hook not in ours for hooks in client.event_hooks.values() for hook in hooks):
-        return False
-    if isinstance(client, Client | AsyncClient) and transport_of(client) is client.own_transport:
-        return True
-    return isinstance(transport_of(client), EmbeddedTransport)
+    has_hook = any(hook not in ours for hooks in client.event_hooks.values() for hook in hooks)
+    return isinstance(client, Client | AsyncClient) and not (client.auth or has_hook)

@@ -52,7 +52,7 @@ class ThreadedWorker(Worker):
         super().__init__(options, requests, calls)
 
     async def pop(self, path: str, params: dict[str, Any]) -> httpx.Response:
-        if not (self._can_hang_up or self._requests.direct_address()):
+        if not self._can_hang_up:
             params = params | {"timeout": min(params["timeout"], _SHORT_WAIT_MS)}
         timeout, hangup = _http.after_wait(self._requests.client.timeout, params["timeout"] / 1000), Hangup()
         self._hangups.add(hangup)

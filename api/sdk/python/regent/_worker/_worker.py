@@ -127,7 +127,6 @@ class Worker(CallingWorker):
             self.renewer.close()
             self.cancellations.close()
             self.django.close()
-            self._requests.close_idle()
             for lease in self.dispatcher.held:  # only if the task was canceled twice
                 self.gate.leave(lease)
                 self.gate.end_turn(lease)

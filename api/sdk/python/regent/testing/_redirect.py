@@ -11,7 +11,6 @@ from .._core._steps import Checks
 from .._embedding._embed import ChildTransport
 from .._tasks._job import Capturing
 from .._transport import _clients
-from .._transport._httpx_internals import transport_of
 
 
 @contextlib.contextmanager
@@ -29,7 +28,7 @@ def redirect(client: Regent | AsyncRegent, target: Regent | AsyncRegent) -> Iter
     settings: Any = {"base_url": source.base_url, "timeout": source.timeout, "headers": source.headers}
     # Nothing can await the closing of the asynchronous client, so it keeps no connections.
     unkept = settings | {"headers": {**source.headers, "connection": "close"}}
-    if isinstance(server := transport_of(source), ChildTransport):
+    if isinstance(server := _clients.transport_of(source), ChildTransport):
         blocking = httpx.Client(**settings, transport=_Shared(server))
         awaitable = httpx.AsyncClient(**unkept, transport=_Shared(server))
     else:
