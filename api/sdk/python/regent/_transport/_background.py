@@ -16,12 +16,10 @@ from typing import Any, TypeVar
 import httpx
 
 from .._core._pool import Pool
+from ._hangup import WORKER
 from ._pools import AsyncPool
 
 T = TypeVar("T")
-
-IN_BACKGROUND = "regent.background"
-"""The extension that marks such a request."""
 
 
 class BackgroundPool(AsyncPool):
@@ -30,7 +28,7 @@ class BackgroundPool(AsyncPool):
     _used_by = 0  # the process that has made requests in the background
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
-        if IN_BACKGROUND not in request.extensions:
+        if WORKER not in request.extensions:
             return await super().handle_async_request(request)
         self._used_by = os.getpid()
         return await _in_background(self._exchange(request))

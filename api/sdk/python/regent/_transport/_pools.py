@@ -7,7 +7,6 @@ no limit, because waiting pops could otherwise keep acks and renewals from being
 
 import contextlib
 import os
-import socket
 import time
 import weakref
 from collections import deque
@@ -18,7 +17,7 @@ from typing import Any, Generic, TypeVar, cast
 import httpx
 
 from .._core._event_loops import PerLoop
-from ._hangup import Hangup, socket_of
+from ._hangup import WORKER
 
 MAX_IDLE, IDLE_SECONDS = 100, 30
 LIMITS = httpx.Limits(max_connections=None, max_keepalive_connections=MAX_IDLE, keepalive_expiry=IDLE_SECONDS)
@@ -29,7 +28,7 @@ T = TypeVar("T", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
 @dataclass(eq=False)
 class _Connection(Generic[T]):
     transport: T
-    last_socket: socket.socket | None = None  # of its latest response
+    stream: Any = None  # the network stream of its latest response
     idle_since: float = 0
 
 
@@ -85,15 +84,14 @@ class BlockingPool(httpx.BaseTransport):
 
     def handle_request(self, request: httpx.Request) -> httpx.Response:
         connection = self._connections.take()
-        hangup = trace if isinstance(trace := request.extensions.get("trace"), Hangup) else None
-        if hangup:
-            hangup.begin(connection.last_socket)
+        if hangup := request.extensions.get(WORKER):
+            hangup.stream, request.extensions = connection.stream, {"trace": hangup.trace, **request.extensions}
         try:
             response = connection.transport.handle_request(request)
         except BaseException:
             connection.transport.close()
             raise
-        connection.last_socket = socket_of(response.extensions.get("network_stream"))
+        connection.stream = response.extensions.get("network_stream")
 
         def release() -> None:
             is_half_closed = hangup and hangup.requested
@@ -118,11 +116,14 @@ class AsyncPool(httpx.AsyncBaseTransport):
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         connections = self._connections.get()
         connection = connections.take()
+        if hangup := request.extensions.get(WORKER):
+            hangup.stream, request.extensions = connection.stream, {"trace": hangup.trace_async, **request.extensions}
         try:
             response = await connection.transport.handle_async_request(request)
         except BaseException:
             await connection.transport.aclose()
             raise
+        connection.stream = response.extensions.get("network_stream")
 
         async def release() -> None:
             for transport in connections.keep(connection):

@@ -8,14 +8,8 @@ import httpx
 from .._core._encoding import encode_json
 from .._core._http import absolute_url
 from .._core._pool import Pool
-from ._background import IN_BACKGROUND
-from ._hangup import Hangup
+from ._hangup import WORKER, Hangup
 from ._request_log import hide_requests
-
-
-def worker_extensions(hangup: Hangup | None) -> dict[str, Any]:
-    """Return the extensions of a worker's request. Only the synchronous client has a hangup."""
-    return {"trace": hangup} if hangup else {IN_BACKGROUND: True}
 
 
 class Requests:
@@ -41,7 +35,7 @@ class Requests:
         if json is not None:
             options["content"] = json if isinstance(json, bytes) else encode_json(json)
             options["headers"] = {"Content-Type": "application/json"}
-        options["extensions"] = worker_extensions(hangup)
+        options["extensions"] = {WORKER: hangup or Hangup()}
         request: Any = functools.partial(client.request, method, absolute_url(client.base_url, path), **options)
         response: httpx.Response = await (self._threads.run(request) if self._threads else request())
         return response

@@ -234,5 +234,5 @@ class Fetcher:
 
 
 def _varied(wait: float) -> float:
-    """Keep the pops of many idle queues from ending together. httpx takes seconds to start 150 requests at once."""
+    """Keep the pops of many idle queues from ending together."""
     return wait if wait < _LONG_WAIT else wait * random.uniform(0.5, 1)

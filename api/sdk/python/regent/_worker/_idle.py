@@ -15,8 +15,7 @@ import time
 from collections.abc import Callable, Sequence
 
 from .._core._steps import Request, Steps, members
-from .._transport._hangup import Hangup
-from .._transport._requests import worker_extensions
+from .._transport._hangup import WORKER, Hangup
 from ._options import Options
 
 # A request waits as long as the shortest of the tasks' pops, within these limits.
@@ -78,7 +77,7 @@ class IdleTasks:
     def _request(self) -> Steps[set[str] | None]:
         """Return the queues that the server names. An early response without any is a failure: it is stopping."""
         body = {"groups": [self._groups[task] for task in self._covered], "timeoutMs": int(1000 * self._wait)}
-        extensions, sent = worker_extensions(self.hangup), time.monotonic()
+        extensions, sent = {WORKER: self.hangup or Hangup()}, time.monotonic()
         try:
             response = yield Request("/api/v1/wait", body, wait=self._wait, extensions=extensions)
             ready = {group["queue"] for group in response["ready"]}
