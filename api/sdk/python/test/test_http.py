@@ -46,7 +46,9 @@ class Http(unittest.TestCase):
 
     def test_connections_to_a_socket_are_reused_and_closed(self) -> None:
         directory = self.enterContext(tempfile.TemporaryDirectory())
-        transport = BlockingPool(uds=self.serve(socketserver.ThreadingUnixStreamServer(f"{directory}/socket", Echo)), verify=False)
+        transport = BlockingPool(
+            uds=self.serve(socketserver.ThreadingUnixStreamServer(f"{directory}/socket", Echo)), verify=False
+        )
         client = self.enterContext(httpx.Client(base_url="http://localhost", transport=transport))
 
         def overlapping(count: int) -> set[Any]:

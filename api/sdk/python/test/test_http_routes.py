@@ -114,7 +114,9 @@ class Routes(unittest.TestCase):
         for variables in {}, {"HTTP_PROXY": "plain:1"}, {"https_proxy": "http://secure:1"}, *exempt:
             for url in urls:
                 with self.subTest(url, **variables), mock.patch.dict(os.environ, variables, ALL_PROXY="http://all:1"):
-                    self.assertEqual(first_hop(Regent(url).rest.get_httpx_client()), first_hop(httpx.Client(base_url=url)))
+                    self.assertEqual(
+                        first_hop(Regent(url).rest.get_httpx_client()), first_hop(httpx.Client(base_url=url))
+                    )
 
     def test_a_certificate_must_be_trusted_and_name_the_host(self) -> None:
         url = self.serve_tls()

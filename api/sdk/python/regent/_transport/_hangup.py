@@ -38,15 +38,19 @@ class Hangup:
 
     async def trace_async(self, event: str, details: dict[str, Any]) -> None:
         """Also hang up after a cancellation. httpx only closes the socket, which a handler's fork would keep open."""
-        if event == "http11.receive_response_headers.failed":
-            self.request()
+        if self.stream and event.startswith("http11.") and event.endswith(".failed"):
+            _stop_sending(self.stream.get_extra_info("socket"))
         self.trace(event, details)
 
     def request(self) -> None:
         """Hang up now, or as soon as the request has been sent."""
-        with self._lock, contextlib.suppress(OSError):
+        with self._lock:
             self.requested = True
-            if own := self._socket:
-                # The method shutdown of a TLS socket would also end its decryption.
-                with socket.fromfd(own.fileno(), own.family, own.type) as plain:
-                    plain.shutdown(socket.SHUT_WR)
+            _stop_sending(self._socket)
+
+
+def _stop_sending(own: socket.socket | None) -> None:
+    """Use a copy of the socket, because the method shutdown of a TLS socket would also end its decryption."""
+    if own:
+        with contextlib.suppress(OSError), socket.fromfd(own.fileno(), own.family, own.type) as plain:
+            plain.shutdown(socket.SHUT_WR)
