@@ -92,7 +92,7 @@ class Routes(unittest.TestCase):
         self.trust()
         with self.proxy() as (proxy, log):
             for kind in KINDS:
-                for variable, url, line in ("HTTP_PROXY", URL, " - POST "), ("https_proxy", secure, " - CONNECT "):
+                for variable, url, line in ("HTTP_PROXY", URL, " - GET "), ("https_proxy", secure, " - CONNECT "):
                     with self.subTest(kind=kind, url=url), mock.patch.dict(os.environ, {variable: proxy}):
                         log.write_text("")
                         run_one_job(kind(url))

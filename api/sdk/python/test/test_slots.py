@@ -280,12 +280,12 @@ class Slots(unittest.TestCase):
         with mock.patch("regent._worker._slots.STALL_TIME", 0):
             self.assertEqual("".join(next_holder() for _ in range(6)), "aHbHcH")
 
-    def test_idle_tasks_have_no_threads(self) -> None:
+    def test_idle_tasks_have_no_threads_of_their_own(self) -> None:
         before = threading.active_count()
-        tasks = [self.task(i, lambda n: n) for i in range(15)]
+        tasks = [self.task(i, lambda n: n) for i in range(60)]
         with self.working():
             self.assertEqual(tasks[-1].enqueue(1).wait(PATIENCE), 1)
-            self.assertLess(threading.active_count() - before, 12)
+            eventually(lambda: threading.active_count() - before < 32)  # they share 20 for requests
 
     def test_a_rejected_pop_of_an_idle_task_ends_the_worker(self) -> None:
         worker, timer = self.regent.worker(), threading.Timer(PATIENCE, self.release.set)
