@@ -10,7 +10,7 @@ import httpx
 from ._core._decode import decode_pop
 from ._core._headers import with_middleware
 from ._core._items import encode_items
-from ._core._numbers import check_numbers, parsed
+from ._core._numbers import check_numbers
 from ._core._steps import Caller, Request, Resource, Steps, members, segment
 from ._core._types import Item, Message, RegentError, RolledBack
 from ._worker._lease import Popped, error_text
@@ -84,7 +84,7 @@ def next_cycle(self: Query, *, batch: int = 100, wait: float = 20, lease: int = 
 
     A payload that cannot be decoded ends the batch before it, and is dead-lettered when it is the first one.
     """
-    check_numbers(batch=parsed(batch), wait=wait, lease=parsed(lease))
+    check_numbers(batch=batch, wait=wait, lease=lease)
     yield from query_id(self)
     params = members(consumerGroup=self.group, subscriptionMode="all", partitions=1, batch=batch, leaseSeconds=lease)
     params |= members(wait=wait > 0, timeout=int(wait * 1000), worker=default_name())

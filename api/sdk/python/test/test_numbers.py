@@ -59,7 +59,7 @@ class Numbers(unittest.TestCase):
     def test_the_error_names_the_argument(self) -> None:
         for calls, infinities in ((FINITE, [math.inf, -math.inf]), (LIMITS, [-math.inf])):
             for name, call in calls:
-                for value in (math.nan, "five" if name in ("batch", "lease") else "5", *infinities):
+                for value in (math.nan, "5", *infinities):
                     with (
                         self.subTest(name=name, value=value),
                         self.assertRaisesRegex((TypeError, ValueError, RegentError), f"^{name} must be"),
@@ -85,8 +85,8 @@ class Numbers(unittest.TestCase):
             lambda **o: drain_batch(regent, "numbers", print, **o),
         ]
         invalid: dict[str, list[object]] = {
-            "batch": ["many", 1.5, math.inf],
-            "lease": ["long", math.inf, None],
+            "batch": ["5", 1.5, math.inf],
+            "lease": ["5", math.inf, None],
             "wait": ["5", -1, None],
             "concurrency": ["5", 0, 1.5, math.inf, None],
             "backoff": ["5", -1, None],
@@ -109,14 +109,11 @@ class Numbers(unittest.TestCase):
         with self.assertRaisesRegex(ValueError, "^conflation needs a group"):
             regent.worker().handle("numbers", print, conflation=True)
 
-    def test_a_loop_accepts_numbers_as_text_zero_and_infinity(self) -> None:
+    def test_a_loop_accepts_zero_and_infinity(self) -> None:
         regent.push(self.id(), Item(1), Item(2))
         accepted: list[Any] = [
-            {"batch": "50", "lease": "60", "timeout": ""},
             {"batch": 0, "lease": 60.5, "timeout": 0},
             {"backoff": math.inf, "grace": math.inf, "timeout": math.inf},
         ]
         for i, options in enumerate(accepted):
             self.assertEqual(drain(regent, self.id(), id, group=str(i), **options), 2)
-        text: Any = {"batch": "50", "lease": "60"}
-        self.assertTrue(regent.stream("text", self.id()).next(**text))

@@ -17,11 +17,3 @@ def check_numbers(*, unlimited: bool = False, **arguments: object) -> None:
             raise TypeError(f"{name} must be a number, not {type(value).__name__}")
         if not (math.isfinite(value) or (unlimited and value == math.inf)):
             raise ValueError(f"{name} must be a {'' if unlimited else 'finite '}number, not {value}")
-
-
-def parsed(value: object) -> object:
-    """Convert the text of a whole number, which programs can rely on for batch and lease."""
-    try:
-        return int(value) if isinstance(value, str) else value
-    except ValueError:
-        return value

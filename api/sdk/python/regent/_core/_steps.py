@@ -34,7 +34,7 @@ class Request:
     repeatable: bool = False
     method: str | None = None
     missing_ok: bool = False  # a 404 gives None
-    outage_ok: bool = False  # so does a 503
+    outage_ok: bool = False  # so does a 503 that is not a proxy's
     wait: float = 0  # how long the server may wait before it responds
     timeout: float = 0  # replaces the client's
     decode: Callable[[bytes], Any] = json.loads
@@ -240,7 +240,7 @@ def _decode(request: Request, http: _release.HttpClient, response: httpx.Respons
     _release.note(http, response)
     if request.missing_ok and response.status_code == 404:
         return None
-    if request.outage_ok and response.status_code == 503:
+    if request.outage_ok and response.status_code == 503 and "Regent-Release" in response.headers:
         return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)

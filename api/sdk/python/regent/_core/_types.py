@@ -88,8 +88,7 @@ class Message(Generic[V]):
     def reference(self) -> str:
         """Identifies the message as a job, for job_status or a task's method job."""
         info = self.info
-        position = str(info.offset) if isinstance(info.offset, int) else ""
-        return build_reference(self.queue, info.partition, info.transaction_id, position)
+        return build_reference(self.queue, info.partition, info.transaction_id, str(info.offset))
 
     @property
     def headers(self) -> dict[str, str]:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Any, TypedDict
 
 from .._core._middleware import HandlerMiddleware
-from .._core._numbers import check_numbers, parsed
+from .._core._numbers import check_numbers
 from .._core._types import ErrorHook
 from .._operations._queues import QUEUE_MODE
 from ._task_retries import Retries
@@ -128,8 +128,8 @@ class Options:
 
     def _check_numbers(self) -> None:
         if self.batch is not None:
-            self.batch = max(whole("batch", parsed(self.batch)), 1)
-        self.lease = max(int(_number("lease", parsed(self.lease), -math.inf)), 1)
+            self.batch = max(whole("batch", self.batch), 1)
+        self.lease = max(int(_number("lease", self.lease, -math.inf)), 1)
         self.wait = min(_number("wait", self.wait, unlimited=True), _MAX_WAIT)
         self.concurrency = whole("concurrency", self.concurrency, 1)
         self.backoff = _number("backoff", self.backoff, unlimited=True)
