@@ -4,10 +4,13 @@ import asyncio
 import multiprocessing
 import os
 import signal
+import subprocess
+import sys
 import threading
 import unittest
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import httpx
@@ -155,6 +158,12 @@ class CurrentServer(Case):
             for n in range(2):
                 regent.push(self.name, Item(n))
             self.assertEqual(self.paths, ["/livez", PUSH, PUSH])
+
+    def test_the_mocks_of_an_application(self) -> None:
+        tests = Path(__file__).with_name("release_mocks.py")
+        command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", str(tests)]
+        result = subprocess.run(command, capture_output=True, text=True, timeout=4 * PATIENCE)
+        self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
 
     def test_threads_share_the_check_and_send_nothing_before_its_answer(self) -> None:
         go_on, threads = self.hold_the_first_check(), self.enterContext(ThreadPoolExecutor(8))
