@@ -24,6 +24,9 @@ func TestFilesHaveTheVersionOfTheRelease(t *testing.T) {
 	npm := regexp.MustCompile(`"name": "regent-client",\s*"version": "(.*)"`)
 	for file, pattern := range map[string]*regexp.Regexp{
 		"api/sdk/python/pyproject.toml":            regexp.MustCompile(`(?m)^version = "(.*)"`),
+		"api/sdk/python/regent/_core/_release.py":  regexp.MustCompile(`(?m)^VERSION = "(.*)"`),
+		"api/sdk/go/core_release.go":               regexp.MustCompile(`(?m)^const version = "(.*)"`),
+		"api/sdk/ts/src/core/release.ts":           regexp.MustCompile(`const VERSION = '(.*)'`),
 		"api/sdk/ts/package.json":                  npm,
 		"api/sdk/ts/package-lock.json":             npm,
 		"api/sdk/ts/integration/package-lock.json": npm,

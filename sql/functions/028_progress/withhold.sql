@@ -1,7 +1,7 @@
 -- A job that a server has leased and cannot decrypt is withheld: it is given back before any worker sees it, and waits for a
 -- server with the key. That counts no attempt, and has no limit in time.
 
--- Returns the last error of a withheld job. The client libraries refuse it with the same text if their server is too old.
+-- Returns the last error of a withheld job.
 CREATE OR REPLACE FUNCTION queen._withheld_error() RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT 'the payload cannot be decrypted, because a worker''s server lacks its encryption key'
