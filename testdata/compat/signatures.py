@@ -56,7 +56,8 @@ def describe_class(name: str, cls: type) -> Iterator[str]:
     for member, value in inspect.getmembers(cls):
         if not member.startswith("_"):
             yield f"{name} has {member}"
-        if inspect.isfunction(value) and (not member.startswith("_") or member.endswith("__")):
+        is_special = member.endswith("__") and member not in ("__getstate__", "__setstate__")  # only pickle calls these
+        if inspect.isfunction(value) and (not member.startswith("_") or is_special):
             yield from describe_function(f"{name}.{member}", value)
 
 
