@@ -20,7 +20,7 @@ func TestImportRules(t *testing.T) {
 		"api": "api db", "workers": "workers db", "db": "db sql", "sql": "sql", "docs": "api",
 	}
 	components := map[string]string{
-		"quota": "pool", "waiting": "metrics", "kv": "codec pool quota",
+		"quota": "pool", "encryption": "codec", "waiting": "metrics", "kv": "codec pool quota",
 		"notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
 		"consume": services, "produce": services + " spool", "transact": services + " produce",
 		"kafka": services + " auth admission", "httpapi": all, "components": all,

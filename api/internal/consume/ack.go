@@ -31,6 +31,9 @@ func (c *Consumer) Ack(ctx context.Context, r *AckRequest, tenant uuid.UUID, des
 	if len(entries) == 0 {
 		return nil
 	}
+	if err := c.keyring.EncryptFailures(ctx, tenant, r.failures()...); err != nil {
+		return describe(err)
+	}
 	c.acks.Submit(entries)
 	if err := entries[0].Completion.Wait(ctx); err != nil {
 		return describe(err)

@@ -95,7 +95,11 @@ func (c *Consumer) encodeOutputs(tenant uuid.UUID, groups []*ackGroup) ([]byte, 
 		return nil, err
 	}
 	for i := range outputs {
-		switch o := &outputs[i]; {
+		o := &outputs[i]
+		if encrypted[o.Partition] {
+			o.Error = c.keyring.For(tenant).EncryptError(o.Error, "")
+		}
+		switch {
 		case o.Output == "":
 		case len(o.Output) > MaxOutput:
 			o.Output, o.Error = "", "the output is larger than 64 KiB"

@@ -7,6 +7,7 @@ import (
 
 	"regent.local/regent/api/internal/batch"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
@@ -173,6 +174,16 @@ func (r *AckRequest) place(f *ackFields) {
 		g.bytes += len(item.id) + len(codec.Deref(item.reason)) + len(item.stack) + item.output.size() + ident.ItemOverhead
 	}
 	r.items = append(r.items, item)
+}
+
+// failures points to the errors and stack traces that will be sent to the database.
+func (r *AckRequest) failures() (failures []encryption.Failure) {
+	for i := range r.items {
+		if item := &r.items[i]; item.group != nil && !item.group.byOffset && (item.reason != nil || item.stack != "") {
+			failures = append(failures, encryption.Failure{Partition: item.group.partition, Error: item.reason, Stack: &item.stack})
+		}
+	}
+	return failures
 }
 
 // entries returns the groups as entries for the batcher.

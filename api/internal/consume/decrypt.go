@@ -3,6 +3,7 @@ package consume
 import (
 	"context"
 
+	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/db"
 )
@@ -50,6 +51,11 @@ func (c *Consumer) decryptRows(r *PopRequest, rows []db.SliceRow) (failed []unre
 			for i, stored := range rows[k].Payloads {
 				text, ok := cipher.TryDecrypt(stored)
 				rows[k].Payloads[i] = text
+				if headers := codec.At(rows[k].Headers, i); headers != nil {
+					var isRead bool
+					*headers, isRead = cipher.DecryptHeaders(*headers)
+					ok = ok && (isRead || text == stored) // a plaintext message is never withheld
+				}
 				if !ok && (!ordered || len(failed) == before) {
 					failed = append(failed, unreadable{k, i, previous})
 				}

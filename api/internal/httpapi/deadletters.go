@@ -152,6 +152,7 @@ func renderDeadLetters(view payloadView, rows []deadLetter, args db.ListDeadLett
 
 // openDeadLetter appends a dead letter without the closing brace.
 func openDeadLetter(out []byte, view payloadView, row *deadLetter) []byte {
+	view.DecryptErrors(row.Error, &row.stack)
 	failed := row.FailedAt.UTC().Format(millisLayout)
 	out = codec.AppendUUID(append(out, `{"id":"`...), row.ID)
 	out = codec.AppendText(append(out, `","transactionId":`...), row.TransactionID)
@@ -161,7 +162,7 @@ func openDeadLetter(out []byte, view payloadView, row *deadLetter) []byte {
 	out = codec.AppendText(append(out, `,"consumerGroup":`...), row.ConsumerGroup)
 	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)
 	out = strconv.AppendInt(append(out, `,"retryCount":`...), int64(row.RetryCount), 10)
-	out = codec.AppendHeaders(out, row.headers)
+	out = codec.AppendHeaders(out, view.DisplayHeaders(row.headers))
 	if row.stack != "" {
 		out = codec.AppendText(append(out, `,"stack":`...), row.stack)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/notify"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
@@ -20,6 +21,7 @@ import (
 
 type groupHandler struct {
 	*base
+	keyring  *encryption.Keyring
 	waiting  *waiting.Tracker
 	notifier *notify.Notifier
 }
@@ -157,9 +159,9 @@ func (h *groupHandler) getGroup(ctx context.Context, in *groupInput) (*rawReply,
 	if invalid := checkName("consumerGroup", in.Group); invalid != nil {
 		return nil, invalid
 	}
-	return h.readJSON(ctx, "get", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	return h.readJSON(ctx, "get", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.GetConsumerGroupUpTo(ctx, db.GetConsumerGroupUpToParams{ConsumerGroup: in.Group, TenantID: auth.Tenant(ctx), MaxPartitions: in.MaxPartitions})
-	})
+	}))
 }
 
 func (h *groupHandler) updateSubscription(ctx context.Context, in *subscriptionInput) (*rawReply, error) {

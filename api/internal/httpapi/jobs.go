@@ -85,9 +85,9 @@ func (h *jobHandler) get(ctx context.Context, in *getJobInput) (*typedReply[wire
 		return reply, err
 	}
 	args := db.ExplainJobParams{Reference: reply.Body.Reference, ConsumerGroup: codec.NilIfEmpty(in.ConsumerGroup), TenantID: new(auth.Tenant(ctx))}
-	reply.Body.Details, err = readDocument[*wire.JobDetails](ctx, h.base, "describe a job", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	reply.Body.Details, err = readDocument[*wire.JobDetails](ctx, h.base, "describe a job", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.DescribeJob(ctx, db.DescribeJobParams(args))
-	})
+	}))
 	if err != nil || !reply.Body.Waits() {
 		return reply, err
 	}
@@ -180,6 +180,7 @@ func (h *jobHandler) dropUnreadable(ctx context.Context, row *db.JobRowV2) error
 }
 
 func jobOf(keys encryption.Cipher, row db.JobRowV2) wire.Job {
+	keys.DecryptErrors(row.LastError, row.OutputError)
 	return wire.Job{
 		Reference: row.Reference, State: row.State, Queue: row.Queue, Partition: row.Partition, TransactionID: row.TransactionID,
 		PartitionID: optionalID(row.PartitionID), Offset: row.Offset, ConsumerGroup: row.ConsumerGroup, Attempts: row.Attempts,

@@ -8,11 +8,15 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
-type jobListHandler struct{ *base }
+type jobListHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
 
 type countJobsInput struct {
 	GroupQueuePath
@@ -69,10 +73,10 @@ func (h *jobListHandler) list(ctx context.Context, in *listJobsInput) (*typedRep
 	if invalid := checkName("partition", in.Partition); invalid != nil {
 		return nil, invalid
 	}
-	return readJobs[wire.JobPage](ctx, h.base, &in.GroupQueuePath, "list jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	return readJobs[wire.JobPage](ctx, h.base, &in.GroupQueuePath, "list jobs", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.ListJobs(ctx, db.ListJobsParams{Queue: in.Queue, State: in.State, ConsumerGroup: &in.Group,
 			Partition: codec.NilIfEmpty(in.Partition), MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: new(auth.Tenant(ctx))})
-	})
+	}))
 }
 
 func (h *jobListHandler) listLimited(ctx context.Context, in *limitedPartitionsInput) (*typedReply[wire.LimitedPartitionPage], error) {

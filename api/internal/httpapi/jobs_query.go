@@ -129,6 +129,11 @@ func (h *jobQueryHandler) storedKeys(ctx context.Context, query wire.JobQuery) (
 }
 
 func decryptJob(cipher encryption.Cipher, job *wire.StoredJob) {
+	cipher.DecryptErrors(&job.LastError)
+	if text, ok := job.Headers[encryption.FailureHeader]; ok {
+		cipher.DecryptErrors(&text)
+		job.Headers[encryption.FailureHeader] = text
+	}
 	if job.PayloadError == "" || job.PayloadText == "" {
 		return
 	}

@@ -151,6 +151,7 @@ func (h *jobSearchHandler) search(ctx context.Context, in *searchJobsInput) (*ty
 	page := wire.JobSearchPage{Jobs: make([]wire.FoundJob, len(found.Jobs)), Next: found.Next, Notes: found.Notes}
 	for i, job := range found.Jobs {
 		page.Jobs[i] = job.FoundJob
+		h.keyring.For(tenant).DecryptErrors(page.Jobs[i].LastError)
 		if payload := h.keyring.For(tenant).Decrypt(job.Envelope); payload != job.Envelope {
 			summarize(&page.Jobs[i], payload)
 		}

@@ -106,6 +106,9 @@ func (h *jobWorkerHandler) refuse(ctx context.Context, in *refusalInput) (*typed
 		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, Error: codec.EscapeNUL(body.Error),
 		RolloutSeconds: body.RolloutSeconds, ConsumerGroup: codec.NilIfEmpty(codec.Deref(body.ConsumerGroup)), TenantID: new(auth.Tenant(ctx)),
 	}
+	if err := h.keyring.EncryptFailures(ctx, auth.Tenant(ctx), encryption.Failure{Partition: partition, Error: &args.Error}); err != nil {
+		return nil, h.fail(ctx, "refuse a job", err)
+	}
 	var response wire.RefusalResponse
 	err = h.pool.Write(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		response.PostponeMs, err = q.RefuseJob(ctx, args)
@@ -125,6 +128,9 @@ func (h *jobWorkerHandler) setOutput(ctx context.Context, in *outputInput) (*str
 	}
 	if body.Error != nil {
 		body.Error = new(codec.EscapeNUL(*body.Error))
+	}
+	if err := h.keyring.EncryptFailures(ctx, tenant, encryption.Failure{Partition: partition, Error: body.Error}); err != nil {
+		return nil, h.fail(ctx, "store the output of a job", err)
 	}
 	return nil, h.store(ctx, partition, "output", body.Output, func(ctx context.Context, q db.Querier, output []byte) error {
 		return q.SetOutput(ctx, db.SetOutputParams{

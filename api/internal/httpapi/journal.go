@@ -163,6 +163,7 @@ func (h *journalHandler) entries(ctx context.Context, in *journalInput) (*typedR
 	})
 	for i := range page.Entries {
 		openValue(h.keyring.For(auth.Tenant(ctx)), &page.Entries[i].Value, &page.Entries[i].Encrypted)
+		h.keyring.For(auth.Tenant(ctx)).DecryptErrors(page.Entries[i].Error)
 	}
 	return &typedReply[wire.JournalPage]{page}, err
 }
@@ -178,7 +179,7 @@ func (h *journalHandler) children(ctx context.Context, in *childrenInput) (*type
 	for i := range page.Children {
 		child := &page.Children[i]
 		openValue(h.keyring.For(auth.Tenant(ctx)), &child.Output, &child.Encrypted)
-		if child.Encrypted {
+		if child.Encrypted || !h.keyring.For(auth.Tenant(ctx)).DecryptErrors(child.Error) {
 			return nil, errUnreadableJournal
 		}
 	}

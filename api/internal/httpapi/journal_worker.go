@@ -77,13 +77,13 @@ func checkJournalCall(lease wire.JobLease, name string) (partition uuid.UUID, gr
 	return partition, codec.NilIfEmpty(codec.Deref(lease.ConsumerGroup)), nil
 }
 
-// openEntry decrypts the value of an entry, which may be nil. A worker must never replay an envelope.
+// openEntry decrypts the value or error of an entry, which may be nil. A worker must never replay an envelope.
 func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.JournalEntry) error {
 	if entry == nil {
 		return nil
 	}
 	openValue(h.keyring.For(auth.Tenant(ctx)), &entry.Value, &entry.Encrypted)
-	if entry.Encrypted {
+	if entry.Encrypted || !h.keyring.For(auth.Tenant(ctx)).DecryptErrors(entry.Error) {
 		return errUnreadableJournal
 	}
 	return nil
@@ -115,11 +115,15 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	args := db.StoreResultParams{
 		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Name: body.Name,
 	}
+	var response wire.RecordResultResponse
+	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
 	if body.Error != nil {
 		args.Error = new(codec.EscapeNUL(*body.Error))
 	}
-	var response wire.RecordResultResponse
-	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
+	if body.Error != nil && encrypted[partition] {
+		*args.Error = h.keyring.For(args.TenantID).EncryptError(*args.Error, "")
+		err = h.keyring.RequireKey() // replays need the text
+	}
 	if err == nil {
 		err = h.storeValue(ctx, "step", args.Name, body.Value, encrypted[partition], func(ctx context.Context, q db.Querier, value []byte) (bool, error) {
 			args.Value = value

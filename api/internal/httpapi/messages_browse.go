@@ -118,7 +118,7 @@ func appendBrowsed(out []byte, view payloadView, row *browsedMessage) []byte {
 	}
 	hash := strconv.FormatUint(uint64(row.TxnHash), 16)
 	out = append(append(append(out, `,"txnHash":"`...), "0000000000000000"[len(hash):]...), hash+`"`...)
-	out = appendPlace(out, row)
+	out = appendPlace(out, view.Cipher, row)
 	out = codec.AppendText(append(out, `,"queueStatus":`...), row.QueueStatus)
 	out = strconv.AppendInt(append(out, `,"busStatus":{"consumedBy":`...), int64(row.ConsumedBy), 10)
 	out = strconv.AppendInt(append(out, `,"totalGroups":`...), int64(row.TotalGroups), 10)
@@ -137,7 +137,7 @@ func appendBrowsed(out []byte, view payloadView, row *browsedMessage) []byte {
 }
 
 // appendPlace appends the members that the list and the detail share.
-func appendPlace(out []byte, row *browsedMessage) []byte {
+func appendPlace(out []byte, keys encryption.Cipher, row *browsedMessage) []byte {
 	out = append(codec.AppendUUID(append(out, `,"partitionId":"`...), row.PartitionID), '"')
 	for _, f := range []named{{"queuePath", row.Queue + "/" + row.Partition}, {"queue", row.Queue}, {"partition", row.Partition},
 		{"namespace", row.Namespace}, {"task", row.Task}, {"status", row.Status}, {"state", row.State},
@@ -146,7 +146,7 @@ func appendPlace(out []byte, row *browsedMessage) []byte {
 	}
 	out = codec.AppendOptional(append(out, `,"traceId":`...), row.TraceID)
 	out = codec.AppendOptional(append(out, `,"producerSub":`...), row.ProducerSub)
-	out = codec.AppendHeaders(out, row.headers)
+	out = codec.AppendHeaders(out, keys.DisplayHeaders(row.headers))
 	var lease *string
 	if row.LeaseExpiresAt != nil {
 		at := row.LeaseExpiresAt.UTC().Format(millisLayout)
@@ -158,7 +158,8 @@ func appendPlace(out []byte, row *browsedMessage) []byte {
 func renderDetail(keys encryption.Cipher, row *browsedMessage) []byte {
 	out := append(codec.AppendUUID([]byte(`{"id":"`), row.ID), '"')
 	out = codec.AppendText(append(out, `,"transactionId":`...), row.TransactionID)
-	out = appendPlace(out, row)
+	out = appendPlace(out, keys, row)
+	keys.DecryptErrors(row.Error)
 	out, encrypted := payloadView{Cipher: keys}.appendPayload(out, row.Payload, "data", "payload")
 	out = strconv.AppendBool(append(out, `,"isEncrypted":`...), encrypted)
 	out = codec.AppendOptional(append(out, `,"errorMessage":`...), row.Error)

@@ -141,7 +141,7 @@ func (h *searchHandler) getState(ctx context.Context, in *messageAtInput) (*rawR
 		return nil, err
 	}
 	out := state.Message.appendTo([]byte(`{"message":`), h.keyring.For(auth.Tenant(ctx)))
-	out = append(append(out, `,"groups":`...), state.Groups...)
+	out = append(append(out, `,"groups":`...), h.keyring.For(auth.Tenant(ctx)).DecryptErrorsInJSON(state.Groups)...)
 	return &rawReply{ContentType: "application/json", Body: append(out, '}')}, nil
 }
 
@@ -157,7 +157,7 @@ func (m *storedMessage) appendTo(out []byte, cipher encryption.Cipher) []byte {
 	out = codec.AppendOptional(append(out, `,"key":`...), m.Key)
 	out = codec.AppendOptional(append(out, `,"traceId":`...), m.TraceID)
 	out = codec.AppendOptional(append(out, `,"producerSub":`...), m.ProducerSub)
-	out = codec.AppendHeaders(out, m.RawHeaders)
+	out = codec.AppendHeaders(out, cipher.DisplayHeaders(m.RawHeaders))
 	out = codec.AppendText(append(out, `,"createdAt":`...), m.CreatedAt.Format(millisLayout))
 	if m.PayloadPreview != nil {
 		out, encrypted = appendPreview(out, *m.PayloadPreview)

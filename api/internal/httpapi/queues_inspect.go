@@ -10,12 +10,16 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // inspectHandler serves the parts of a queue separately, in responses of bounded size.
-type inspectHandler struct{ *base }
+type inspectHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
 
 type partitionsInput struct {
 	Queue         string `path:"queue" doc:"Name of the queue, percent-encoded." example:"orders"`
@@ -59,7 +63,7 @@ func (h *inspectHandler) listPartitions(ctx context.Context, in *partitionsInput
 	args := db.ListPartitionsParams{Queue: in.Queue, ConsumerGroup: codec.NilIfEmpty(in.Group), Partition: codec.NilIfEmpty(in.Partition),
 		Prefix: codec.NilIfEmpty(in.Prefix), Sort: in.Sort, MaxRows: in.Limit, After: codec.NilIfEmpty(in.After), TenantID: auth.Tenant(ctx),
 		MaxPartitions: in.MaxPartitions}
-	return h.readJSON(ctx, "list", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListPartitions(ctx, args) })
+	return h.readJSON(ctx, "list", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListPartitions(ctx, args) }))
 }
 
 func (h *inspectHandler) listOptions(ctx context.Context, in *queueInput) (*typedReply[wire.QueueOptionList], error) {

@@ -8,12 +8,16 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 // taskStatsHandler serves what the statistics refresh has recorded about tasks.
-type taskStatsHandler struct{ *base }
+type taskStatsHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
 
 type taskStatsInput struct {
 	Queue   string `query:"queue" doc:"Only the task with this queue."`
@@ -115,8 +119,8 @@ func (h *taskStatsHandler) listErrors(ctx context.Context, in *taskErrorsInput) 
 	if invalid := checkName("queue", in.Queue); invalid != nil {
 		return nil, invalid
 	}
-	causes, err := readDocument[wire.TaskErrors](ctx, h.base, "list errors", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	causes, err := readDocument[wire.TaskErrors](ctx, h.base, "list errors", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.ListTaskErrors(ctx, in.Queue, new(auth.Tenant(ctx)))
-	})
+	}))
 	return &typedReply[wire.TaskErrors]{causes}, err
 }

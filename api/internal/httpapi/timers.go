@@ -11,6 +11,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
@@ -25,6 +26,7 @@ const (
 
 type timerHandler struct {
 	*base
+	keyring   *encryption.Keyring
 	committer *transact.Committer
 	counters  *metrics.Counters
 }
@@ -153,7 +155,7 @@ func (h *timerHandler) get(ctx context.Context, in *TimerPath) (*timerReply[wire
 		if err != nil || headers == nil {
 			return err
 		}
-		return json.Unmarshal(headers, &reply.Body.Headers)
+		return json.Unmarshal([]byte(h.keyring.For(auth.Tenant(ctx)).DisplayHeaders(headers)), &reply.Body.Headers)
 	})
 	if err != nil {
 		return nil, h.failTimers(ctx, err)

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"time"
 
+	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/db"
 )
 
@@ -32,6 +34,14 @@ func readDocument[T any](ctx context.Context, h *base, what string, fn func(cont
 		}
 		return value, err
 	})
+}
+
+// withErrors makes a database call decrypt the errors of jobs in its JSON, which must have no payloads.
+func withErrors(keyring *encryption.Keyring, fn func(context.Context, db.Querier) ([]byte, error)) func(context.Context, db.Querier) ([]byte, error) {
+	return func(ctx context.Context, q db.Querier) ([]byte, error) {
+		document, err := fn(ctx, q)
+		return keyring.For(auth.Tenant(ctx)).DecryptErrorsInJSON(document), err
+	}
 }
 
 // writeDocument responds with the JSON that a database call returns. The call may write.

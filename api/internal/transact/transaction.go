@@ -46,6 +46,15 @@ func (c *Committer) Transact(ctx context.Context, t *Transaction, tenant uuid.UU
 }
 
 func (c *Committer) transact(ctx context.Context, t *Transaction) (rows []db.TransactionResultRow, err error) {
+	var failures []encryption.Failure
+	for i := range t.operations {
+		if r := &t.operations[i]; r.reason != nil {
+			failures = append(failures, encryption.Failure{Partition: r.ack.partition, Error: r.reason})
+		}
+	}
+	if err := c.keyring.EncryptFailures(ctx, t.tenant, failures...); err != nil {
+		return nil, err
+	}
 	var queues []string
 	for _, g := range t.partitions {
 		queues = append(queues, g.queue)

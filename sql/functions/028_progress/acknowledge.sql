@@ -18,7 +18,7 @@ DECLARE
 BEGIN
     IF r_decision.stop_status IN ('failed', 'dlq') THEN
         v_error := queen._text_of_item(r_ack.errors, v_item);
-        v_stack := left(queen._text_of_item(r_ack.stacks, v_item), 16000);
+        v_stack := queen._clip_error(queen._text_of_item(r_ack.stacks, v_item), 16000);
     END IF;
     IF r_cursor.token_position IS NOT NULL AND r_decision.stop_status IS NOT NULL THEN
         PERFORM queen._refund_tokens(r_cursor, p_offsets, p_statuses, r_ack.retry_after_ms);

@@ -42,7 +42,7 @@ CREATE OR REPLACE FUNCTION queen._message_outcome(r queen.log_open_messages, p_s
 RETURNS queen._job_outcome
 LANGUAGE sql IMMUTABLE AS $$
     SELECT ROW(r.partition_id, r.consumer_group, r."offset", r."offset", p_state, NULL, r.attempts,
-        coalesce(left(p_error, 1000), r.last_error), CASE WHEN r.attempts > 0 THEN r.worker_name END,
+        coalesce(queen._clip_error(p_error, 1000), r.last_error), CASE WHEN r.attempts > 0 THEN r.worker_name END,
         CASE WHEN r.attempts > 0 THEN r.leased_at END)::queen._job_outcome
 $$;
 
@@ -116,7 +116,7 @@ DECLARE
     r queen._job_outcome := queen._run_outcome(r_cursor,
         CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1 ELSE p_offset END, p_offset, 'dead_letter', r_cursor.lease_conflated);
 BEGIN
-    r.last_error := coalesce(left(p_error, 1000), r.last_error);
+    r.last_error := coalesce(queen._clip_error(p_error, 1000), r.last_error);
     PERFORM queen._record_outcomes(ARRAY[r]);
     IF p_keep THEN
         PERFORM queen._file_dead_letter(r.partition_id, r.consumer_group, p_offset, p_transaction_id, p_error,

@@ -29,7 +29,7 @@ BEGIN
         SELECT coalesce(jsonb_object_agg(h.key, h.value), '{}') FROM jsonb_each(r_letter.headers::jsonb) h
         WHERE NOT starts_with(h.key, 'regent-')
     ) || jsonb_strip_nulls(jsonb_build_object(
-        'regent-failure-error', left(r_letter.error, 2000),
+        'regent-failure-error', queen._clip_error(r_letter.error, 2000),
         'regent-failure-dead-letter', r_letter.id,
         'regent-failure-arguments', r_letter.headers::json ->> 'regent-arguments', -- tells Python how to read the payload
         -- Only an id of many kilobytes makes it too long for a header.

@@ -80,7 +80,7 @@ BEGIN
     PERFORM queen._check_surrogates(ARRAY[p_value]);
     PERFORM queen._kv_put(v_tenant, 'regent.jobs', CASE p_kind WHEN 'output' THEN queen._output_key(p_partition_id, p_offset, v_group)
         ELSE queen._progress_key(p_partition_id, p_offset, v_group) END,
-        v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END, coalesce(left(p_error, 1000), p_value::text)),
+        v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END, coalesce(queen._clip_error(p_error, 1000), p_value::text)),
         CASE WHEN NOT v_stays THEN v_now + make_interval(secs => coalesce(p_ttl_seconds, 86400)) END, NULL, v_now);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -22,7 +22,7 @@ BEGIN
                 WHEN queen._is_too_large_value(u.output, q.encryption_enabled) THEN '{"error": "the output is larger than 64 KiB"}'
                 WHEN q.encryption_enabled AND u.output IS NOT NULL AND NOT queen._are_envelopes(ARRAY[u.output])
                     THEN '{"error": "the queue is encrypted, but the output was not"}'
-                ELSE jsonb_strip_nulls(jsonb_build_object('output', u.output, 'error', left(u.error, 1000))) END,
+                ELSE jsonb_strip_nulls(jsonb_build_object('output', u.output, 'error', queen._clip_error(u.error, 1000))) END,
             CASE WHEN NOT q.records_completions THEN v_now + interval '24 hours' END)::queen._accepted_output
         FROM jsonb_to_recordset(p_outputs)
             u (item integer, partition_id uuid, consumer_group text, lease_id text, "offset" bigint, output text, error text)

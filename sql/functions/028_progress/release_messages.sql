@@ -46,7 +46,7 @@ BEGIN
             failures = m.failures + d.fails::integer, handling = queen._next_handling(m.handling, d.status, d.retry_after_ms),
             last_error = coalesce(queen._reported_error(d.status, d.error), m.last_error),
             last_error_at = CASE WHEN queen._reported_error(d.status, d.error) IS NULL THEN m.last_error_at ELSE v_now END,
-            last_stack = CASE WHEN d.status = 'failed' THEN left(d.stack, 16000) ELSE m.last_stack END
+            last_stack = CASE WHEN d.status = 'failed' THEN queen._clip_error(d.stack, 16000) ELSE m.last_stack END
         FROM decided d WHERE m.ctid = d.ctid AND NOT d.ends
     ), ended AS (
         DELETE FROM queen.log_open_messages m USING decided d WHERE m.ctid = d.ctid AND d.ends
@@ -76,7 +76,7 @@ BEGIN
         queen._record_lease_changes(r.partition_ids, r.groups);
     IF r.kept_items IS NOT NULL THEN
         PERFORM queen._file_dead_letter(u.partition_id, u.consumer_group, u."offset", u.transaction_id, u.error,
-            r.failures[array_position(r.kept_items, u.item)], left(u.stack, 16000), p_has_outcome => true)
+            r.failures[array_position(r.kept_items, u.item)], queen._clip_error(u.stack, 16000), p_has_outcome => true)
         FROM unnest(p_releases) u WHERE u.item = ANY (r.kept_items);
     END IF;
     IF r.refunded IS NOT NULL THEN

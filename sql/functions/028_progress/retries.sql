@@ -42,7 +42,7 @@ $$;
 -- Returns the new last error of a message, or NULL if it keeps its own. Every later update copies the row, so it is short.
 CREATE OR REPLACE FUNCTION queen._reported_error(p_status text, p_error text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT left(CASE p_status WHEN 'failed' THEN coalesce(nullif(p_error, ''), 'the consumer reported a failure without an error text')
+    SELECT queen._clip_error(CASE p_status WHEN 'failed' THEN coalesce(nullif(p_error, ''), 'the consumer reported a failure without an error text')
         WHEN 'retry' THEN nullif(p_error, '') END, 1000)
 $$;
 

@@ -44,7 +44,7 @@ BEGIN
         RETURN QUERY
         SELECT r.*
         FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[v_group], ARRAY[p_lease_id], ARRAY[v_count], p_transaction_ids,
-            array_fill(left(p_status, 16), ARRAY[v_count]), queen._shared_error(p_error, v_count)) a
+            array_fill(left(p_status, 16), ARRAY[v_count]), queen._shared_error(queen._storable_error(p_partition_id, p_error), v_count)) a
         CROSS JOIN LATERAL queen._refuse_repeat(a, p_lease_id) r;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -28,9 +28,9 @@ BEGIN
     RETURN QUERY SELECT * FROM queen.log_ack_v2(ARRAY[p_partition_id], ARRAY[coalesce(p_group, '__QUEUE_MODE__')],
         ARRAY[p_lease_id], ARRAY[v_count + v_unstarted], p_transaction_ids || p_unstarted_ids,
         array_fill(p_status, ARRAY[v_count]) || array_fill('unstarted'::text, ARRAY[v_unstarted]),
-        queen._shared_error(p_error, v_count + v_unstarted),
+        queen._shared_error(queen._storable_error(p_partition_id, p_error), v_count + v_unstarted),
         p_retry_after_ms => array_fill(p_retry_after_ms, ARRAY[v_count]) || array_fill(-1, ARRAY[v_unstarted]),
-        p_stacks => queen._shared_error(p_stack, v_count));
+        p_stacks => queen._shared_error(queen._storable_error(p_partition_id, p_stack), v_count));
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.nack_v1(uuid, text[], text, text, text, text, integer, text, text[]) IS

@@ -28,6 +28,7 @@ DECLARE
     v_ids uuid[];
     r_out queen.purge_row;
 BEGIN
+    PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     PERFORM queen._require_read_committed();
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');

@@ -19,10 +19,26 @@ LANGUAGE sql STABLE AS $$
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
       AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
       AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C")
-      AND (p_error IS NULL OR strpos(d.error, p_error COLLATE "C") > 0)
+      AND (p_error IS NULL OR queen._error_contains(d.error, p_error))
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)
 $$;
+
+/*
+ * Raises QN400 if a filter would have to read encrypted errors of dead letters, in p_queue or for NULL in any queue.
+ *
+ * Bounds:    the tenant's queues, and in each encrypted one the dead letters up to the first such error.
+ */
+CREATE OR REPLACE FUNCTION queen._check_error_filter(p_tenant_id uuid, p_queue text, p_error text) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF queen._reads_error_text(p_error) THEN
+        PERFORM queen._refuse_error_filter(min(q.name))
+        FROM queen.queues q
+        WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND CASE WHEN q.encryption_enabled AND q.name = coalesce(p_queue, q.name) COLLATE "C"
+            THEN EXISTS (SELECT FROM queen.log_dlq d WHERE d.queue_id = q.id AND strpos(d.error, '[encrypted:') > 0 OFFSET 0) END;
+    END IF;
+END $$;
 
 -- Returns the signature of an error. It is never empty, because an empty filter over HTTP matches everything.
 CREATE OR REPLACE FUNCTION queen._dead_letter_cause(

@@ -24,6 +24,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
 BEGIN
+    PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;

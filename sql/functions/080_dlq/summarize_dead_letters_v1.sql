@@ -20,6 +20,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
 BEGIN
+    PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     RETURN (
         WITH matching AS NOT MATERIALIZED (
             SELECT d.id, d.queue, d.error, d.failed_at

@@ -18,7 +18,8 @@ CREATE OR REPLACE FUNCTION queen.set_output_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    PERFORM queen._store_job_value('output', p_partition_id, p_offset, p_lease_id, p_output, p_group, p_ttl_seconds, p_tenant_id, p_error);
+    PERFORM queen._store_job_value('output', p_partition_id, p_offset, p_lease_id, p_output, p_group, p_ttl_seconds, p_tenant_id,
+        queen._storable_error(p_partition_id, p_error));
 END $$;
 COMMENT ON FUNCTION queen.set_output_v1(uuid, bigint, text, json, text, integer, uuid, text) IS
 'Stores up to 64 KiB of JSON as the output of a message that the caller has leased, in place of any earlier one. '

@@ -45,7 +45,7 @@ LANGUAGE sql STABLE AS $$
             OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)
             OR (SELECT true FROM queen.log_outcomes o
                 WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o."offset" >= h.log_start
-                  AND (f.error IS NULL OR strpos(o.last_error, f.error) > 0) AND (o.finished_at < f.from_at) IS NOT TRUE
+                  AND (f.error IS NULL OR queen._error_contains(o.last_error, f.error)) AND (o.finished_at < f.from_at) IS NOT TRUE
                 LIMIT 1))
         OFFSET 0) e (may_match)
     LEFT JOIN LATERAL (SELECT * FROM queen._last_payload_candidate(f, h, p_high) WHERE e.may_match AND queen._filters_payloads(f) OFFSET 0) p ON true

@@ -7,12 +7,14 @@
 CREATE OR REPLACE FUNCTION queen._filter_notes(f queen._job_filter, p_found boolean) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_encrypted text := queen._encrypted_queue(f);
+    v_encrypted text := CASE WHEN queen._filters_payloads(f) OR queen._reads_error_text(f.error) THEN queen._encrypted_queue(f) END;
     v_names jsonb := jsonb_path_query_array(f.payload_match, 'strict $.**{0 to 4} ? (@.type() == "object").keyvalue().key');
 BEGIN
     RETURN ARRAY(
         SELECT n.note FROM (VALUES
-            (v_encrypted IS NOT NULL,
+            (v_encrypted IS NOT NULL AND queen._reads_error_text(f.error),
+                format('The database cannot read encrypted errors, such as those of queue %s, so only their types match.', to_json(v_encrypted))),
+            (v_encrypted IS NOT NULL AND queen._filters_payloads(f),
                 format('The database cannot read encrypted payloads, such as those of queue %s, so they match no filter.', to_json(v_encrypted))),
             (NOT p_found AND f.queue IS NULL AND f.django_task IS NOT NULL,
                 format('No queue has the name %s, so it was taken for the dotted path of a Django task.', to_json(f.django_task))),

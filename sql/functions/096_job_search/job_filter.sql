@@ -69,8 +69,10 @@ BEGIN
     END IF;
     f.django_task := nullif(p_filter ->> 'task', f.queue);
     f.reads_payloads := queen._filters_payloads(f);
-    IF f.is_strict AND queen._encrypted_queue(f) IS NOT NULL THEN
+    IF f.is_strict AND f.reads_payloads AND queen._encrypted_queue(f) IS NOT NULL THEN
         PERFORM queen._refuse_encrypted(f, 'those of ' || to_json(queen._encrypted_queue(f)));
+    ELSIF f.is_strict AND queen._reads_error_text(f.error) THEN
+        PERFORM queen._refuse_error_filter(queen._encrypted_queue(f));
     END IF;
     RETURN f;
 END $$;

@@ -76,7 +76,7 @@ BEGIN
     SELECT json_build_object(
         'reference', queen.reference_v1(p_queue, r_part.name, r.transaction_id, p_offset), 'state', queen._job_word(r.state),
         'queue', p_queue, 'partition', r_part.name, 'transactionId', r.transaction_id, 'partitionId', r_part.id,
-        'offset', p_offset, 'consumerGroup', p_group, 'attempts', r.attempts, 'lastError', left(r.last_error, 1000),
+        'offset', p_offset, 'consumerGroup', p_group, 'attempts', r.attempts, 'lastError', queen._clip_error(r.last_error, 1000),
         'worker', r.worker, 'runAt', queen._utc_ms(r.run_at), 'limited', r.limited, 'deadLetterId', r.dead_letter_id,
         'startedAt', queen._utc_ms(r.started_at), 'finishedAt', queen._utc_ms(r.finished_at), 'replacedBy', r.replaced_by,
         'expired', r.expired IS TRUE, 'expiresAt', queen._utc_ms(r.expires_at), 'createdAt', queen._utc_ms(r_segment.created_at),

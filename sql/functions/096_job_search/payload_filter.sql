@@ -52,14 +52,11 @@ LANGUAGE sql IMMUTABLE AS $$
         ELSE NOT queen._is_envelope(p_payload) END
 $$;
 
--- Returns a queue whose payloads a filter would have to read although they are encrypted, or NULL. It scans the tenant's queues
--- if the filter reads the payloads of all.
+-- Returns an encrypted queue that a filter includes, or NULL. It scans the tenant's queues if the filter names none.
 CREATE OR REPLACE FUNCTION queen._encrypted_queue(f queen._job_filter) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF NOT queen._filters_payloads(f) THEN
-        RETURN NULL;
-    ELSIF f.queue IS NOT NULL THEN
+    IF f.queue IS NOT NULL THEN
         RETURN (SELECT f.queue FROM queen._named_queue(f.tenant_id, f.queue) q WHERE q.encryption_enabled);
     END IF;
     RETURN (

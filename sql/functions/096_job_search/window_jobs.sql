@@ -96,10 +96,10 @@ BEGIN
     IF p_state IN ('pending', 'running', 'retrying') THEN
         RETURN (
             SELECT coalesce(range_agg(queen._just(o.at)), '{}') FROM queen._each_offset(p_offsets) o
-            WHERE strpos(CASE WHEN o.at <= c.committed THEN (
+            WHERE queen._error_contains(CASE WHEN o.at <= c.committed THEN (
                     SELECT queen._open_error(m, f.as_of) FROM queen.log_open_messages m
                     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = o.at)
-                ELSE queen._cursor_error(c, o.at, p_state, f.as_of) END, f.error) > 0);
+                ELSE queen._cursor_error(c, o.at, p_state, f.as_of) END, f.error));
     END IF;
     RETURN (
         SELECT coalesce(range_agg(queen._just(j.at)), '{}')
@@ -121,7 +121,7 @@ BEGIN
                   AND (x.consumer_group IN ('', p_group) OR x.expires_at <= coalesce(e.finished_at, f.as_of))
                 ORDER BY 1 LIMIT 1) k ON true
         ) j
-        WHERE (f.error IS NULL OR strpos(j.error, f.error) > 0)
+        WHERE (f.error IS NULL OR queen._error_contains(j.error, f.error))
           AND (j.ended_at < f.from_at OR j.ended_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE);
 END $$;
 

@@ -213,7 +213,7 @@ BEGIN
         v_output := NULL;
         v_error := 'the outputs of the children have more than 16 MiB in all';
     END IF;
-    UPDATE queen.job_children x SET state = p_state, output = v_output, error = left(v_error, 200), encrypted = v_encrypted AND v_output IS NOT NULL
+    UPDATE queen.job_children x SET state = p_state, output = v_output, error = queen._clip_error(v_error, 200), encrypted = v_encrypted AND v_output IS NOT NULL
     WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item;
 END $$;
 

@@ -25,7 +25,7 @@ DECLARE
 BEGIN
     IF p_error IS NOT NULL THEN
         r.state := 'failed';
-        r.error := left(p_error, 1000);
+        r.error := queen._clip_error(p_error, 1000);
         r.value := NULL;
     END IF;
     IF NOT queen._add_entry(j.journal_id, j.journal_offset, r, queen._value_bytes(r.value, r.encrypted)) THEN

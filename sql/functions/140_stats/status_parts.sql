@@ -98,7 +98,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._status_dead_letters() RETURNS json
 LANGUAGE sql STABLE AS $$
     WITH letter AS MATERIALIZED (
-        SELECT d.partition_id, coalesce(d.error, '') AS error
+        SELECT d.partition_id, coalesce(queen._readable_error(d.error), '') AS error
         FROM queen.log_dlq d
         WHERE coalesce(d.queue_id, (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = d.partition_id))
             IN (SELECT q.id FROM queen.queues q WHERE q.deleted_at IS NULL)

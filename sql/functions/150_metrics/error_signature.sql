@@ -11,7 +11,7 @@ LANGUAGE plpgsql IMMUTABLE PARALLEL SAFE AS $$
 DECLARE
     c_before_code CONSTANT text := E'(?:(?:status|error|response|exit)[ _]?code|status|http(?:/[0-9.]+)?|errno|sqlstate|signal)[ :="'']+';
     c_before_status CONSTANT text := '(?:error|returned|responded|responded with|response|got|code) '; -- other numbers follow these too
-    v_text text COLLATE "C" := left(coalesce(p_error, ''), 2000);
+    v_text text COLLATE "C" := left(coalesce(queen._readable_error(p_error), ''), 2000);
     v_done text COLLATE "C" := '';
     v_word text COLLATE "C";
     v_at integer;

@@ -57,7 +57,7 @@ LANGUAGE sql VOLATILE AS $$
                 THEN 'The queue is ordered again, so the new messages of such a partition wait.'
                 ELSE 'Other messages are not held up.' END,
             m."offset", s.partition, m.attempts, 'It last went to worker ' || to_json(m.worker_name) || '. ',
-            'Its last error was ' || to_json(m.last_error) || '. ',
+            'Its last error was ' || to_json(queen._readable_error(m.last_error)) || '. ',
             CASE WHEN c.may_crash THEN 'the statements: the first dead-letters a message after three expired leases, and '
                 'the second dead-letters this one now' ELSE 'the statement, which makes it a dead letter' END),
         concat_ws(E'\n', CASE WHEN c.may_crash THEN queen._configure_statement(s.queue, '{"maxDeliveries": 3}') END,

@@ -65,7 +65,7 @@ var markedRequests = map[string][]string{
 	"POST /api/v1/outputs":                  {`{HELD,"output":MARK}`},
 	"POST /api/v1/progress":                 {`{HELD,"progress":MARK}`},
 	"POST /api/v1/ack/outputs":              {`{"acknowledgments":[{HELD,"output":MARK}]}`},
-	"POST /api/v1/journal/record":           {`{HELD,"name":"a","value":MARK}`},
+	"POST /api/v1/journal/record":           {`{HELD,"name":"a","value":MARK}`, `{HELD,"name":"a","error":MARK}`},
 	"POST /api/v1/journal/spawn":            {`{HELD,"name":"a","queue":"QUEUE","position":0,"jobs":[{"payload":MARK,"unique":true},{"payload":1}],"items":[null,MARK]}`},
 	"POST /api/v1/jobs/{reference}/signals": {`{"name":"go","value":MARK}`},
 }

@@ -1,7 +1,7 @@
 """Converts decoded JSON to the type that a handler expects.
 
 An error names fields and types. Neither it nor its cause quotes a value or the key of a dict, because errors are logged
-and stored as plain text, also for an encrypted queue.
+as plain text, also for an encrypted queue.
 """
 
 import base64

@@ -17,7 +17,7 @@ export function describeIssues(issues: readonly Issue[]): string {
   return Array.from(issues, (issue) => atPath(keysOf(issue), issue.message)).join('; ');
 }
 
-/** Names only fields and rules. A worker's errors are logged and stored as plain text, also for an encrypted queue. */
+/** Names only fields and rules. A worker's errors are logged as plain text, also for an encrypted queue. */
 export function describeWithoutData(issues: readonly Issue[], schema: object): string {
   const names = namesBySchema.get(schema) ?? declaredNames(schema);
   namesBySchema.set(schema, names);

@@ -51,7 +51,7 @@ export function encodeTaskValue(value: unknown, field: string, onConversion?: On
   return text;
 }
 
-/** Encodes an output, progress or a value of a journal. Its errors quote no part of it, because they are logged and stored as plain text. */
+/** Encodes an output, progress or a value of a journal. Its errors quote no part of it, because they are logged as plain text. */
 export function encodeHandlerValue(value: unknown, field: 'output' | 'progress' | 'result' | 'value'): string {
   let problem = 'text that is not valid Unicode';
   try {
