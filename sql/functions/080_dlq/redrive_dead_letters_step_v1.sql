@@ -7,7 +7,8 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 1000) and 4 MiB of payload, but at least one row; plus the rows that the
  *            filters skip.
- * Raises:    QN503 while pushes are paused; QN400 for p_max_rows below 1. failed, duplicate, busy and gone are
+ * Raises:    as _check_error_filter;
+ *            QN503 while pushes are paused; QN400 for p_max_rows below 1. failed, duplicate, busy and gone are
  *            returned as results.
  */
 CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(

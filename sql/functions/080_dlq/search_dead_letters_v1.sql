@@ -2,7 +2,8 @@
  * Returns a page of matching dead letters, newest first.
  *
  * Bounds:    p_max_rows rows, plus the rows that the filters skip.
- * Raises:    QN400 for p_max_rows below 1.
+ * Raises:    as _check_error_filter;
+ *            QN400 for p_max_rows below 1.
  */
 CREATE OR REPLACE FUNCTION queen.search_dead_letters_v1(
     p_queue text DEFAULT NULL,

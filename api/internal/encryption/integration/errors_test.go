@@ -48,6 +48,10 @@ func (j heldJob) fail(ts *apitest.Server, status, text, stack string) {
 		j.members(), j.TransactionID, status, apitest.Quote(text), apitest.Quote(stack))).Success)
 }
 
+func (j heldJob) complete(ts *apitest.Server) {
+	require.True(ts.T, ts.Ack(fmt.Sprintf(`{%s,"transactionId":%q}`, j.members(), j.TransactionID)).Success)
+}
+
 func (j heldJob) status(ts *apitest.Server) wire.Job {
 	return apitest.DecodeOK[wire.Job](ts.T, ts.Get("/api/v1/jobs/"+j.reference+"?explain=true"))
 }
@@ -98,7 +102,7 @@ func TestAServerShowsTheErrorsThatItHasEncrypted(t *testing.T) {
 
 		job = holdJob(ts)
 		ts.Do("POST", "/api/v1/outputs", fmt.Sprintf(`{%s,"output":null,"error":%s}`, job.members(), apitest.Quote(failure)))
-		ts.Ack(fmt.Sprintf(`{%s,"transactionId":%q}`, job.members(), job.TransactionID))
+		job.complete(ts)
 		assert.Equal(t, failure, *job.status(ts).OutputError)
 		job = holdJob(ts)
 		ts.Do("POST", "/api/v1/ack/outputs", fmt.Sprintf(`{"acknowledgments":[{%s,"outputError":%s}]}`, job.members(), apitest.Quote(failure)))
@@ -205,7 +209,7 @@ func TestSQLStoresNoPlaintextErrorInAnEncryptedQueue(t *testing.T) {
 		ts.Exec(`SELECT `+call+` FROM (VALUES ($1::uuid, $2::bigint, $3, $4, $5)) j (p, at, id, lease, text)`,
 			job.PartitionID, job.Offset, job.TransactionID, job.LeaseID, failure)
 		if strings.Contains(call, "output") {
-			ts.Ack(fmt.Sprintf(`{%s,"transactionId":%q}`, job.members(), job.TransactionID))
+			job.complete(ts)
 		}
 		shown := string(ts.Get("/api/v1/jobs/" + job.reference + "?explain=true").Body)
 		assert.Contains(t, shown, "ValueError: "+notStored, call)
