@@ -298,37 +298,6 @@ func (q *Queries) GetKeyHashing(ctx context.Context, arg GetKeyHashingParams) ([
 	return log_get_key_hashing_v1, err
 }
 
-const jobReference = `-- name: JobReference :one
-SELECT queen.reference_v1(
-    p_queue => $1::text,
-    p_partition => $2::text,
-    p_transaction_id => $3::text,
-    p_offset => $4::bigint,
-    p_deliver_at => $5::timestamptz)::text AS reference
-`
-
-type JobReferenceParams struct {
-	Queue         string
-	Partition     *string
-	TransactionID string
-	MessageOffset *int64
-	DeliverAt     *time.Time
-}
-
-// JobReference returns the reference of a pushed or scheduled message.
-func (q *Queries) JobReference(ctx context.Context, arg JobReferenceParams) (string, error) {
-	row := q.db.QueryRow(ctx, jobReference,
-		arg.Queue,
-		arg.Partition,
-		arg.TransactionID,
-		arg.MessageOffset,
-		arg.DeliverAt,
-	)
-	var reference string
-	err := row.Scan(&reference)
-	return reference, err
-}
-
 const listCanceled = `-- name: ListCanceled :many
 SELECT partition_id, "offset" FROM queen.log_list_canceled_v1(
     p_group => $1::text,

@@ -257,8 +257,6 @@ type Querier interface {
 	GetWorkload(ctx context.Context, arg GetWorkloadParams) ([]byte, error)
 	// IndexTimesStep indexes the timestamps of new messages in topics.
 	IndexTimesStep(ctx context.Context, maxRows int32) (StepRow, error)
-	// JobReference returns the reference of a pushed or scheduled message.
-	JobReference(ctx context.Context, arg JobReferenceParams) (string, error)
 	// KafkaAddToTransaction opens a transaction or adds partitions. It returns only refusals; Item -1 is the whole request.
 	KafkaAddToTransaction(ctx context.Context, arg KafkaAddToTransactionParams) ([]KafkaOutcomeRow, error)
 	// KafkaAwaitJoin continues a join that is waiting, and keeps its member alive. MaxBytes is as in KafkaJoinGroup.

@@ -70,15 +70,6 @@ SELECT * FROM queen.log_list_canceled_v1(
     p_last_offsets => @last_offsets::bigint[],
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
--- name: JobReference :one
--- JobReference returns the reference of a pushed or scheduled message.
-SELECT queen.reference_v1(
-    p_queue => @queue::text,
-    p_partition => sqlc.narg('partition')::text,
-    p_transaction_id => @transaction_id::text,
-    p_offset => sqlc.narg('message_offset')::bigint,
-    p_deliver_at => sqlc.narg('deliver_at')::timestamptz)::text AS reference;
-
 -- name: CountJobs :one
 -- CountJobs counts the jobs of a queue by their state in a group.
 SELECT queen.count_jobs_v1(
