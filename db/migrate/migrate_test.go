@@ -399,6 +399,6 @@ func TestFunctionsLoadBesideAReaderOfAView(t *testing.T) {
 		return scalar[bool](t, b.conn, `SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`)
 	})
 	execSQL(t, producer, `SET lock_timeout = '10s'; SELECT queen.push_v1('q', '1')`)
-	execSQL(t, reader, `SELECT FROM queen.partition_head, queen.pop_row; COMMIT`)
+	execSQL(t, reader, `SELECT FROM queen.partition_head, queen.pop_row_v2; COMMIT`)
 	require.NoError(t, <-loaded)
 }
