@@ -45,21 +45,36 @@ var (
 	// dsnInside matches a URL or credentials where a name is expected.
 	dsnInside = regexp.MustCompile(`(?s)://|:.*@`)
 	// dsnTarget matches a URL, or a keyword that says where to connect.
-	dsnTarget = regexp.MustCompile(`^postgres(ql)?://|(^|\s)(host|port|user|password|dbname|database|service|passfile)\s*=`)
+	dsnTarget = regexp.MustCompile(`^postgres://|` + dsnPairs + `(host|port|user|password|dbname|database|service|passfile)\s*=`)
+	// dsnLogin matches the scheme of a URL and any user information.
+	dsnLogin = regexp.MustCompile(`^postgres(ql)?://([^@/]*@)?`)
 	// dsnEmpty matches an empty name, as an unset variable leaves it. The driver would connect to its default instead.
-	dsnEmpty = regexp.MustCompile(`(?:^|[\s?&])(host|port|user|dbname|database|service)\s*=\s*(?:''|&|$)`)
-	// dsnEmptyHost matches a URL with a port but no host, or a colon but no port, and a list of hosts with a gap.
-	dsnEmptyHost = regexp.MustCompile(`^postgres(ql)?://([^@/]*@)?(:\d+|,[^@/?]*|[^@/?]+[:,])(/[^?]*)?(\?|$)|host=([^\s&]*,)?,`)
-	// dsnSwallowed matches "user= password=x", where the driver reads the next keyword as the value.
-	dsnSwallowed = regexp.MustCompile(`=\s+[a-z_]+=`)
+	dsnEmpty = regexp.MustCompile(dsnBeforeKeyword + `(host|port|user|dbname|database|service)\s*=\s*(?:'\s*'|&|$)`)
+	// dsnEmptyHost matches a URL with a port but no host, or a colon but no port, or with a gap in its list of hosts.
+	dsnEmptyHost = regexp.MustCompile(`^postgres://(:\d+|([^/?]*,)?,[^/?]*|[^/?]+[:,])([/?]|$)`)
+	// dsnHostGap matches such a gap in the value of the keyword.
+	dsnHostGap = regexp.MustCompile(dsnBeforeKeyword + `host\s*=\s*'?(,|[^\s&']*,([,\s&']|$))`)
+	// dsnSwallowed matches "user= password=x", where the driver reads the next keyword as the value. It leaves out a value
+	// in Base64.
+	dsnSwallowed = regexp.MustCompile(dsnPairs + dsnKeyword + `\s+([a-z_]+=|[A-Za-z_][\w.]*=[^=\s])`)
 	// dsnUnescaped matches a password with an unescaped delimiter, whose end the driver would take for a name.
 	dsnUnescaped = regexp.MustCompile(strings.Join([]string{
-		`^postgres(ql)?://([^@/]*@|[^@/?]*/)[^?]*@`,                          // an @ in the host or the database
-		`^postgres(ql)?://[^@/]*\?[a-z_]+=[^@/]*@`,                           // a query string in the user information
-		`^postgres(ql)?://[^@/]*:.*[?&](dbname|host)=[^&]*@`,                 // an @ in a parameter that errors print
-		`^postgres(ql)?://[^@/]*:([^@/]*@.*user=[^&]*@|.*user=[^&]*@[^&]*/)`, // the same for a user, whose name can have one
-		`=\s*'([^'\\]|\\.)*'[a-z_]+=`,                                        // a keyword directly after a closing quote
+		`^postgres(ql)?://([^@/]*@|[^@/?]*/)[^?]*@`,              // an @ in the host or the database
+		`^postgres(ql)?://[^@/]*\?[a-z_]+=[^@/]*@`,               // a query string in the user information
+		`^postgres(ql)?://[^@/]*:.*\?(.*&)?(dbname|host)=[^&]*@`, // an @ in a parameter that errors print
+		`^postgres(ql)?://[^@/]*:[^@/]*@.*\?(.*&)?user=[^&]*@`,   // the same for a user, whose name can have one,
+		`^postgres(ql)?://[^@/]*:.*\?(.*&)?user=[^&]*@[^&]*/`,    // unless there is another login or a path follows
+		dsnPairs + dsnKeyword + `\s*` + dsnQuoted + `\S`,         // text directly after a closing quote
 	}, "|"))
+)
+
+// These parts of patterns skip whole values, so that the text of a password is never taken for a keyword.
+const (
+	dsnKeyword = `[^=:\s]+\s*=`
+	dsnQuoted  = `'(?:[^'\\]|\\.)*'`
+	dsnPairs   = `(?s)^\s*(?:` + dsnKeyword + `\s*(?:` + dsnQuoted + `|(?:[^'\s\\]|\\.)(?:[^\s\\]|\\.)*)\s+)*`
+	// dsnBeforeKeyword also accepts a URL without user information.
+	dsnBeforeKeyword = `(?:` + dsnPairs + `|^postgres://[^?]*\?(?:.*&)?)`
 )
 
 // CheckDSN rejects a DSN that is invalid or would connect somewhere unintended. from names the
@@ -72,7 +87,7 @@ func CheckDSN(from, dsn string) error {
 	if err != nil {
 		return fmt.Errorf("%s %s; also check any service, file paths and sslmode", from, DSNHelp)
 	}
-	plain := config.ConnString()
+	plain := dsnLogin.ReplaceAllString(config.ConnString(), "postgres://")
 	switch empty := dsnEmpty.FindStringSubmatch(plain); {
 	case dsnSwallowed.MatchString(plain):
 		return fmt.Errorf("%s has a keyword where a value is expected: write an empty value as '' and quote values that contain =", from)
@@ -80,7 +95,7 @@ func CheckDSN(from, dsn string) error {
 		return fmt.Errorf("%s %s", from, DSNHelp)
 	case empty != nil:
 		return fmt.Errorf("%s names an empty %s", from, empty[1])
-	case dsnEmptyHost.MatchString(plain) && !strings.Contains(urlQuery(plain), "host="):
+	case dsnHostGap.MatchString(plain), dsnEmptyHost.MatchString(plain) && !strings.Contains(urlQuery(config.ConnString()), "host="):
 		return fmt.Errorf("%s names an empty host or port", from)
 	}
 	if err := checkSettings(from, config); err != nil || dsnTarget.MatchString(plain) {
@@ -132,7 +147,7 @@ func checkSettings(from string, config *pgxpool.Config) error {
 // unescaped character.
 func mayShow(dsn, keyword string) bool {
 	query := urlQuery(dsn)
-	before, _, found := strings.Cut(query, keyword+"=")
+	before, _, found := strings.Cut("&"+query, "&"+keyword+"=")
 	return found && !dsnSecret.MatchString(before) && !strings.Contains(query, "@")
 }
 
