@@ -55,10 +55,8 @@ func TestProcedureCallsTheFunctionsOfTheLoops(t *testing.T) {
 	ofProcedure = append(ofProcedure, "log_flush_metrics_v1", "log_seconds_until_timer_v1")
 	require.ElementsMatch(t, ofLoops, ofProcedure, "A: the loops, B: run_maintenance_v1")
 
-	// The two steps of a sweep do the work of these, which take a cutoff from their caller.
-	replaced := []string{"log_evict_max_wait_step_v1", "log_purge_hashes_step_v1"}
 	for _, name := range engineFunctions(readSources(t, "../sql/functions/*/*.sql")) {
-		if strings.Contains(name, "_step_") && !slices.Contains(replaced, name) {
+		if strings.Contains(name, "_step_") && name != "log_purge_hashes_step_v1" { // log_sweep_step_v1 calls that one
 			require.Contains(t, ofLoops, name, "no loop runs this step")
 		}
 	}

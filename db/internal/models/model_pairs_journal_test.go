@@ -141,7 +141,7 @@ func (r *pairsRun) suspend(p *progress, w *jobWait) {
 	}
 	journal.waits = append(journal.waits, w)
 	delay := min(r.await(p, w), pairsPostponement)
-	p.attempts, p.lastError = 0, "" // they count anew
+	p.attempts, p.lastError = 0, ""              // they count anew
 	if w.kind == "signal_wait" && r.chance(30) { // the checks find the job still running, and must look again
 		r.signal(p.job, w.name)
 		r.runChecks()

@@ -73,7 +73,6 @@ func TestShorterLockTimeoutWinsInAdministration(t *testing.T) {
 		`kv_delete_v1('n', 'k')`,
 		`kv_apply_v1('[{"op": "delete", "ns": "n", "key": "k"}]')`,
 		`log_fire_timers_step_v1()`,
-		`log_evict_max_wait_step_v1(id, 'infinity') FROM queen.log_partitions`,
 		`log_purge_hashes_step_v1(id, 'infinity') FROM queen.log_partitions`,
 		`log_refresh_all_stats_v1()`,
 		`log_refresh_retained_bytes_v1()`,

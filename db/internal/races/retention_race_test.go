@@ -17,7 +17,7 @@ const (
 	sweepAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour')`
 	sweepRead = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, NULL, clock_timestamp() + interval '1 hour')`
 	sweepOne  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_max_rows => 1)`
-	evictAll  = `SELECT segments FROM queen.log_evict_max_wait_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour')`
+	evictAll  = `SELECT segments FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_age_rule => 'max_wait_time_eviction')`
 	purgeAll  = `SELECT segments FROM queen.log_purge_hashes_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour')`
 	audited   = `SELECT coalesce(sum(messages_deleted), 0)::bigint FROM queen.retention_history`
 	logStart  = `SELECT log_start FROM queen.log_partitions WHERE name = 'p'`
@@ -220,7 +220,7 @@ func TestStepsKilledAtEveryWrite(t *testing.T) {
 	t.Parallel()
 	for name, step := range map[string]string{
 		"retention": `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', NULL, NULL, 2, p_max_rows => 2)`,
-		"eviction":  `SELECT * FROM queen.log_evict_max_wait_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', 3)`,
+		"eviction":  `SELECT * FROM queen._retention_step(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', p_max_rows => 3, p_age_rule => 'max_wait_time_eviction')`,
 		"hashes":    `SELECT * FROM queen.log_purge_hashes_step_v1(` + enginetest.PartitionP + `, clock_timestamp() + interval '1 hour', 2)`,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -57,7 +57,7 @@ BEGIN
         UPDATE queen.log_consumers c
         SET committed = u.position, kafka_metadata = u.metadata, kafka_offset = u.outside, kafka_leader_epoch = u.epoch,
             kafka_offset_at = CASE WHEN u.outside IS NOT NULL THEN u.position END,
-            first_received = least(c.first_received, u.position + 1),
+            first_received = least(coalesce(c.first_received, 0), u.position + 1),
             total_consumed = c.total_consumed + CASE WHEN u.metadata IS NULL THEN 0 ELSE greatest(u.position - o.first_passed + 1, 0) END,
             sought_past = nullif(c.sought_past * queen._offsets(p.log_start, u.position), '{}'),
             batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,

@@ -68,8 +68,8 @@ BEGIN
     PERFORM pg_temp.cursor_at(v_a, 'h', 79, 89, -600);
     PERFORM pg_temp.cursor_at(v_b, 'g', 2);
     PERFORM pg_temp.cursor_at(v_b, 'h', 149);
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload)
-    VALUES (v_a, 'g', 7, gen_random_uuid(), 'x', '1'), (v_a, 'h', 7, gen_random_uuid(), 'x', '1');
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload)
+    SELECT o.queue_id, v_a, g, 7, gen_random_uuid(), 'x', '1' FROM queen._owner(v_a) o, unnest('{g,h}'::text[]) g;
 
     v_doc := pg_temp.depth('shop.cart');
     ASSERT v_doc -> 'partitions' = '[

@@ -43,7 +43,8 @@ BEGIN
     INSERT INTO queen.log_keys (partition_id, key, "offset", base_offset) SELECT i, 'k', 0, 0 FROM unnest(v_ids) i;
     INSERT INTO queen.log_dirty (partition_id, base_offset, created_at, obsolete, tombstones) SELECT i, 0, now(), true, false FROM unnest(v_ids) i;
     INSERT INTO queen.log_compaction (partition_id) SELECT i FROM unnest(v_ids) i;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) SELECT i, 'g', 0, gen_random_uuid(), 'a' FROM unnest(v_ids) i;
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+    SELECT o.queue_id, i, 'g', 0, gen_random_uuid(), 'a' FROM unnest(v_ids) i, queen._owner(i) o;
     INSERT INTO queen.consumer_groups_metadata (consumer_group, queue_id, subscription_mode, subscription_timestamp)
     SELECT 'g' || n, q, 'all', 'epoch' FROM unnest(ARRAY[v_queue, v_kept]) q, generate_series(1, 7) n;
     INSERT INTO queen.group_activity (queue_id, consumer_group, slot, last_active_at, leased_until) SELECT q, 'g', 0, now(), now() FROM unnest(ARRAY[v_queue, v_kept]) q;
@@ -100,8 +101,8 @@ BEGIN
     PERFORM queen.push_v1('hidden', '2', 'p', 'b');
     SELECT p.partition_id, p.lease_id INTO v_partition_id, v_lease FROM queen.pop_v1('hidden', 1, 'g', p_subscription_mode => 'all') p;
     SELECT p.queue_id INTO v_hidden FROM queen.log_partitions p WHERE p.id = v_partition_id;
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload)
-    VALUES (v_partition_id, 'g', 0, gen_random_uuid(), 'a', '1') RETURNING id INTO v_letter;
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload)
+    SELECT o.queue_id, v_partition_id, 'g', 0, gen_random_uuid(), 'a', '1' FROM queen._owner(v_partition_id) o RETURNING id INTO v_letter;
     PERFORM queen.delete_queue_v1('hidden');
     ASSERT NOT EXISTS (SELECT FROM queen.log_queue_stats_all_v1() s WHERE s.name = 'hidden'), 'not listed';
     ASSERT queen.list_queues_v1()::text NOT LIKE '%hidden%', 'not listed';
@@ -146,7 +147,8 @@ DECLARE
 BEGIN
     INSERT INTO queen.log_partitions (queue_id, name) VALUES (queen._ensure_queue('by hand', queen._tenant(NULL)), 'p') RETURNING id INTO v_id;
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high) VALUES (v_id, 0, 0, now(), '{1}', 'a', 'a', 'a');
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) VALUES (v_id, 'g', 0, gen_random_uuid(), 'a');
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+    SELECT o.queue_id, v_id, 'g', 0, gen_random_uuid(), 'a' FROM queen._owner(v_id) o;
     DELETE FROM queen.queues WHERE name = 'by hand';
     ASSERT NOT EXISTS (SELECT FROM queen.log_txns WHERE partition_id = v_id) AND NOT EXISTS (SELECT FROM queen.log_dlq WHERE partition_id = v_id),
         'no orphan after a delete in psql';

@@ -303,7 +303,7 @@ BEGIN
     ASSERT pg_temp.pop('spread', 10, p_partition => NULL) = '{}', 'one batch in flight a partition';
 END $$;
 
--- With p_apart, each partition gets its own lease and budget.
+-- With separate leases, each partition gets its own lease and budget.
 DO $$
 DECLARE
     r queen.slice_row[];

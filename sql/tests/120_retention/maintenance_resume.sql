@@ -128,7 +128,7 @@ BEGIN
     ASSERT pg_temp.to_compact() = 1, 'after an option change';
     PERFORM pg_temp.compact();
     ASSERT pg_temp.to_compact() = 0;
-    PERFORM queen.log_evict_max_wait_step_v1(pg_temp.id('keyed'), 'infinity');
+    PERFORM queen._retention_step(pg_temp.id('keyed'), 'infinity', p_age_rule => 'max_wait_time_eviction');
     ASSERT pg_temp.to_compact() = 1, 'when retention has deleted its keys';
     PERFORM pg_temp.compact();
     ASSERT pg_temp.to_compact() = 0 AND NOT EXISTS (SELECT FROM queen.log_keys);

@@ -91,7 +91,8 @@ BEGIN
     UPDATE queen.log_partitions SET created_at = now() - interval '29 days' WHERE name = 'young';
     PERFORM pg_temp.push('c', 'full');
     UPDATE queen.log_partitions SET last_write_at = now() - interval '31 days' WHERE name = 'full';
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id) VALUES (pg_temp.partition_id('c', 'letter'), 'g', 0, gen_random_uuid(), 'a');
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id)
+    SELECT queue_id, id, 'g', 0, gen_random_uuid(), 'a' FROM queen.log_partitions WHERE id = pg_temp.partition_id('c', 'letter');
     INSERT INTO queen.log_txns (partition_id, base_offset, end_offset, created_at, hashes, lo, hi, high) VALUES (pg_temp.partition_id('c', 'idle'), 0, 0, now(), '{1}', 'a', 'a', 'a');
     INSERT INTO queen.log_consumers (partition_id, consumer_group, created_at, batch_end, lease_acquired_at, lease_expires_at) VALUES
         (pg_temp.partition_id('c', 'idle'), 'g', now() - interval '31 days', NULL, NULL, NULL),

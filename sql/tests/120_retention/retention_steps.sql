@@ -274,9 +274,9 @@ DECLARE
     v_lease text;
 BEGIN
     SELECT x.lease_id INTO v_lease FROM queen.log_pop_v2('evict', 'p', 'g', 4, p_lease_seconds => 600) x LIMIT 1;
-    SELECT * INTO r FROM queen.log_evict_max_wait_step_v1(v_id, pg_temp.at(3));
+    SELECT * INTO r FROM queen._retention_step(v_id, pg_temp.at(3), p_age_rule => 'max_wait_time_eviction');
     ASSERT (r.segments, r.frames, r.unread, r.log_start, r.done) = (3, 6, 6, 6, false), 'leased ones too: ' || r::text;
-    SELECT * INTO r FROM queen.log_evict_max_wait_step_v1(v_id, pg_temp.at(3));
+    SELECT * INTO r FROM queen._retention_step(v_id, pg_temp.at(3), p_age_rule => 'max_wait_time_eviction');
     ASSERT (r.reclaimed, r.done) = (3, true), r::text;
     PERFORM pg_temp.exact(v_id);
     ASSERT pg_temp.history(v_id) = 'max_wait_time_eviction 6/6/30/3 0-5', 'got ' || pg_temp.history(v_id);
@@ -286,7 +286,7 @@ BEGIN
     ASSERT (SELECT c.committed FROM queen.log_consumers c WHERE c.partition_id = v_id) = 1, 'the cursor moved, forwards';
     UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 s' WHERE c.partition_id = v_id;
     ASSERT (SELECT min(x.first_offset) FROM queen.log_pop_v2('evict', 'p', 'g', 10) x) = 6, 'continues at the next existing offset';
-    ASSERT (SELECT x.done AND x.segments = 0 FROM queen.log_evict_max_wait_step_v1(v_id, NULL) x), 'nothing is deleted without a cutoff';
+    ASSERT (SELECT x.done AND x.segments = 0 FROM queen._retention_step(v_id, NULL, p_age_rule => 'max_wait_time_eviction') x), 'nothing is deleted without a cutoff';
 END $$;
 
 -- The deduplication index has its own watermark and cutoff, and writes no history.
@@ -359,7 +359,7 @@ DECLARE
     v_call text;
     v_state text;
 BEGIN
-    FOREACH v_call IN ARRAY ARRAY['log_sweep_step_v1(1, gen_random_uuid())', 'log_evict_max_wait_step_v1(gen_random_uuid(), now())', 'log_purge_hashes_step_v1(gen_random_uuid(), now())']
+    FOREACH v_call IN ARRAY ARRAY['log_sweep_step_v1(1, gen_random_uuid())', 'log_purge_hashes_step_v1(gen_random_uuid(), now())']
     LOOP
         v_state := 'none';
         BEGIN

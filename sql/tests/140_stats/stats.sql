@@ -3,6 +3,9 @@ BEGIN;
 SET LOCAL TimeZone = 'Asia/Kolkata';
 SET LOCAL client_min_messages = warning;
 
+CREATE FUNCTION pg_temp.oldest_at(p_partition_id uuid, p_offset bigint) RETURNS timestamptz LANGUAGE sql AS $$
+    SELECT o.at FROM queen.log_partitions p, queen._oldest_pending_at(p.id, p.log_start, p_offset) o WHERE p.id = p_partition_id
+$$;
 -- A partition with segments of 10 frames each, from p_first to p_last, one a minute from 09:00 UTC.
 CREATE FUNCTION pg_temp.part(p_queue text, p_name text, p_first bigint, p_last bigint, p_settled boolean DEFAULT false, p_tenant uuid DEFAULT NULL) RETURNS uuid
 LANGUAGE plpgsql AS $$
@@ -66,8 +69,8 @@ DECLARE
 BEGIN
     PERFORM pg_temp.cursor_at(v_a, 'g', 39, 59), pg_temp.cursor_at(v_a, 'h', 79, 89, -600),
         pg_temp.cursor_at(v_b, 'g', 2), pg_temp.cursor_at(v_b, 'h', 149);
-    INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload)
-    VALUES (v_a, 'g', 7, gen_random_uuid(), 'x', '1'), (v_a, 'h', 7, gen_random_uuid(), 'x', '1');
+    INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload)
+    SELECT o.queue_id, v_a, g, 7, gen_random_uuid(), 'x', '1' FROM queen._owner(v_a) o, unnest('{g,h}'::text[]) g;
     -- Retention took everything and hid it; the cursor is far behind.
     UPDATE queen.log_partitions SET log_start = 100, last_offset = 99, settled = true, last_stamp = '2026-07-01 09:09Z' WHERE id = v_gone;
     PERFORM pg_temp.cursor_at(v_gone, 'g', 2, 9);
@@ -87,9 +90,8 @@ BEGIN
     ASSERT pg_temp.counts(pg_temp.of('stray')) = '{1,100,4,4,96,0}', 'a stray cursor pins nothing; processing is capped, got ' || pg_temp.counts(pg_temp.of('stray'))::text;
     ASSERT (pg_temp.of('stray')).oldest_pending_at = '2026-07-01 09:09Z', 'the segment that covers the cursor';
     ASSERT pg_temp.counts(pg_temp.of('empty')) = '{0,0,0,0,0,0}', 'a queue without partitions';
-    ASSERT queen.log_oldest_pending_at_v1(v_b, 3) = '2026-07-01 09:05Z' AND queen.log_oldest_pending_at_v1(v_a, 40) = '2026-07-01 09:04Z'
-        AND queen.log_oldest_pending_at_v1(v_a, 100) IS NULL AND queen.log_oldest_pending_at_v1(v_gone, 0) IS NULL
-        AND queen.log_oldest_pending_at_v1(gen_random_uuid(), 0) IS NULL, 'in a gap, covering, past the end, all gone, no partition';
+    ASSERT pg_temp.oldest_at(v_b, 3) = '2026-07-01 09:05Z' AND pg_temp.oldest_at(v_a, 40) = '2026-07-01 09:04Z'
+        AND pg_temp.oldest_at(v_a, 100) IS NULL AND pg_temp.oldest_at(v_gone, 0) IS NULL, 'in a gap, covering, past the end, all gone';
 
     ASSERT pg_temp.counts(pg_temp.row('namespace', 'shop')) = '{2,230,190,20,38,2}', 'queues and sums of a namespace';
     ASSERT pg_temp.counts(pg_temp.row('task', 'cart')) = '{1,230,190,20,38,2}', 'of a task';

@@ -69,7 +69,7 @@ BEGIN
         PERFORM queen.define_job_queue_v1(q, q::jsonb), queen.log_subscribe_v1(q, 'audit', 'all');
         PERFORM pg_temp.enqueue(q, 0, pg_temp.times(2)), pg_temp.run_all(q);
         PERFORM pg_temp.enqueue(q, 2, pg_temp.times(4)), pg_temp.take(q, 1), pg_temp.end_job(q, 2, 'failed');
-        PERFORM queen.log_evict_max_wait_step_v1(pg_temp.partition_id(q), 'infinity');
+        PERFORM queen._retention_step(pg_temp.partition_id(q), 'infinity', p_age_rule => 'max_wait_time_eviction');
         PERFORM pg_temp.pass('1 day'), pg_temp.run_all(q);
         PERFORM pg_temp.is(pg_temp.endings(q), '2 completed, 4 deleted', q);
         PERFORM pg_temp.enqueue(q, 6, pg_temp.times(1));

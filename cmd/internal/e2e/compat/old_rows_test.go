@@ -3,6 +3,7 @@ package compat
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"testing"
 
@@ -42,19 +43,23 @@ func forEachWay(t *testing.T, released *tree, test func(*testing.T, *installatio
 		t.Parallel()
 		server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
 		in := newInstallation(t, server.DSN)
-		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
+		installExtensionFiles(t, server, released)
 		in.exec(`CREATE EXTENSION regent`)
 		test(t, in, func(r *tree) error {
-			files, err := filepath.Glob(filepath.Join(server.ExtensionDir, "regent*"))
-			require.NoError(t, err)
-			for _, file := range files {
-				require.NoError(t, os.Remove(file))
-			}
-			require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(r.path("bin/extension"))))
-			_, err = in.conn.Exec(t.Context(), `ALTER EXTENSION regent UPDATE`)
+			installExtensionFiles(t, server, r)
+			_, err := in.conn.Exec(t.Context(), `ALTER EXTENSION regent UPDATE`)
 			return err
 		})
 	})
+}
+
+func installExtensionFiles(t *testing.T, server overlay.Server, r *tree) {
+	files, err := filepath.Glob(filepath.Join(server.ExtensionDir, "regent*"))
+	require.NoError(t, err)
+	for _, file := range files {
+		require.NoError(t, os.Remove(file))
+	}
+	require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(r.path("bin/extension"))))
 }
 
 // pushRandomIDs pushes the ids up to a number, in batches and singly, and requires those up to known to be duplicates.
@@ -120,6 +125,43 @@ func TestOldRowsAreMigrated(t *testing.T) {
 		in := install(t, released)
 		test(t, in, in.migrateUp)
 	})
+}
+
+// A restore creates the extension in the version of the installed files, so the rows of a dump pass through no migration.
+func TestOldRowsInADumpOfTheExtension(t *testing.T) {
+	t.Parallel()
+	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
+	in := newInstallation(t, server.DSN)
+	dump := func() string {
+		file := filepath.Join(t.TempDir(), "dump")
+		output(t, exec.Command(filepath.Join(server.BinDir, "pg_dump"), "--format=custom", "--file="+file, "--dbname="+in.dsn))
+		return file
+	}
+	restore := func(file string) *exec.Cmd {
+		return exec.Command(filepath.Join(server.BinDir, "pg_restore"), "--single-transaction", "--dbname="+in.dsn, file)
+	}
+	installExtensionFiles(t, server, releases[3])
+	in.exec(`CREATE EXTENSION regent`)
+	in.storeOldRows()
+	ofRelease4 := dump()
+	installExtensionFiles(t, server, releases[7])
+	in.exec(`ALTER EXTENSION regent UPDATE`)
+	in.exec(`CALL queen.run_maintenance_v1()`)
+	ofRelease8 := dump()
+	in.exec(`DROP EXTENSION regent; DROP SCHEMA IF EXISTS queen, queen_streams`)
+	installExtensionFiles(t, server, current)
+
+	out, err := restore(ofRelease4).CombinedOutput()
+	require.Error(t, err, "no list would show these dead letters")
+	require.Contains(t, string(out), "log_dlq_queue_id_check")
+
+	output(t, restore(ofRelease8))
+	in.pushRandomIDs(100, 100)
+	require.Len(t, in.query(`SELECT consumer_group FROM queen.list_dead_letters_v1('events')`), 2)
+	in.exec(`SELECT queen.seek_consumer_group_v1('events', 'early', true)`)
+	require.Equal(t, []string{"completed {[0,4),[5,6)}", "dead_letter {[4,5)}"}, in.query(`SELECT concat_ws(' ', s.state, s.offsets)
+		FROM queen.log_consumers c, queen._states(c.partition_id, 'early', 0, 5, now()) s WHERE c.consumer_group = 'early' ORDER BY 1`))
+	in.run(current, "", "verify", "--dsn", in.dsn)
 }
 
 // beginCopy upgrades the rows of storeOldRows to release 8, whose maintenance then copies the first few hashes.
