@@ -145,6 +145,16 @@ class WithoutTheOption(Case):
         task.enqueue({"a": [1.5, None]}, date.min, "b").wait()
         self.assertEqual(self.seen[-1], {"value": {"a": [1.5, None]}, "day": date.min, "rest": ("b",)})
 
+    def test_a_value_that_may_reach_a_later_parameter_does_not_become_text(self) -> None:
+        for kind in "str", "object":
+            function = define(f"def run(db, user: {kind}, day: date = None)", "first", self.seen)
+            self.assertRaisesRegex(TypeError, "option supplied", self.task(function).enqueue, "ada", date.min)
+        function = define("def run(text: str, count=1)", "plain", self.seen)
+        self.task(function, supplied=[]).enqueue(date.min).wait()
+        self.task(function).enqueue(date.min, 1).wait()
+        self.task(function).enqueue(text=date.min).wait()
+        self.assertEqual(self.seen[1::2], [{"text": "0001-01-01", "count": 1}] * 3)
+
     def test_the_message_does_not_reach_another_parameter(self) -> None:
         task = self.task(define("def run(db, message: Message, user=1)", "first", []))
         self.assertRaisesRegex(TypeError, "needs the option supplied", task.enqueue, 7)
@@ -190,4 +200,10 @@ class JobsWithGuessedNames(Case):
         task = self.task(for_tenant(define("def run(x=1, y=2)", None, self.seen)))
         for data, positional in ({"x": "a", "y": 5}, None), ({"x": "a", "y": 5}, "0,x"), (5, "0"):
             headers = stored_headers(isinstance(data, dict), positional)
-            self.assertRaisesRegex(ValueError, "supplied", self.receive, task, data, headers)
+            self.assertRaisesRegex(ValueError, "enqueue it again", self.receive, task, data, headers)
+
+    def test_names_in_another_order_than_that_of_the_wrapper_are_refused(self) -> None:
+        run = define("def run(x, y)", None, self.seen)
+        task, headers = self.task(functools.wraps(run)(lambda y, x: run(x, y))), stored_headers(True, None)
+        self.assertRaisesRegex(ValueError, "enqueue it again", self.receive, task, {"x": "y", "y": "x"}, headers)
+        self.assertEqual(self.receive(task, {"y": "y", "x": "x"}, headers), {"x": "x", "y": "y"})

@@ -31,7 +31,10 @@ Unless the number is 0, the names need not be the first ones that the function i
 
 AMBIGUOUS = "it can be either the arguments by name or a bare value for"
 
-DOUBTFUL_NAMES = "its arguments are named for other parameters than they would reach under the task's decorators"
+DOUBTFUL_NAMES = (
+    "its arguments are named for other parameters than they would reach under the task's decorators, so enqueue it "
+    "again if a wrapper has positional parameters of its own"
+)
 
 
 class _ByName(dict[str, Any]):
@@ -117,11 +120,17 @@ class ArgumentFunction(TaskFunction):
         if self._wrappers:
             self._require_annotations(values)
         try:
-            for name, decoded in self._read_names(json.loads(text), are_names=True).items():
+            arriving = self._read_names(json.loads(text), are_names=True)
+            for name, decoded in arriving.items():
                 check_arrival(values[name], decoded, self._type(name)[0], name)
         except MISMATCH as error:
             problem = f"an argument does not match the type that task {self._task!r} takes"
             raise TypeError(f"{problem}: {error}{self._hint}") from error
+        if self._lacks_supplied and parameters.positional[len(args) :]:  # a decorator can move these to later ones
+            for name in parameters.positional[: len(args)]:
+                if is_plain_json(arriving[name]) and not is_plain_json(values[name]):
+                    problem = f"JSON would change the argument {name!r} of task {self._task!r}, which has decorators"
+                    raise TypeError(f"{problem}, so the task needs the option supplied, even if that is []")
         return Bound(values, json.loads(text), len(text), headers)
 
     def _require_annotations(self, values: Named) -> None:
@@ -243,7 +252,8 @@ class ArgumentFunction(TaskFunction):
         if names == reached:
             is_misnamed = False
         elif headers.get(POSITIONAL_HEADER, "0").partition(",")[0] == "0":
-            is_misnamed = self._lacks_supplied and names == declared[: len(names)] and not set(reached) <= data.keys()
+            may_be_meant = set(reached) <= data.keys() and list(data)[: len(names)] != names
+            is_misnamed = self._lacks_supplied and names == declared[: len(names)] and not may_be_meant
         else:  # any other names are from before a deployment has moved the parameters
             is_misnamed = any(names == declared[start : start + len(names)] for start in range(1, len(declared)))
         if not is_misnamed and data.keys().isdisjoint(self._supplied):
