@@ -9,7 +9,7 @@ import threading
 import time
 import tracemalloc
 import unittest
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 from unittest import mock
@@ -19,7 +19,18 @@ import psycopg
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, ignore
 
-from regent import AsyncRegent, JobFailed, Message, Postpone, Regent, RegentError, RetryAfter, current_job
+from regent import (
+    AsyncRegent,
+    Item,
+    JobFailed,
+    Message,
+    Postpone,
+    Regent,
+    RegentError,
+    RetryAfter,
+    current_job,
+    within_async,
+)
 from regent._worker._lease import Lease
 from regent.testing import capture, drain, pushed
 
@@ -208,6 +219,25 @@ class Jobs(Case):
             with self.subTest(missing), self.database.transaction(force_rollback=True):
                 self.database.execute(f"ALTER {missing} RENAME TO missing")
                 self.assertRaisesRegex(RegentError, "regent migrate up", task.enqueue_many, payloads)
+
+    def test_the_other_calls_in_a_transaction_name_it_too(self) -> None:
+        async def push() -> None:
+            connection = await psycopg.AsyncConnection.connect(os.environ["DATABASE_URL"])
+            async with connection, connection.transaction(force_rollback=True):
+                await connection.execute("ALTER SCHEMA queen RENAME TO missing")
+                await within_async(connection).push(self.name, Item(1))
+
+        job, tx = self.regent.task(self.name)(ignore).enqueue(1), self.regent.within(self.database)
+        calls: list[Callable[[], object]] = [
+            lambda: tx.push(self.name, Item(1)),
+            lambda: tx.job_status(job.reference),
+            lambda: job.send_signal("go", within=self.database),
+        ]
+        for i, call in enumerate(calls):
+            with self.subTest(i), self.database.transaction(force_rollback=True):
+                self.database.execute("ALTER SCHEMA queen RENAME TO missing")
+                self.assertRaisesRegex(RegentError, "regent migrate up", call)
+        self.assertRaisesRegex(RegentError, "regent migrate up", asyncio.run, push())
 
     def test_sql_applies_the_rules_that_the_task_has_stored(self) -> None:
         self.regent.task(self.name, unique=True)(ignore).enqueue(1)

@@ -16,7 +16,7 @@ from .._core._reference import build_reference
 from .._core._statement import Operation as Operation
 from .._core._statement import Statement as Statement
 from .._core._statement import query, sqlstate
-from .._core._types import Item, Message, RegentError
+from .._core._types import Item, Message
 from ..rest.models.job import Job
 
 _PUSH = """
@@ -88,11 +88,6 @@ SELECT queen.record_result_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, 
 _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
-
-_NO_SCHEMA = (
-    'the database has no schema for tasks, or an older one; install or upgrade it with "regent migrate up", or start '
-    "a worker that has migrate=True"
-)
 
 
 @dataclass(frozen=True)
@@ -183,15 +178,10 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
 
 def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[Encoded]) -> Operation[Any]:
     """Return a row of enqueued_job for each payload."""
-    try:
-        if payloads[1:]:
-            return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
-        texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
-        return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
-    except Exception as error:
-        if sqlstate(error) not in ("3F000", "42883"):  # no such schema or function
-            raise
-        raise RegentError(_NO_SCHEMA, 501, "unsupported") from error
+    if payloads[1:]:
+        return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
+    texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
+    return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
 
 
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
