@@ -106,7 +106,7 @@ func (g *releaseGuard) join() (_ *releaseCheck, isSender bool) {
 	return g.running, isSender
 }
 
-// ask sends a check with the context and the headers of r.
+// ask sends a check with the context, the host and the headers of r.
 func (g *releaseGuard) ask(r *http.Request, check *releaseCheck) {
 	defer func() {
 		g.mu.Lock()
@@ -115,7 +115,7 @@ func (g *releaseGuard) ask(r *http.Request, check *releaseCheck) {
 		close(check.done)
 	}()
 	livez, _ := rest.NewGetLivezRequest(g.server) // r was built from the same URL
-	livez.Header = r.Header.Clone()
+	livez.Host, livez.Header = r.Host, r.Header.Clone()
 	livez.Header.Del("Content-Type")
 	response, err := g.next.Do(livez.WithContext(r.Context()))
 	if err != nil {

@@ -89,6 +89,20 @@ func mockedClient(transport transportFunc) *regent.Client {
 	return must(regent.New("http://regent.invalid/base", regent.WithToken("key"), regent.WithHTTPClient(&http.Client{Transport: transport})))
 }
 
+func TestTheCheckReachesTheVirtualHostOfTheRequest(t *testing.T) {
+	c := mockedClient(func(r *http.Request) (*http.Response, error) {
+		if r.Host != "jobs.invalid" {
+			return reply{status: http.StatusNotFound}.response()
+		}
+		return reply{http.StatusOK, migrate.Release - 1}.response()
+	})
+	_, err := c.PauseQueueWithResponse(t.Context(), "q", func(_ context.Context, r *http.Request) error {
+		r.Host = "jobs.invalid"
+		return nil
+	})
+	require.ErrorContains(t, err, "upgrade the server first")
+}
+
 func TestTheClientAsksForTheReleaseUntilAResponsePasses(t *testing.T) {
 	current, older, stored := reply{200, migrate.Release}, reply{200, migrate.Release - 1}, reply{status: 201}
 	for name, c := range map[string]struct {

@@ -460,6 +460,20 @@ func TestAProducerSendsItsDefinitionOnce(t *testing.T) {
 	require.EqualValues(t, 1, posts.Load())
 }
 
+func TestAProducerRepeatsADefinitionAfterAProxys503(t *testing.T) {
+	t.Parallel()
+	var posts atomic.Int32
+	c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
+		refuses := strings.HasSuffix(r.URL.Path, "/definition") && posts.Add(1) == 1
+		if refuses {
+			http.Error(w, "", http.StatusServiceUnavailable)
+		}
+		return refuses
+	})
+	must(regent.NewTask("t", orderOptions{}, nil).Enqueue(t.Context(), c, order{}))
+	require.EqualValues(t, 2, posts.Load())
+}
+
 func TestAMissingSchemaOrFunctionAsksForAMigration(t *testing.T) {
 	t.Parallel()
 	ctx, pool, task := t.Context(), dbtest.Reused(t).Pool, regent.NewTask("t", orderOptions{}, nil)

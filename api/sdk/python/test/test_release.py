@@ -17,6 +17,7 @@ import httpx
 from patience import PATIENCE, eventually
 
 from regent import AsyncRegent, Batcher, Item, Regent, RegentError
+from regent._core._http import raise_for_error_page
 from regent._core._release import RELEASE
 
 URL = os.environ["REGENT_URL"]
@@ -159,6 +160,36 @@ class CurrentServer(Case):
                 regent.push(self.name, Item(n))
             self.assertEqual(self.paths, ["/livez", PUSH, PUSH])
 
+    def test_a_worker_stops_asking_a_mock_that_does_not_know_the_route(self) -> None:
+        self.answer, stop = lambda request: self.fail() if request.url.path == "/livez" else None, threading.Event()
+        self.connect().push(self.name, Item(1), Item(2))
+        self.paths.clear()
+        self.regent.consume(self.name, lambda m: stop.set() if m.value == 2 else None, batch=1, stop=stop)
+        self.assertEqual(self.paths.count("/livez"), 1)
+
+    def test_an_error_page_passes_although_the_hook_of_the_client_raises_an_error(self) -> None:
+        self.regent.rest.get_httpx_client().event_hooks["response"].append(raise_for_error_page)
+        self.answer = lambda _: httpx.Response(404, text="<html>")
+        for _ in range(2):
+            self.assertRaises(RegentError, self.regent.push, self.name, Item(1))
+        self.assertEqual(self.paths, ["/livez", PUSH, PUSH])
+
+    def test_a_definition_is_repeated_after_a_503_that_names_no_release(self) -> None:
+        self.answer = lambda _: httpx.Response(503) if len(self.paths) == 2 else None
+        self.regent.task(self.name)(ignore).enqueue(1)
+        self.assertEqual([path.split("/")[-1] for path in self.paths], ["livez", "definition", "definition", "push"])
+
+    def test_the_pop_of_a_mock_need_not_have_the_times_of_its_leases(self) -> None:
+        def without_times(request: httpx.Request) -> httpx.Response:
+            with httpx.HTTPTransport(verify=False) as server:
+                response = server.handle_request(request)
+                body = response.read().replace(b'"waitedMs"', b'"a"').replace(b'"leasedAfterMs"', b'"b"')
+            return httpx.Response(response.status_code, content=body)
+
+        self.answer, stop = without_times, threading.Event()
+        self.regent.push(self.name, Item(1))
+        self.regent.consume(self.name, lambda _: stop.set(), stop=stop)
+
     def test_the_mocks_of_an_application(self) -> None:
         tests = Path(__file__).with_name("release_mocks.py")
         command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", str(tests)]
@@ -189,6 +220,17 @@ class CurrentServer(Case):
         self.answer = lambda _: signal.raise_signal(signal.SIGUSR1) if len(self.paths) == 1 else None
         self.regent.push(self.name, Item(3), Item(4))
         self.assertEqual(self.paths, ["/livez", "/livez", PUSH, PUSH])
+
+    def test_a_caller_whose_time_ends_while_it_waits_for_the_check_sends_nothing(self) -> None:
+        threads, go_on = self.enterContext(ThreadPoolExecutor()), self.hold_the_first_check()
+        first = threads.submit(self.regent.push, self.name, Item(1))
+        eventually(lambda: self.paths)
+        self.regent.rest.get_httpx_client().timeout = httpx.Timeout(0.05)
+        self.assertRaises(httpx.ReadTimeout, self.regent.timers(self.name).cancel, "key")
+        self.assertEqual(self.paths, ["/livez"])
+        self.regent.rest.get_httpx_client().timeout = httpx.Timeout(PATIENCE)
+        go_on.set()
+        first.result()
 
     def test_a_check_that_uses_up_the_timeout_ends_the_attempt(self) -> None:
         def hang(request: httpx.Request) -> None:

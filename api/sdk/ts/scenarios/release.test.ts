@@ -93,6 +93,12 @@ await test('a mock may throw for an unknown URL, or have one response for all', 
   assert.deepEqual(await proxied(() => only, { tries: 1 }).client.push('q', { value: 1 }), results);
 });
 
+await test('a definition is repeated after a 503 that names no release', async () => {
+  const { client, paths } = proxied(() => (paths.length === 2 ? new Response('', { status: 503 }) : undefined));
+  await client.task(randomUUID(), {}, () => {}).enqueue();
+  assert.deepEqual(paths.map((path) => path.split('/').pop()), ['livez', 'definition', 'definition', 'push']);
+});
+
 await test('a server that is down at first is refused at the next attempt', async () => {
   for (const down of [() => assert.fail('connection refused'), () => new Response('', { status: 502 })]) {
     for (const call of [(client: Regent) => client.push('q', { value: 1 }), (client: Regent) => client.consume('q', { logger }, () => {})]) {

@@ -221,7 +221,7 @@ class Fetcher:
         runs = itertools.groupby(popped.get("messages", ()), operator.itemgetter("partitionId", "leaseId"))
         leases = [Lease(list(messages), popped, sent) for _, messages in runs]
         options = self._worker.options
-        if options.conflation and not popped.get("conflation") and (leases or popped.get("conflationConflict")):
+        if options.conflation and popped.get("conflationConflict"):
             # The dispatcher releases the leases of a worker that is stopping.
             owner = f"group {options.group!r} of queue {options.queue!r}"
             self._worker.fail(ValueError(f"conflation needs a new group, because {owner} was created without it"))

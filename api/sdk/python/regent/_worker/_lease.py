@@ -83,9 +83,9 @@ class Lease:
         self.lane: Lane = (self.partition, messages[0]["offset"] if self.unordered else -1)
         self.messages, self._received = messages, time.monotonic()
         # The earliest time at which the server can have sent it.
-        self.granted: float = sent.monotonic + response["waitedMs"] / 1000
+        self.granted: float = sent.monotonic + response.get("waitedMs", 0) / 1000
         # The earliest time at which the server can have granted or last extended it.
-        self.renewed = sent.plus(response["leasedAfterMs"] / 1000)
+        self.renewed = sent.plus(response.get("leasedAfterMs", 0) / 1000)
         self.handling: str | None = messages[0].get("handling")  # "singly" or "alone", if the server asks for it
         # If a transaction id occurs twice, the batch cannot be acknowledged in parts, because a retried ack of the
         # first occurrence would complete the second.

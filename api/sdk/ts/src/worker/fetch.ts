@@ -166,7 +166,7 @@ export class Fetcher {
     });
     const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send)));
     const popped: Partial<PopResponse> = response ?? {};
-    if (conflation && !popped.conflation && (popped.messages?.length || popped.conflationConflict)) {
+    if (conflation && popped.conflationConflict) {
       // The dispatcher releases the leases of a worker that is stopping.
       const owner = `group ${JSON.stringify(group)} of queue ${JSON.stringify(queue)}`;
       this.worker.fail(new Error(`conflation needs a new group, because ${owner} was created without it`));
