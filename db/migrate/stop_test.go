@@ -28,6 +28,19 @@ func TestUpgradeThatNeedsAStopRefusesARunningServer(t *testing.T) {
 	})
 }
 
+func TestOtherServersDoNotStopAnUpgrade(t *testing.T) {
+	t.Parallel()
+	b, other := setup(t), setup(t)
+	require.NoError(t, up(t.Context(), b.dsn, nil, small(1, 1)))
+	require.NoError(t, up(t.Context(), other.dsn, nil, small(1, 1)))
+	openConn(t, other.dsn+" application_name='regent listen'")
+	require.NoError(t, up(t.Context(), b.dsn, nil, stopping()), "a server of another database")
+
+	admitting := indexed()
+	admitting.oldestServer = 1
+	require.NoError(t, up(t.Context(), other.dsn, nil, admitting), "a server that the upgrade admits")
+}
+
 func TestUpgradeThatNeedsAStopIsOneTransaction(t *testing.T) {
 	t.Parallel()
 	b, untouched := setup(t), setup(t)

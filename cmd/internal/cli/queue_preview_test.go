@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -115,4 +117,16 @@ func TestPreviewsKnowCompactionAndDeadLetters(t *testing.T) {
 			require.Empty(t, run("queue", "configure", queue, "--lease-time", "1m").Err, "a change that deletes nothing more")
 		})
 	}
+}
+
+func TestScriptIsRefusedIfThePreviewOfItsChangeIsIncomplete(t *testing.T) {
+	t.Parallel()
+	script := &cobra.Command{}
+	script.SetIn(strings.NewReader("y\n"))
+	confirm := func(before, after bool) error {
+		loss := lossBetween(wire.RetentionPreview{Complete: before}, wire.RetentionPreview{Complete: after})
+		return confirmDeletions(script, []applied{{Queue: "q", loss: loss}})
+	}
+	require.ErrorContains(t, confirm(true, false), "possibly messages that the preview has not reached")
+	require.NoError(t, confirm(false, false), "the preview was incomplete without the change too")
 }

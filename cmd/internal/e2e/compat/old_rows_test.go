@@ -127,6 +127,35 @@ func TestOldRowsAreMigrated(t *testing.T) {
 	})
 }
 
+// The upgrade stores the start of each cursor as release 8 has estimated it, also if it is interrupted before it has recorded that.
+func TestCursorsKeepTheirEstimatedStart(t *testing.T) {
+	t.Parallel()
+	in := install(t, releases[3])
+	push := func() { in.exec(`SELECT queen.push_v1('events', '1', 'p') FROM generate_series(1, 3)`) }
+	pop := func(batch int, groups ...string) {
+		in.exec(`SELECT count(*) FROM unnest($2::text[]) g,
+			queen.pop_v1('events', $1, g, p_auto_ack => true, p_subscription_mode => 'new')`, batch, groups)
+	}
+	push()
+	pop(1, "idle", "rewound", "skipping", "steady")
+	push()
+	pop(1, "skipping", "steady")
+	in.exec(`SELECT queen.seek_consumer_group_v1('events', 'skipping', true)`)
+	in.exec(`SELECT queen.seek_consumer_group_v1('events', 'rewound', p_timestamp => created_at::text, p_partition => 'p')
+		FROM queen.log_segments WHERE base_offset = 1`)
+	pop(4, "rewound")
+	require.NoError(t, in.migrateUp(releases[7]))
+	estimated := in.query(`SELECT c.consumer_group || ' ' || queen._first_received(p, c)
+		FROM queen.log_consumers c JOIN queen.log_partitions p ON p.id = c.partition_id ORDER BY 1`)
+	require.Equal(t, []string{"idle 3", "rewound 1", "skipping 0", "steady 3"}, estimated)
+
+	in.exec(`ALTER TABLE queen.schema_migrations ADD CONSTRAINT interrupts CHECK (version_id <> 108)`)
+	require.ErrorContains(t, in.migrateUp(current), "interrupts")
+	in.exec(`ALTER TABLE queen.schema_migrations DROP CONSTRAINT interrupts`)
+	require.NoError(t, in.migrateUp(current))
+	require.Equal(t, estimated, in.query(`SELECT consumer_group || ' ' || first_received FROM queen.log_consumers ORDER BY 1`))
+}
+
 // A restore creates the extension in the version of the installed files, so the rows of a dump pass through no migration.
 func TestOldRowsInADumpOfTheExtension(t *testing.T) {
 	t.Parallel()
