@@ -8668,13 +8668,13 @@ components:
           type: string
         compaction:
           $ref: "#/components/schemas/RetentionCompaction"
-          description: What compaction would delete, in addition to the totals. Absent before 0.8.0.
+          description: What compaction would delete, in addition to the totals.
         complete:
           description: False if the preview reached its limit of 10000 partitions or 100000 segments per partition, or if compaction or deadLetters is incomplete.
           type: boolean
         deadLetters:
           $ref: "#/components/schemas/RetentionDeadLetters"
-          description: What deadLetterRetentionSeconds would delete. Absent before 0.8.0.
+          description: What deadLetterRetentionSeconds would delete.
         hashes:
           $ref: "#/components/schemas/RetentionHashes"
           description: Expired deduplication entries that would be deleted. Their messages stay.

@@ -5262,7 +5262,7 @@ export type RetentionPreview = {
      */
     at: string;
     /**
-     * What compaction would delete, in addition to the totals. Absent before 0.8.0.
+     * What compaction would delete, in addition to the totals.
      */
     compaction?: RetentionCompaction;
     /**
@@ -5270,7 +5270,7 @@ export type RetentionPreview = {
      */
     complete: boolean;
     /**
-     * What deadLetterRetentionSeconds would delete. Absent before 0.8.0.
+     * What deadLetterRetentionSeconds would delete.
      */
     deadLetters?: RetentionDeadLetters;
     /**
