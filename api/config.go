@@ -203,7 +203,7 @@ func (c Config) check() error {
 	if _, err := pool.ParseExecMode(c.ExecMode); err != nil {
 		return err
 	}
-	if _, err := encryption.NewKeyring("", c.EncryptionKeys, slog.New(slog.DiscardHandler)); err != nil {
+	if _, err := encryption.NewKeyring(c.EncryptionKey, c.EncryptionKeys, slog.New(slog.DiscardHandler)); err != nil {
 		return err
 	}
 	if _, err := connect.Parse(c.ListenURL, connect.Options{}); c.ListenURL != "" && err != nil {

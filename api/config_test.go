@@ -75,7 +75,7 @@ func TestEnvironmentVariablesAreParsedAndValidated(t *testing.T) {
 	}
 	for _, fatal := range [][]string{{"REGENT_LISTEN", "maybe"}, {"REGENT_LISTEN", "postgres://:x:y:"}, {"REGENT_LISTEN", "u:s3cret@h/d"}, {"REGENT_LISTEN", "host=h PASSWORD=s3cret sslmode=bad"}, {"QUEEN_BIND_ADDR", "0.0.0.0:80"}, {"REGENT_EXEC_MODE", "fast"}, {"PG_USE_SSL", "2"},
 		{"PG_PORT", "many"}, {"PG_PORT", "0"}, {"PG_PORT", "-5432"}, {"PG_PORT", "65536"}, {"PG_PORT", "5432x"}, {"PG_HOST", "/run/pg", "PG_PORT", "54 32"},
-		{"REGENT_ENCRYPTION_KEYS", "2024:00ff"}, {"REGENT_KAFKA_PORT", "65536"},
+		{"REGENT_ENCRYPTION_KEYS", "2024:00ff"}, {"QUEEN_ENCRYPTION_KEY", "s3cret"}, {"REGENT_KAFKA_PORT", "65536"},
 		{"REGENT_KAFKA_SESSION_TIMEOUT_MS", "5999"}, {"REGENT_KAFKA_HEARTBEAT_INTERVAL_MS", "30000"},
 		{"REGENT_KAFKA_ADVERTISED", "kafka.example"}, {"REGENT_KAFKA_ADVERTISED", "0.0.0.0:9092"},
 		{"REGENT_KAFKA_ADVERTISED", "$(POD_IP):9092"}, {"REGENT_KAFKA_ADVERTISED", "${HOST}:9092"}, {"REGENT_KAFKA_ADVERTISED", "%HOST%:9092"},
@@ -180,6 +180,15 @@ func TestNonLoopbackAddressRequiresAuth(t *testing.T) {
 		require.NoError(t, open.CheckExposure())
 		require.NoError(t, keys.CheckExposure())
 		require.NoError(t, web.CheckExposure())
+	}
+}
+
+func TestInvalidEncryptionKeysAreRejected(t *testing.T) {
+	t.Parallel()
+	for _, key := range []string{apitest.KeyA[:62], apitest.KeyA + "00", "zz" + apitest.KeyA[2:], "a:" + apitest.KeyA, "  "} {
+		_, err := api.New(api.Config{BindAddr: "127.0.0.1", MaxBodyBytes: 1, ExecMode: "cache_statement", Flushers: 1, AcquireTimeout: 1, EncryptionKey: key}, nil, nil)
+		require.ErrorContains(t, err, "QUEEN_ENCRYPTION_KEY is not 64 hexadecimal characters", key)
+		require.NotContains(t, err.Error(), apitest.KeyA[2:10])
 	}
 }
 

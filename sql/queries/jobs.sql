@@ -41,14 +41,15 @@ SELECT queen.log_reserve_output_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: WithholdJobs :one
--- WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+-- WithholdJobs gives back leased messages that the server cannot decrypt, and returns their positions. Without AnyGroup it takes only jobs.
 SELECT queen.log_withhold_jobs_v1(
     p_partition_ids => @partition_ids::uuid[],
     p_lease_ids => @lease_ids::text[],
     p_offsets => @offsets::bigint[],
     p_previous_offsets => @previous_offsets::bigint[],
     p_group => @consumer_group::text,
-    p_tenant_id => @tenant_id::uuid)::integer[];
+    p_tenant_id => @tenant_id::uuid,
+    p_any_group => @any_group::boolean)::integer[];
 
 -- name: RefuseJob :one
 -- RefuseJob records that a worker does not understand a leased job, and returns the milliseconds to postpone it, or 0.

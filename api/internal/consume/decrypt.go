@@ -15,9 +15,9 @@ type unreadable struct {
 	previous int64
 }
 
-// decrypt decrypts the payloads of a pop in place, and returns the rows to deliver. A worker would take an envelope for
-// the payload of its job, so such a job is given back instead. Other messages are delivered as they are stored, as are
-// those of autoAck, which have already ended.
+// decrypt decrypts the payloads of a pop in place, and returns the rows to deliver. A handler would take an envelope for its
+// payload, so such a message is given back if it is a job, or if the pop names its worker, as those of Regent's clients do.
+// Other messages are delivered as they are stored, as are those of autoAck, which have already ended.
 func (c *Consumer) decrypt(r *PopRequest, rows []db.SliceRow) ([]db.SliceRow, error) {
 	failed := c.decryptRows(r, rows)
 	if len(failed) == 0 {
@@ -35,7 +35,7 @@ func (c *Consumer) decrypt(r *PopRequest, rows []db.SliceRow) ([]db.SliceRow, er
 		return rows, nil
 	}
 	c.withheldLog.Do(func() {
-		c.log.Error("jobs are waiting because no key of this server decrypts them; add their key to QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS",
+		c.log.Error("messages are waiting because no key of this server decrypts them; add their key to QUEEN_ENCRYPTION_KEY or REGENT_ENCRYPTION_KEYS",
 			"queue", r.Queue.Queue)
 	})
 	return without(rows, withheld), nil
@@ -68,12 +68,12 @@ func (c *Consumer) decryptRows(r *PopRequest, rows []db.SliceRow) (failed []unre
 	return failed
 }
 
-// withhold gives back those of the messages that are jobs, and returns them.
+// withhold gives back those of the messages that must wait, and returns them.
 func (c *Consumer) withhold(r *PopRequest, rows []db.SliceRow, failed []unreadable) (withheld []unreadable, err error) {
 	if r.AutoAck {
 		return nil, nil
 	}
-	args := db.WithholdJobsParams{ConsumerGroup: r.Group, TenantID: r.Queue.Tenant}
+	args := db.WithholdJobsParams{ConsumerGroup: r.Group, TenantID: r.Queue.Tenant, AnyGroup: r.Worker != ""}
 	for _, m := range failed {
 		row := &rows[m.row]
 		args.PartitionIds, args.LeaseIds = append(args.PartitionIds, row.PartitionID), append(args.LeaseIds, row.LeaseID)

@@ -43,8 +43,7 @@ type Keyring struct {
 }
 
 // NewKeyring parses the keys. current is 64 hexadecimal characters or empty; others has the form
-// id:hex,id:hex. An invalid current key is logged and ignored. An invalid entry in others is an
-// error, because stored messages would be unreadable.
+// id:hex,id:hex.
 func NewKeyring(current, others string, log *slog.Logger) (*Keyring, error) {
 	r := &Keyring{keys: map[string]*cipherKey{}, log: log, Queues: newQueueCache()}
 	names, err := r.addOthers(others)
@@ -53,8 +52,7 @@ func NewKeyring(current, others string, log *slog.Logger) (*Keyring, error) {
 	}
 	key, err := parseKey(current)
 	if err != nil {
-		log.Warn("QUEEN_ENCRYPTION_KEY is not usable; pushes to encrypted queues are refused", "error", err)
-		return r, nil
+		return nil, fmt.Errorf("QUEEN_ENCRYPTION_KEY %w; 'openssl rand -hex 32' generates a key", err)
 	}
 	r.current = r.add(names[string(key)], key)
 	return r, nil
@@ -123,7 +121,7 @@ func (r *Keyring) RequireKey() error {
 	if r.current != nil {
 		return nil
 	}
-	r.warn("a push to an encrypted queue was refused; QUEEN_ENCRYPTION_KEY is missing or bad")
+	r.warn("a push to an encrypted queue was refused; QUEEN_ENCRYPTION_KEY is not set")
 	return ErrNoKey
 }
 

@@ -134,7 +134,7 @@ func popParams() []popParam {
 		{"leaseAhead", "boolean", "With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.", false},
 		{"namespace", "string", "Take from queues with this namespace; empty is any.", nil},
 		{"task", "string", "Take from queues with this task; empty is any.", nil},
-		{"worker", "string", "Name of the consumer, which operators see as the holder of its leases. At most 255 characters.", nil},
+		{"worker", "string", "Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.", nil},
 		{"isolateCrashes", "boolean", "With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.", false},
 		{"unorderedBatch", "integer", "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.", nil},
 	}

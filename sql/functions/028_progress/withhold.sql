@@ -1,4 +1,4 @@
--- A job that a server has leased and cannot decrypt is withheld: it is given back before any worker sees it, and waits for a
+-- A message that a server has leased and cannot decrypt is withheld: it is given back before any worker sees it, and waits for a
 -- server with the key. That counts no attempt, and has no limit in time.
 
 -- Returns the last error of a withheld job.

@@ -1,5 +1,6 @@
 /*
- * Takes messages that a server cannot decrypt out of their leases if they are jobs, and returns the positions of those, from 0.
+ * Takes messages that a server cannot decrypt out of their leases, and returns the positions of those, from 0. Without
+ * p_any_group, it takes only the jobs of a task.
  * Of an ordered lease the server names only the first such message. p_previous_offsets has the offset of the message before it
  * in that lease, which then ends there, or else -1.
  *
@@ -16,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen.log_withhold_jobs_v1(
     p_offsets bigint[],
     p_previous_offsets bigint[],
     p_group text,
-    p_tenant_id uuid
+    p_tenant_id uuid,
+    p_any_group boolean DEFAULT false
 ) RETURNS integer[]
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -38,9 +40,9 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT x.id, x.name FROM queen.queues x
             WHERE x.id = (SELECT o.queue_id FROM queen._owner(u.partition_id) o WHERE o.tenant_id = v_tenant)
-              AND queen._may_hold_envelopes(x) AND (
+              AND queen._may_hold_envelopes(x) AND (p_any_group OR (
                 SELECT p_group IN ('__QUEUE_MODE__', queen._definition_group(d.definition)) FROM queen.queue_definitions d
-                WHERE d.tenant_id = x.tenant_id AND d.queue = x.name AND d.queue_id = x.id)
+                WHERE d.tenant_id = x.tenant_id AND d.queue = x.name AND d.queue_id = x.id))
             OFFSET 0) q
         ORDER BY u.partition_id, u.at
     LOOP
@@ -64,8 +66,8 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN v_items;
 END $$;
-COMMENT ON FUNCTION queen.log_withhold_jobs_v1(uuid[], text[], bigint[], bigint[], text, uuid) IS
-'Gives back the leased jobs that a server cannot decrypt, without counting an attempt, and returns which messages those are.';
+COMMENT ON FUNCTION queen.log_withhold_jobs_v1(uuid[], text[], bigint[], bigint[], text, uuid, boolean) IS
+'Gives back the leased messages that a server cannot decrypt, without counting an attempt, and returns which messages those are.';
 
 -- Reports whether a payload of a queue that looks like an envelope is one. Elsewhere it is the application's own, and may
 -- come from anybody, so it must not hold up a task. The jobs of a failure hook have the payloads of its task.

@@ -108,7 +108,37 @@ func TestAPopLooksPastJobsWithAnotherKey(t *testing.T) {
 	require.Equal(t, []string{"2"}, apitest.Payloads(awaitJobs(withB, "q", "batch=1")))
 }
 
-func TestOnlyJobsAreWithheld(t *testing.T) {
+func TestAnEventWaitsForAServerWithItsKey(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ options, pop string }{
+		"single":    {`{"retryLimit":0,"maxDeliveries":1}`, "leases=10&batch=1&isolateCrashes=true"},
+		"batch":     {`{"retryLimit":0,"maxDeliveries":1}`, "leases=10&batch=100&isolateCrashes=true"},
+		"unordered": {`{"retryLimit":0,"maxDeliveries":1,"ordered":false}`, workerPop},
+		"stream":    {`{"retryLimit":0,"maxDeliveries":1}`, "partitions=1&batch=100"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			keyed := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))
+			keyed.Configure(`{"queue":"q","options":` + c.options + `}`)
+			keyed.PushOne("q", "a", `"plain"`)
+			keyed.SetEncryption("q", true)
+			keyed.PushOne("q", "a", `"secret"`)
+			keyless, pop := apitest.NewServerOn(t, keyed.DB), c.pop+"&consumerGroup=billing&subscriptionMode=all&worker=w"
+
+			got := keyless.Take("q", pop)
+			require.Equal(t, []string{"plain"}, apitest.Payloads(got))
+			keyless.AckAll(got, "completed")
+			keyless.PopNothing("q", pop)
+			require.Equal(t, keyed.StoredByTime("q"), keyless.PopPayloads("q", "unnamed"), "a consumer without a name gets the envelope")
+
+			got = awaitJobs(keyed, "q", pop)
+			require.Equal(t, []string{"secret"}, apitest.Payloads(got))
+			require.EqualValues(t, 1, got.Messages[0].DeliveryAttempt)
+		})
+	}
+}
+
+func TestOnlyEnvelopesOfEncryptedQueuesAreWithheld(t *testing.T) {
 	t.Parallel()
 	var log apitest.LogBuffer
 	keyless := apitest.NewLoggingServer(t, &log, slog.LevelInfo)
@@ -125,7 +155,8 @@ func TestOnlyJobsAreWithheld(t *testing.T) {
 	for _, queue := range []string{"formerly", "formerly.on_failure", "restored"} {
 		keyless.PopNothing(queue, "batch=1")
 	}
-	require.Contains(t, log.String(), "jobs are waiting because no key of this server decrypts them")
+	require.Contains(t, log.String(), "messages are waiting because no key of this server decrypts them")
+	require.Len(t, keyless.Take("plain", "consumerGroup=named&subscriptionMode=all&worker=w").Messages, 1)
 	for queue, group := range map[string]string{"plain": "", "plain.on_failure": "", "events": "", "formerly": "audit"} {
 		require.Equal(t, []string{envelope}, keyless.PopPayloads(queue, group), queue)
 	}
