@@ -23503,7 +23503,7 @@ paths:
           name: task
           schema:
             type: string
-        - description: Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+        - description: Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
           in: query
           name: worker
           schema:
@@ -23686,7 +23686,7 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+        - description: Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
           in: query
           name: worker
           schema:
@@ -23890,7 +23890,7 @@ paths:
           schema:
             default: false
             type: boolean
-        - description: Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+        - description: Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
           in: query
           name: worker
           schema:

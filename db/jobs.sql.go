@@ -642,7 +642,8 @@ SELECT queen.log_withhold_jobs_v1(
     p_offsets => $3::bigint[],
     p_previous_offsets => $4::bigint[],
     p_group => $5::text,
-    p_tenant_id => $6::uuid)::integer[]
+    p_tenant_id => $6::uuid,
+    p_any_group => $7::boolean)::integer[]
 `
 
 type WithholdJobsParams struct {
@@ -652,9 +653,10 @@ type WithholdJobsParams struct {
 	PreviousOffsets []int64
 	ConsumerGroup   string
 	TenantID        uuid.UUID
+	AnyGroup        bool
 }
 
-// WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+// WithholdJobs gives back leased messages that the server cannot decrypt, and returns their positions. Without AnyGroup it takes only jobs.
 func (q *Queries) WithholdJobs(ctx context.Context, arg WithholdJobsParams) ([]int32, error) {
 	row := q.db.QueryRow(ctx, withholdJobs,
 		arg.PartitionIds,
@@ -663,6 +665,7 @@ func (q *Queries) WithholdJobs(ctx context.Context, arg WithholdJobsParams) ([]i
 		arg.PreviousOffsets,
 		arg.ConsumerGroup,
 		arg.TenantID,
+		arg.AnyGroup,
 	)
 	var column_1 []int32
 	err := row.Scan(&column_1)

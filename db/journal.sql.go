@@ -99,6 +99,38 @@ func (q *Queries) GetJournal(ctx context.Context, arg GetJournalParams) ([]byte,
 	return get_journal_v1, err
 }
 
+const listChildOutputs = `-- name: ListChildOutputs :many
+SELECT tenant_id, partition_id, "offset", name, item, output FROM queen.log_list_child_outputs_v1()
+`
+
+// ListChildOutputs returns plaintext outputs of children whose parents are encrypted.
+func (q *Queries) ListChildOutputs(ctx context.Context) ([]QueenChildOutputRow, error) {
+	rows, err := q.db.Query(ctx, listChildOutputs)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	var items []QueenChildOutputRow
+	for rows.Next() {
+		var i QueenChildOutputRow
+		if err := rows.Scan(
+			&i.TenantID,
+			&i.PartitionID,
+			&i.Offset,
+			&i.Name,
+			&i.Item,
+			&i.Output,
+		); err != nil {
+			return nil, err
+		}
+		items = append(items, i)
+	}
+	if err := rows.Err(); err != nil {
+		return nil, err
+	}
+	return items, nil
+}
+
 const listChildren = `-- name: ListChildren :one
 SELECT queen.list_children_v1(
     p_reference => $1::text,
@@ -292,6 +324,32 @@ func (q *Queries) SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, e
 	var log_spawn_jobs_v1 []byte
 	err := row.Scan(&log_spawn_jobs_v1)
 	return log_spawn_jobs_v1, err
+}
+
+const storeChildOutput = `-- name: StoreChildOutput :exec
+SELECT queen.log_store_child_output_v1(
+    p_partition_id => $1::uuid, p_offset => $2::bigint, p_name => $3::text, p_item => $4::integer,
+    p_envelope => $5::text)
+`
+
+type StoreChildOutputParams struct {
+	PartitionID   uuid.UUID
+	MessageOffset int64
+	Name          string
+	Item          int32
+	Envelope      string
+}
+
+// StoreChildOutput stores the envelope of an output from ListChildOutputs.
+func (q *Queries) StoreChildOutput(ctx context.Context, arg StoreChildOutputParams) error {
+	_, err := q.db.Exec(ctx, storeChildOutput,
+		arg.PartitionID,
+		arg.MessageOffset,
+		arg.Name,
+		arg.Item,
+		arg.Envelope,
+	)
+	return err
 }
 
 const storeResult = `-- name: StoreResult :one

@@ -669,6 +669,16 @@ type PushedMessage struct {
 	Partition     string
 }
 
+// The output of a child, with the journal, spawn and item of its parent.
+type QueenChildOutputRow struct {
+	TenantID    uuid.UUID
+	PartitionID uuid.UUID
+	Offset      int64
+	Name        string
+	Item        int32
+	Output      string
+}
+
 // The most recent minute of metrics for a queue, and its age. lag_ms is the total age at delivery of lag_count messages. A queue name used by two tenants has two rows.
 type QueueMetricsRow struct {
 	Queue        string

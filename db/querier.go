@@ -314,6 +314,8 @@ type Querier interface {
 	ListCanceled(ctx context.Context, arg ListCanceledParams) ([]CanceledMessageRow, error)
 	// ListChangesV2 returns the writes, ends of long leases and queue changes since the position of an earlier call.
 	ListChangesV2(ctx context.Context, position string, maxRows int32) (ChangesRowV2, error)
+	// ListChildOutputs returns plaintext outputs of children whose parents are encrypted.
+	ListChildOutputs(ctx context.Context) ([]QueenChildOutputRow, error)
 	// ListChildren returns a page of the children of a spawn.
 	ListChildren(ctx context.Context, arg ListChildrenParams) ([]byte, error)
 	// ListConsumerGroups returns the consumer groups as JSON, one entry per group and queue.
@@ -613,6 +615,8 @@ type Querier interface {
 	SinkRelease(ctx context.Context, arg SinkReleaseParams) error
 	// SpawnJobs enqueues a chunk of a leased job's children for a server.
 	SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, error)
+	// StoreChildOutput stores the envelope of an output from ListChildOutputs.
+	StoreChildOutput(ctx context.Context, arg StoreChildOutputParams) error
 	// StoreJobsV2 stores jobs for a server, which names the tenant and may have encrypted the payloads. It returns a row
 	// for each.
 	StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error)
@@ -657,7 +661,7 @@ type Querier interface {
 	WalkWatermarksStep(ctx context.Context, after uuid.UUID, maxRows int32) (WalkRow, error)
 	// WithdrawAnnouncements makes all servers poll for changes again.
 	WithdrawAnnouncements(ctx context.Context) error
-	// WithholdJobs gives back those of some leased messages that are jobs, because the server cannot decrypt them. It returns their positions.
+	// WithholdJobs gives back leased messages that the server cannot decrypt, and returns their positions. Without AnyGroup it takes only jobs.
 	WithholdJobs(ctx context.Context, arg WithholdJobsParams) ([]int32, error)
 }
 

@@ -58,18 +58,25 @@ func (q *Queries) DeleteQueue(ctx context.Context, queue string, tenantID uuid.U
 
 const findEncrypted = `-- name: FindEncrypted :many
 SELECT queue, partition_id FROM queen.log_find_encrypted_v1(
-    p_queues => $1::text[], p_partition_ids => $2::uuid[], p_tenant_id => $3::uuid)
+    p_queues => $1::text[], p_partition_ids => $2::uuid[], p_tenant_id => $3::uuid,
+    p_or_formerly => $4::boolean)
 `
 
 type FindEncryptedParams struct {
 	Queues       []string
 	PartitionIds []uuid.UUID
 	TenantID     uuid.UUID
+	OrFormerly   bool
 }
 
 // FindEncrypted returns those of the given queues and partitions that are encrypted.
 func (q *Queries) FindEncrypted(ctx context.Context, arg FindEncryptedParams) ([]EncryptedTargetRow, error) {
-	rows, err := q.db.Query(ctx, findEncrypted, arg.Queues, arg.PartitionIds, arg.TenantID)
+	rows, err := q.db.Query(ctx, findEncrypted,
+		arg.Queues,
+		arg.PartitionIds,
+		arg.TenantID,
+		arg.OrFormerly,
+	)
 	if err != nil {
 		return nil, err
 	}

@@ -257,7 +257,8 @@ SELECT queen.log_stream_cycle_v1(
     p_lock_timeout_ms => $19::integer,
     p_tenant_id => $20::uuid,
     p_if_updated_at => ($21::varchar[])::text[]::timestamptz[],
-    p_headers => ($22::varchar[])::text[])::json AS result
+    p_headers => ($22::varchar[])::text[],
+    p_state_windows => ($23::varchar[])::text[]::json[])::json AS result
 `
 
 type StreamCycleParams struct {
@@ -283,6 +284,7 @@ type StreamCycleParams struct {
 	TenantID         uuid.UUID
 	IfUpdatedAt      []*string
 	Headers          []*string
+	StateWindows     []*string
 }
 
 // StreamCycle atomically changes state, pushes messages and acknowledges a batch. A nil state value deletes its key,
@@ -311,6 +313,7 @@ func (q *Queries) StreamCycle(ctx context.Context, arg StreamCycleParams) ([]byt
 		arg.TenantID,
 		arg.IfUpdatedAt,
 		arg.Headers,
+		arg.StateWindows,
 	)
 	var result []byte
 	err := row.Scan(&result)

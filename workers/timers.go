@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/google/uuid"
+
 	"regent.local/regent/db"
 )
 
@@ -49,7 +51,31 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		return step, errors.Join(err, checkErr)
 	})
 	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
-	loop.restUntil = func(ctx context.Context, _ run) time.Time {
+	loop.restUntil = untilTimerOrCheck(q)
+	return loop
+}
+
+// ChildOutputs returns the loop that encrypts the outputs which the children of an encrypted job have stored as plaintext,
+// so that they can be copied to it. Any number of servers may run it, if they have a key.
+func ChildOutputs(q db.Querier, every time.Duration, encrypt func(tenant uuid.UUID, output string) string, log *slog.Logger) *Loop {
+	loop := newLoop("child outputs", every, log, func(ctx context.Context) (db.StepRow, error) {
+		rows, err := q.ListChildOutputs(ctx)
+		for _, r := range rows {
+			args := db.StoreChildOutputParams{
+				PartitionID: r.PartitionID, MessageOffset: r.Offset, Name: r.Name, Item: r.Item, Envelope: encrypt(r.TenantID, r.Output),
+			}
+			if err := q.StoreChildOutput(ctx, args); err != nil {
+				return db.StepRow{}, err
+			}
+		}
+		return db.StepRow{Worked: int32(len(rows)), Done: len(rows) == 0}, err
+	})
+	loop.restUntil = untilTimerOrCheck(q) // the check of such a child is repeated for as long as it waits
+	return loop
+}
+
+func untilTimerOrCheck(q db.Querier) func(context.Context, run) time.Time {
+	return func(ctx context.Context, _ run) time.Time {
 		ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 		defer cancel()
 		seconds, err := q.SecondsUntilTimer(ctx)
@@ -58,5 +84,4 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		}
 		return time.Now().Add(time.Duration(min(max(seconds, 0), longestRest.Seconds()) * float64(time.Second)))
 	}
-	return loop
 }

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
@@ -25,6 +26,10 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 	}, log))
 	if cfg.Sweeper {
 		loops = append(loops, sweeperLoops(pool, server, cfg, log)...)
+	}
+	if keyring := components.Of(server).Keyring; keyring.HasKey() {
+		encrypt := func(tenant uuid.UUID, output string) string { return keyring.For(tenant).Encrypt(output) }
+		loops = append(loops, workers.ChildOutputs(q, cfg.TimerEvery, encrypt, log))
 	}
 	if cfg.BufferDir != "" {
 		loops = append(loops, &workers.Loop{

@@ -94,3 +94,13 @@ SELECT queen.log_reopen_entry_v1(
 -- name: CheckJobsStep :one
 -- CheckJobsStep wakes the jobs whose waits are over, and copies the results of children.
 SELECT * FROM queen.log_check_jobs_step_v1(p_max_rows => @max_rows::integer);
+
+-- name: ListChildOutputs :many
+-- ListChildOutputs returns plaintext outputs of children whose parents are encrypted.
+SELECT * FROM queen.log_list_child_outputs_v1();
+
+-- name: StoreChildOutput :exec
+-- StoreChildOutput stores the envelope of an output from ListChildOutputs.
+SELECT queen.log_store_child_output_v1(
+    p_partition_id => @partition_id::uuid, p_offset => @message_offset::bigint, p_name => @name::text, p_item => @item::integer,
+    p_envelope => @envelope::text);

@@ -5,7 +5,8 @@ SELECT * FROM queen.log_encrypted_queues_v1();
 -- name: FindEncrypted :many
 -- FindEncrypted returns those of the given queues and partitions that are encrypted.
 SELECT * FROM queen.log_find_encrypted_v1(
-    p_queues => @queues::text[], p_partition_ids => @partition_ids::uuid[], p_tenant_id => @tenant_id::uuid);
+    p_queues => @queues::text[], p_partition_ids => @partition_ids::uuid[], p_tenant_id => @tenant_id::uuid,
+    p_or_formerly => @or_formerly::boolean);
 
 -- name: ConfigureQueue :one
 -- ConfigureQueue creates a queue or changes its options, and returns the full configuration.

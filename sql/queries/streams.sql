@@ -70,7 +70,8 @@ SELECT queen.log_stream_cycle_v1(
     p_lock_timeout_ms => @lock_timeout_ms::integer,
     p_tenant_id => @tenant_id::uuid,
     p_if_updated_at => (@if_updated_at::varchar[])::text[]::timestamptz[],
-    p_headers => (@headers::varchar[])::text[])::json AS result;
+    p_headers => (@headers::varchar[])::text[],
+    p_state_windows => (@state_windows::varchar[])::text[]::json[])::json AS result;
 
 -- name: ExpireStreamStateStep :one
 -- ExpireStreamStateStep deletes one batch of idle stream state.

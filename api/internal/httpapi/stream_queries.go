@@ -7,13 +7,17 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"regent.local/regent/api/internal/auth"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
 
 const exampleQueryID = "5b0c7a52-9d41-4c1b-9a60-2f1d8f0c5e11"
 
-type streamQueryHandler struct{ *base }
+type streamQueryHandler struct {
+	*base
+	keyring *encryption.Keyring
+}
 
 type (
 	registerQueryInput  struct{ Body wire.StreamQueryRequest }

@@ -32,7 +32,7 @@ func (h *streamQueryHandler) registerState(api *router) {
 	}, h.listState)
 }
 
-func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateInput) (*rawReply, error) {
+func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateInput) (*typedReply[wire.StreamStatePage], error) {
 	if invalid := checkName("name", in.Name); invalid != nil {
 		return nil, invalid
 	}
@@ -44,5 +44,9 @@ func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateI
 		return nil, wire.BadField("start", reason)
 	}
 	args := db.ListStreamStateParams{Name: in.Name, PartitionID: partition, Start: in.Start, MaxRows: in.Limit, TenantID: auth.Tenant(ctx)}
-	return h.readJSON(ctx, "stream state", func(ctx context.Context, q db.Querier) ([]byte, error) { return q.ListStreamState(ctx, args) })
+	page, err := readDocument[wire.StreamStatePage](ctx, h.base, "stream state", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		return q.ListStreamState(ctx, args)
+	})
+	decryptState(h.keyring.For(args.TenantID), page.Rows) // an operator may see an envelope, as among messages
+	return &typedReply[wire.StreamStatePage]{page}, err
 }

@@ -12,6 +12,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -20,9 +21,13 @@ import (
 
 var errNoStreamPartition = wire.NewError(http.StatusNotFound, "", "not found")
 
+var errUnreadableState = wire.NewError(http.StatusServiceUnavailable, "",
+	"the state of the stream is encrypted with a key that this server lacks; see REGENT_ENCRYPTION_KEYS")
+
 type streamHandler struct {
 	*base
 	committer *transact.Committer
+	keyring   *encryption.Keyring
 }
 
 type (
@@ -111,7 +116,27 @@ func (h *streamHandler) getState(ctx context.Context, in *streamStateInput) (*st
 	for i, row := range rows {
 		state.Rows[i] = wire.StreamStateRow{Key: row.Key, Value: row.Value, UpdatedAt: row.UpdatedAt.UTC()}
 	}
-	return &streamStateOutput{state}, nil
+	if decryptState(h.keyring.For(auth.Tenant(ctx)), state.Rows) {
+		return &streamStateOutput{state}, nil
+	}
+	// In a queue that was never encrypted, a value that looks like an envelope is the application's own.
+	found, err := readValue(ctx, h.base, "stream state", func(ctx context.Context, q db.Querier) ([]db.EncryptedTargetRow, error) {
+		return q.FindEncrypted(ctx, db.FindEncryptedParams{PartitionIds: []uuid.UUID{partition}, TenantID: auth.Tenant(ctx), OrFormerly: true})
+	})
+	if len(found) > 0 {
+		return nil, errUnreadableState
+	}
+	return &streamStateOutput{state}, err
+}
+
+// decryptState decrypts values in place, and reports whether no envelope remains.
+func decryptState(cipher encryption.Cipher, rows []wire.StreamStateRow) bool {
+	isComplete := true
+	for i := range rows {
+		text, ok := cipher.TryDecrypt(string(rows[i].Value))
+		rows[i].Value, isComplete = json.RawMessage(text), isComplete && ok
+	}
+	return isComplete
 }
 
 func (h *streamHandler) commitCycle(ctx context.Context, in *streamCycleInput) (*streamCycleOutput, error) {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
@@ -23,6 +24,9 @@ import (
 // CommitCycle commits a stream cycle. subject is stored as the producer of each message.
 func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.UUID, subject *string) (*wire.StreamCycleResult, error) {
 	cycle.args.TenantID, cycle.args.ProducerSub = tenant, subject
+	if err := c.encryptState(ctx, &cycle.args); err != nil {
+		return nil, err
+	}
 	var document []byte
 	err := c.withEncryption(ctx, tenant, cycle.args.Queues, func(encrypted encryption.Encrypted[string]) error {
 		args := cycle.arguments(c.keyring, encrypted)
@@ -45,6 +49,42 @@ func (c *Committer) CommitCycle(ctx context.Context, cycle *Cycle, tenant uuid.U
 	}
 	c.finishCycle(&cycle.args, &result)
 	return &result, nil
+}
+
+// encryptState encrypts the values of a cycle if its source is encrypted. The database still needs the end of each window.
+func (c *Committer) encryptState(ctx context.Context, args *db.StreamCycleParams) error {
+	if codec.NilIfAllNil(args.StateValues) == nil {
+		return nil
+	}
+	sources, err := c.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{args.PartitionID})
+	if err == nil && sources[args.PartitionID] {
+		err = c.keyring.RequireKey()
+	}
+	if err != nil {
+		return err
+	}
+	windows := make([]*string, len(args.StateValues))
+	for i, value := range args.StateValues {
+		if value == nil {
+			continue
+		}
+		if stored := c.keyring.For(args.TenantID).Prepare(*value, sources[args.PartitionID]); stored != *value {
+			args.StateValues[i], windows[i] = &stored, windowOf(*value)
+		}
+	}
+	args.StateWindows = codec.NilIfAllNil(windows)
+	return nil
+}
+
+// windowOf returns an object with only the member windowEnd of a value, or nil unless that is a number.
+func windowOf(value string) *string {
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal([]byte(value), &members) // other values have no members
+	end := string(members["windowEnd"])
+	if end == "" || !strings.Contains("-0123456789", end[:1]) {
+		return nil
+	}
+	return new(`{"windowEnd":` + end + `}`)
 }
 
 // arguments adds the messages to the arguments, encrypted where their queue requires it.

@@ -35,7 +35,8 @@ func (t *DatabaseTransaction) SetOutput(ctx context.Context, m rest.PoppedMessag
 		return err
 	}
 	noteOutput(&m, r.Output)
-	return t.query(ctx, outputStatement, r.PartitionID, r.Offset, r.LeaseID, string(r.Output), r.ConsumerGroup, r.TTLSeconds).Scan(new(string))
+	query := t.query.unlessEncrypted("output", r.PartitionID)
+	return query(ctx, outputStatement, r.PartitionID, r.Offset, r.LeaseID, string(r.Output), r.ConsumerGroup, r.TTLSeconds).Scan(new(string))
 }
 
 func outputRequest(m *rest.PoppedMessage, value any, ttl time.Duration) (r rest.OutputRequest, err error) {

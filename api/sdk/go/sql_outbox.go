@@ -105,6 +105,7 @@ func (q querier) call(ctx context.Context, statement, queue string, argument, re
 }
 
 func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) (pushed []Pushed, err error) {
+	q = q.unlessEncrypted("message", queue)
 	if len(items) == 1 {
 		pushed, err = q.pushOne(ctx, queue, items[0])
 	} else {

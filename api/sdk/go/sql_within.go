@@ -93,7 +93,7 @@ func (t *DatabaseTransaction) Schedule(ctx context.Context, queue string, timer 
 	}
 	partition, id, headers := optional(timer.Partition), optional(timer.ID), timer.headers()
 	err = t.client.sending(ctx, []outgoing{{&queue, partition, id, &headers}}, func(ctx context.Context) error {
-		return t.query.call(ctx, scheduleStatement, queue, map[string]any{
+		return t.query.unlessEncrypted("message", queue).call(ctx, scheduleStatement, queue, map[string]any{
 			"payload": string(payload), "at": at, "seconds": timer.Delay.Seconds(),
 			"key": timer.Key, "partition": partition, "id": id, "headers": headers,
 		}, &result)

@@ -33,7 +33,7 @@ func (t *DatabaseTransaction) SendSignal(ctx context.Context, reference, name st
 	}
 	text, err := encodeSignal(name, value)
 	if err == nil {
-		err = t.query(ctx, signalStatement, reference, name, string(text)).Scan(&duplicate)
+		err = t.query.forValue(text, "signal", reference)(ctx, signalStatement, reference, name, string(text)).Scan(&duplicate)
 	}
 	return duplicate, err
 }

@@ -84,7 +84,8 @@ func (s *runningStep) inTransaction(ctx context.Context, begin beginFunction, f 
 // recordIn also reports whether the job has been canceled.
 func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, value json.RawMessage) (canceled bool, err error) {
 	m := s.run.message()
-	err = tx.query(ctx, recordStatement, m.PartitionID.String(), orZero(m.Offset), m.LeaseID, s.name, string(value), m.ConsumerGroup).Scan(&canceled)
+	query := tx.query.forValue(value, "step", m.PartitionID.String())
+	err = query(ctx, recordStatement, m.PartitionID.String(), orZero(m.Offset), m.LeaseID, s.name, string(value), m.ConsumerGroup).Scan(&canceled)
 	switch state := sqlState(err); {
 	case state == "QN400" || state == "QN413":
 		return false, s.run.stop(misuse("%w", err))

@@ -2,6 +2,7 @@ package regent_test
 
 import (
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"fmt"
 	"strings"
@@ -139,9 +140,9 @@ func (f stepFixture) misusedTransactions(t *testing.T) {
 }
 
 func (f stepFixture) encryptedSteps(t *testing.T) {
-	child := regent.NewTaskWithOutput(t.Name()+" child", regent.TaskOptions[string]{}, func(_ context.Context, m regent.Message[string]) (string, error) {
-		return m.Value + " output", nil
-	})
+	answer := func(_ context.Context, m regent.Message[string]) (string, error) { return m.Value + " output", nil }
+	child := regent.NewTaskWithOutput(t.Name()+" child", regent.TaskOptions[string]{}, answer)
+	plain := regent.NewTaskWithOutput(t.Name()+" plain", regent.TaskOptions[string]{}, answer)
 	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) ([]string, error) {
 		var ran trail
 		value, _ := ran.step(ctx, "a", nil)
@@ -155,20 +156,72 @@ func (f stepFixture) encryptedSteps(t *testing.T) {
 			return nil, err
 		}
 		output, err := c.Result(ctx, 0)
-		return []string{value, hidden, signal, output}, err
+		if err == nil {
+			c, err = plain.Spawn(ctx, "plain", "secret")
+		}
+		if err != nil {
+			return nil, err
+		}
+		plainOutput, err := c.Result(ctx, 0)
+		return []string{value, hidden, signal, output, plainOutput}, err
 	})
 	must(must(child.EnqueueWith(t.Context(), f.c, "", regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
 	must(must(task.EnqueueWith(t.Context(), f.c, 0, regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
 	for _, queue := range []string{task.Name(), child.Name()} {
 		must(regent.NewQueue(f.c, queue).Configure(t.Context(), rest.ConfigureOptions{EncryptionEnabled: new(true)}))
 	}
-	job := start(t, f.c, task, child)
+	job := start(t, f.c, task, child, plain)
 	awaitEntry(t, job, "go")
 	must(job.SendSignal(t.Context(), "go", "secret signal"))
-	require.Equal(t, []string{"a", "secret result", "secret signal", "secret output"}, must(wait(t, job)))
+	require.Equal(t, []string{"a", "secret result", "secret signal", "secret output", "secret output"}, must(wait(t, job)))
 	require.NotContains(t, f.query(t, `SELECT queen.get_journal_v1($1)::text`, job.Reference()), "secret")
-	require.NotContains(t, f.query(t, `SELECT queen.list_children_v1($1, 'child')::text`, job.Reference()), "secret")
+	require.Equal(t, "0", f.query(t, `SELECT count(*)::text FROM queen.job_children WHERE output LIKE '%secret%'`))
 
 	requireFailure(t, must(task.Enqueue(t.Context(), f.c, 1)), rest.JobDeadLetter, "QN400")
 	require.Equal(t, "0", f.effects(t))
+}
+
+// recordingTx notes the arguments of each statement.
+type recordingTx struct {
+	pgx.Tx
+	sent *[]string
+}
+
+func (r recordingTx) QueryRow(ctx context.Context, query string, args ...any) pgx.Row {
+	*r.sent = append(*r.sent, fmt.Sprint(args...))
+	return r.Tx.QueryRow(ctx, query, args...)
+}
+
+func (f stepFixture) encryptedTransactions(t *testing.T) {
+	ctx, queue := t.Context(), t.Name()+rand.Text()
+	task := regent.NewTask(queue, regent.TaskOptions[string]{}, func(context.Context, regent.Message[string]) error { return nil })
+	run := func(call func(*regent.DatabaseTransaction) error) (sent []string, _ error) {
+		tx := must(f.Pool.Begin(ctx))
+		defer tx.Rollback(ctx)
+		err := call(regent.WithinPgx(nil, recordingTx{tx, &sent}))
+		return sent, err
+	}
+	push := func(tx *regent.DatabaseTransaction) error {
+		return errorOf(tx.Push(ctx, queue, regent.Item[any]{Value: "secret"}))
+	}
+	require.Len(t, must(run(push)), 2)
+	require.Len(t, must(run(push)), 1, "the answer is remembered")
+
+	reference := must(task.Enqueue(ctx, f.c, "")).Reference()
+	must(regent.NewQueue(f.c, queue).Configure(ctx, rest.ConfigureOptions{EncryptionEnabled: new(true)}))
+	require.ErrorContains(t, errorOf(run(push)), "QN409")
+	for name, call := range map[string]func(*regent.DatabaseTransaction) error{
+		"push":    push,
+		"enqueue": func(tx *regent.DatabaseTransaction) error { return errorOf(task.Enqueue(ctx, tx, "secret")) },
+		"signal": func(tx *regent.DatabaseTransaction) error {
+			return errorOf(tx.SendSignal(ctx, reference, "go", "secret"))
+		},
+		"timer": func(tx *regent.DatabaseTransaction) error {
+			return errorOf(tx.Schedule(ctx, queue, regent.Timer{Key: "k", Value: "secret", Delay: time.Hour}))
+		},
+	} {
+		sent, err := run(call)
+		require.ErrorContains(t, err, "QN409", name)
+		require.NotContains(t, fmt.Sprint(sent), "secret", name)
+	}
 }

@@ -161,6 +161,7 @@ func (t *DatabaseTransaction) enqueue(ctx context.Context, jobs []newJob) ([]job
 
 func (q querier) enqueue(ctx context.Context, jobs []newJob) ([]rest.EnqueuedJob, error) {
 	j := jobs[0]
+	q = q.unlessEncrypted("message", j.queue)
 	if !j.alone {
 		return q.enqueueMany(ctx, jobs)
 	}

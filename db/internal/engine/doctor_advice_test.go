@@ -172,7 +172,7 @@ func TestDoctorAdviceForOverdueTimers(t *testing.T) {
 	o.follow("timers", "")
 	require.Empty(t, o.findings("timers", ""))
 
-	o.run(append(overdue, `SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": true}')`, `CALL queen.run_maintenance_v1()`)...)
+	o.run(append(overdue, `UPDATE queen.queues SET encryption_enabled = true WHERE name = 'q'`, `CALL queen.run_maintenance_v1()`)...)
 	found := o.findings("timers", "")
 	require.Len(t, found, 1)
 	require.Contains(t, found[0].Finding, "became encrypted")

@@ -18,3 +18,14 @@ SELECT
     NULL::uuid AS journal_id,     -- with journal_offset, its _journal_key
     NULL::bigint AS journal_offset
 WHERE false;
+
+CREATE OR REPLACE VIEW queen.child_output_row AS
+SELECT
+    '00000000-0000-0000-0000-000000000000'::uuid AS tenant_id,
+    '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
+    0::bigint AS "offset",
+    ''::text AS name,
+    0::integer AS item,
+    ''::text AS output
+WHERE false;
+COMMENT ON VIEW queen.child_output_row IS 'The output of a child, with the journal, spawn and item of its parent.';

@@ -63,8 +63,8 @@ COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) I
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, and is NULL if
  * they come from the queue's task.
  *
- * Locks:     if the labels change, as _register_label_groups; then as configure_queue_v1, _configure_feed and
- *            _configure_order.
+ * Locks:     if the labels change, as _register_label_groups; then as configure_queue_v1, _configure_feed,
+ *            _configure_order and _configure_encryption.
  * Isolation: READ COMMITTED.
  * Bounds:    one row, and as _register_label_groups.
  * Raises:    QN400 for options that conflict with each other or with the queue; 40001, 55P03.
@@ -113,7 +113,7 @@ BEGIN
     IF p_options IS NOT NULL THEN
         v_columns := v_columns || queen._note_set_options(r_queue, p_columns, p_options);
     END IF;
-    r_queue := queen._store_options(r_queue, v_columns);
+    r_queue := queen._store_options(r_queue, v_columns || queen._hook_encryption(r_queue, p_options));
     PERFORM queen._configure_feed(r_before, r_queue);
     PERFORM queen._configure_order(r_before, r_queue);
     PERFORM queen._number_partitions(r_before, r_queue);
@@ -123,11 +123,7 @@ BEGIN
     IF v_is_new OR (r_queue.namespace, r_queue.task) IS DISTINCT FROM (r_before.namespace, r_before.task) THEN
         PERFORM queen._register_label_groups(r_queue, v_is_new);
     END IF;
-    IF r_queue.encryption_enabled AND NOT r_before.encryption_enabled THEN
-        PERFORM queen._notify_encrypted(p_tenant_id, p_queue);
-    ELSIF r_before.encryption_enabled AND NOT r_queue.encryption_enabled THEN
-        UPDATE queen.queues q SET was_encrypted = true WHERE q.id = r_queue.id;
-    END IF;
+    PERFORM queen._configure_encryption(r_queue) WHERE r_queue.encryption_enabled <> r_before.encryption_enabled;
     RETURN jsonb_build_object(
         'configured', true,
         'queueId', r_queue.id,
@@ -141,19 +137,3 @@ BEGIN
             coalesce(queen._option_warnings(p_options, r_queue), '[]')
             || queen._spread_warnings(r_before, r_queue) || queen._feed_warnings(p_options, r_before, r_queue), '[]')));
 END $$;
-
-/*
- * Notifies all servers at commit that a queue is now encrypted, so that a server without a key stops spooling its
- * messages even if the database becomes unavailable before the next poll. The payload holds a hash, never the name.
- *
- * Locks:     the NOTIFY lock, at commit.
- * Bounds:    one notification.
- */
-CREATE OR REPLACE FUNCTION queen._notify_encrypted(
-    p_tenant_id uuid,
-    p_queue text
-) RETURNS void
-LANGUAGE sql VOLATILE AS $$
-    SELECT pg_notify('queen_wake', 'sealed - '
-        || left(encode(sha256(convert_to(p_tenant_id::text || ' ' || p_queue, 'UTF8')), 'hex'), 16))
-$$;

@@ -77,5 +77,5 @@ BEGIN
     RETURN (r_queue.encryption_enabled OR r_queue.was_encrypted OR (
         SELECT t.encryption_enabled OR t.was_encrypted
         FROM queen.queues t
-        WHERE t.tenant_id = r_queue.tenant_id AND t.name = substring(r_queue.name FROM '^(.*)[.]on_failure$') AND t.deleted_at IS NULL)) IS TRUE;
+        WHERE t.tenant_id = r_queue.tenant_id AND t.name = queen._task_of_hook(r_queue.name) AND t.deleted_at IS NULL)) IS TRUE;
 END $$;

@@ -149,7 +149,7 @@ END $$;
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention, but it does not turn on a limit that would delete jobs which have not run.
  *
- * Locks:     the caller holds the queue row. Then as _apply_definition and _subscribe_definition.
+ * Locks:     the caller holds the queue row. Then as _apply_definition, _inherit_encryption and _subscribe_definition.
  */
 CREATE OR REPLACE FUNCTION queen._first_definition(r_queue queen.queues, p_definition jsonb, p_owns boolean)
 RETURNS void
@@ -162,6 +162,7 @@ DECLARE
 BEGIN
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);
     PERFORM queen._store_definition(r_queue, p_definition, p_owns);
+    PERFORM queen._inherit_encryption(r_queue);
     PERFORM queen._subscribe_definition(r_queue, v_group);
 END $$;
 

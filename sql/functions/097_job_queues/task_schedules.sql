@@ -55,7 +55,7 @@ BEGIN
     PERFORM queen._raise('QN409', format('queue %s is encrypted, but the payload of its task''s schedule %s has text and would not be; '
         'remove the text, or set a schedule on the queue instead', to_json(r_queue.name), m -> 'name'), 'schedules')
     FROM jsonb_array_elements(p_schedules) m
-    WHERE r_queue.encryption_enabled AND (m -> 'payload') @? 'strict $.** ? (@.type() == "string" && @ != "")'
+    WHERE r_queue.encryption_enabled AND queen._has_text(m -> 'payload')
       AND m -> 'payload' IS DISTINCT FROM (
         SELECT s.definition -> 'payload' FROM queen.schedules s
         WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name');

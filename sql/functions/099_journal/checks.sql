@@ -13,6 +13,16 @@ LANGUAGE sql STABLE AS $$
     SELECT * FROM messages
 $$;
 
+-- Returns the tenant of a journal, and whether one of its messages is in an encrypted queue. Returns no row if all those queues are gone.
+CREATE OR REPLACE FUNCTION queen._journal_owner(p_partition_id uuid, p_offset bigint) RETURNS TABLE (tenant_id uuid, is_encrypted boolean)
+LANGUAGE sql STABLE AS $$
+    SELECT q.tenant_id, q.encryption_enabled
+    FROM queen._journal_messages(p_partition_id, p_offset) m CROSS JOIN LATERAL (
+        SELECT x.tenant_id, x.encryption_enabled FROM queen.queues x
+        WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = m.partition_id) OFFSET 0) q
+    ORDER BY q.encryption_enabled DESC LIMIT 1
+$$;
+
 /*
  * Wakes a job whose wait is over, or cancels or forgets some of the children of one that has ended.
  *
@@ -146,7 +156,8 @@ BEGIN
 END $$;
 
 /*
- * Cancels a child if that is requested, and copies its result if it has ended.
+ * Cancels a child if that is requested, and copies its result if it has ended. An encrypted parent gets no plaintext output, so such
+ * a child stays unfinished until log_store_child_output_v1 has left the envelope in its row.
  *
  * Locks:     as cancel_job_v1 and _copy_result.
  */
@@ -158,10 +169,8 @@ DECLARE
     j queen.job_row_v2;
     r record;
 BEGIN
-    SELECT x AS child, (
-        SELECT t.id FROM queen._journal_messages(k.partition_id, k."offset") m, queen._partition_tenant(m.partition_id) t (id)
-        WHERE t.id IS NOT NULL LIMIT 1) AS tenant_id
-    INTO r FROM queen.job_children x
+    SELECT x AS child, parent.* INTO r
+    FROM queen.job_children x, queen._journal_owner(k.partition_id, k."offset") parent
     WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
       AND (x.state IN ('unfinished', 'dead_letter')) IS TRUE;
     IF r.tenant_id IS NULL THEN
@@ -174,7 +183,13 @@ BEGIN
         k.cancels := false;
     END IF;
     j := queen._job_status(v_tenant, c.reference, NULL);
-    IF j.state NOT IN ('completed', 'dead_letter', 'canceled', 'unknown') OR j.output_pending THEN
+    k.needs_key := NULL;
+    IF j.state = 'completed' AND c.encrypted THEN
+        j.output := c.output;
+    ELSIF j.state = 'completed' AND j.output::text <> 'null' AND r.is_encrypted THEN
+        k.needs_key := NOT queen._are_envelopes(ARRAY[j.output::text]);
+    END IF;
+    IF j.state NOT IN ('completed', 'dead_letter', 'canceled', 'unknown') OR j.output_pending OR k.needs_key THEN
         k.due_at := least(k.due_at, CASE WHEN j.expires_at > now() THEN j.expires_at END);
         PERFORM queen._copy_result(v_tenant, c, j, 'unfinished') WHERE c.state <> 'unfinished';
     ELSE
@@ -201,7 +216,8 @@ DECLARE
     v_bytes bigint;
 BEGIN
     IF strpos(v_output, '"authTag"') > 0 THEN
-        v_encrypted := queen._are_envelopes(ARRAY[v_output]) AND EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled);
+        v_encrypted := queen._are_envelopes(ARRAY[v_output])
+            AND (c.encrypted OR EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled));
     END IF;
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed)
     VALUES (c.partition_id, c."offset", c.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted), (p_state = 'completed')::integer,

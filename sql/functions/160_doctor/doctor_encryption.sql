@@ -1,31 +1,23 @@
 /*
  * Returns what is wrong with the encryption of some tasks of a tenant, for the doctor and for their workers.
  *
- * Bounds:    a few index lookups for each task.
+ * Bounds:    an index lookup for each task.
  */
-CREATE OR REPLACE FUNCTION queen._encryption_findings(p_tenant_id uuid, p_queues text[]) RETURNS TABLE (queue text, finding text, statement text)
+CREATE OR REPLACE FUNCTION queen._encryption_findings(p_tenant_id uuid, p_queues text[]) RETURNS TABLE (queue text, finding text)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN QUERY
     -- A withheld job is tried again at least once a minute.
     SELECT u.name, 'jobs are waiting because a server cannot decrypt them; give every server their key, in QUEEN_ENCRYPTION_KEY or '
-        'REGENT_ENCRYPTION_KEYS', NULL
+        'REGENT_ENCRYPTION_KEYS'
     FROM unnest(p_queues) u (name)
-    WHERE (SELECT d.withheld_at > now() - interval '2 minutes' FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = u.name)
-    UNION ALL
-    SELECT u.name, 'its task is encrypted, but progress that this failure hook reports is stored as plaintext; encrypt this queue too',
-        format('SELECT queen.configure_queue_v1(%L, ''{"encryptionEnabled": true}''%s);', u.name,
-            ', p_tenant_id => ' || quote_literal(nullif(p_tenant_id, queen._current_tenant())))
-    FROM unnest(p_queues) u (name)
-    WHERE CASE WHEN u.name ~ '[.]on_failure$' THEN
-        (SELECT t.encryption_enabled FROM queen._named_queue(p_tenant_id, left(u.name, -length('.on_failure'))) t)
-        AND (SELECT NOT h.encryption_enabled FROM queen._named_queue(p_tenant_id, u.name) h) END;
+    WHERE (SELECT d.withheld_at > now() - interval '2 minutes' FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = u.name);
 END $$;
 
 -- Reports _encryption_findings for the tasks of a tenant, or of all tenants for NULL.
 CREATE OR REPLACE FUNCTION queen._doctor_encryption(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql STABLE AS $$
-    SELECT 'encryption', 'warning', concat('queue ', f.queue, ' of tenant ' || nullif(t.tenant_id, queen._current_tenant())::text), f.finding, f.statement
+    SELECT 'encryption', 'warning', concat('queue ', f.queue, ' of tenant ' || nullif(t.tenant_id, queen._current_tenant())::text), f.finding, NULL
     FROM (
         SELECT d.tenant_id, array_agg(d.queue) AS queues FROM queen.queue_definitions d
         WHERE d.tenant_id = coalesce(p_tenant_id, d.tenant_id) AND d.expires_at IS NULL

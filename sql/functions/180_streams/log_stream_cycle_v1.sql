@@ -7,7 +7,7 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call and the leased batch.
  * Raises:    QN400 for an invalid argument; QN404 as _lock_stream_state; QN409 as _stream_ack, as
- *            _stream_push_results, as _check_stream_state, or for a key that is already gone.
+ *            _stream_push_results, as _check_stream_state, as _write_stream_state, or for a key that is already gone.
  */
 CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_query_id uuid,
@@ -31,7 +31,8 @@ CREATE OR REPLACE FUNCTION queen.log_stream_cycle_v1(
     p_lock_timeout_ms integer DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_if_updated_at timestamptz[] DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_headers text[] DEFAULT NULL,
+    p_state_windows json[] DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -46,12 +47,15 @@ DECLARE
     v_missing integer;
     v_written_at timestamptz;
 BEGIN
-    IF NOT (queen._is_list(p_state_keys) AND queen._is_list(p_state_values) AND queen._is_list(p_if_updated_at)) THEN
+    IF NOT (queen._is_list(p_state_keys) AND queen._is_list(p_state_values) AND queen._is_list(p_if_updated_at)
+        AND queen._is_list(p_state_windows)) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_state_keys');
     ELSIF coalesce(cardinality(p_state_values), 0) <> v_state_ops THEN
         PERFORM queen._raise('QN400', 'p_state_values must have one element per key', 'p_state_values');
     ELSIF cardinality(p_if_updated_at) <> v_state_ops THEN
         PERFORM queen._raise('QN400', 'p_if_updated_at must have one element per key', 'p_if_updated_at');
+    ELSIF cardinality(p_state_windows) <> v_state_ops THEN
+        PERFORM queen._raise('QN400', 'p_state_windows must have one element per key', 'p_state_windows');
     ELSIF p_ack_count < 0 THEN
         PERFORM queen._raise('QN400', 'ack.count must not be negative', 'ack.count');
     ELSIF v_pushes THEN
@@ -82,7 +86,7 @@ BEGIN
             PERFORM queen._check_stream_state(p_query_id, p_partition_id, p_state_keys, p_if_updated_at);
         END IF;
         v_written_at := clock_timestamp();
-        v_missing := queen._write_stream_state(p_query_id, p_partition_id, p_state_keys, p_state_values, v_written_at);
+        v_missing := queen._write_stream_state(p_query_id, p_partition_id, p_state_keys, p_state_values, p_state_windows, v_written_at);
         IF v_missing > 0 AND v_pushes AND p_lease_id IS NULL AND num_nonnulls(VARIADIC p_state_values) = 0 THEN
             PERFORM queen._raise('QN409', 'a state key is already deleted; read the state again');
         END IF;
@@ -92,10 +96,10 @@ BEGIN
         'push_results', v_pushed, 'ack_result', v_acked);
 END $$;
 COMMENT ON FUNCTION queen.log_stream_cycle_v1(uuid, uuid, text[], json[], text[], text[], integer[], text[], text[],
-    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[], text[]) IS
+    text[], boolean[], text, text, text, boolean, boolean, integer, text, integer, uuid, timestamptz[], text[], json[]) IS
 'Atomically changes stream state, pushes messages and acknowledges a leased batch. A NULL state value deletes its key. '
 'Messages are grouped as in log_push_v1, and duplicates are skipped. p_if_updated_at has a condition for each key, '
-'as in put_stream_state_v1.';
+'as in put_stream_state_v1. For each encrypted value, p_state_windows can have an object with its member windowEnd.';
 
 -- Summarizes the pushes of a cycle, one element per group. Raises QN409 with detail p_sealed[g] if a group's
 -- encryption does not match its queue.

@@ -86,16 +86,17 @@ END $$;
 
 /*
  * Stores values as written at p_now, and deletes the keys whose value is NULL. The last entry of a repeated key wins.
- * Returns the number of keys to delete that did not exist.
+ * Returns the number of keys to delete that did not exist. p_windows has the member windowEnd of each value that is an envelope.
  *
  * Locks:     the caller holds those of _lock_stream_state.
- * Raises:    QN400 for a key that is NULL or too long.
+ * Raises:    QN400 for a key that is NULL or too long; QN409 for plaintext if the partition's queue is encrypted.
  */
 CREATE OR REPLACE FUNCTION queen._write_stream_state(
     p_query_id uuid,
     p_partition_id uuid,
     p_keys text[],
     p_values json[],
+    p_windows json[],
     p_now timestamptz
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
@@ -106,14 +107,17 @@ DECLARE
 BEGIN
     IF EXISTS (SELECT FROM unnest(p_keys) k WHERE k IS NULL OR octet_length(k) > 2048) THEN
         PERFORM queen._raise('QN400', 'a state key must not be null or longer than 2048 bytes', 'key');
+    ELSIF (SELECT q.encryption_enabled FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)) THEN
+        PERFORM queen._raise('QN409', 'the queue is encrypted: store the state of its streams over HTTP, through a server with the key', 'value')
+        FROM unnest(p_values) v (value) WHERE v.value IS NOT NULL AND NOT queen._are_envelopes(ARRAY[v.value::text]);
     END IF;
     WITH latest AS (
-        SELECT DISTINCT ON (1) u.key COLLATE "C" AS key, u.value
-        FROM unnest(p_keys, p_values) WITH ORDINALITY u (key, value, ord)
+        SELECT DISTINCT ON (1) u.key COLLATE "C" AS key, u.value, u.window_end
+        FROM unnest(p_keys, p_values, p_windows) WITH ORDINALITY u (key, value, window_end, ord)
         ORDER BY 1, u.ord DESC
     ), stored AS (
         INSERT INTO queen_streams.state (partition_id, query_id, key, value, window_end, updated_at, indexed_at)
-        SELECT p_partition_id, p_query_id, l.key, l.value, queen._window_end(l.value), p_now, p_now
+        SELECT p_partition_id, p_query_id, l.key, l.value, queen._window_end(coalesce(l.window_end, l.value)), p_now, p_now
         FROM latest l WHERE l.value IS NOT NULL
         ON CONFLICT (partition_id, query_id, key) DO UPDATE
         SET value = excluded.value, window_end = excluded.window_end, updated_at = excluded.updated_at

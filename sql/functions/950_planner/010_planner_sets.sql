@@ -22,6 +22,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_ack_upto_v1', 'log_ack_v2', 'log_apply_timers_v1',
             'log_await_entry_v1', 'log_check_controls_v2', 'log_check_jobs_step_v1', 'log_check_partitions_v1', 'log_claim_v1',
             'log_compact_step_v1', 'log_complete_v1', 'log_complete_with_outputs_v1', 'log_count_matching_jobs_v1', 'log_enqueue_v2',
+            'check_unencrypted_v1', 'log_list_child_outputs_v1', 'log_store_child_output_v1',
             'log_expire_stream_state_step_v1', 'log_extend_lease_v1', 'log_extend_leases_v1', 'log_feed_step_v1',
             'log_fetch_v2', 'log_fetch_v3', 'log_find_job_page_v1', 'log_find_jobs_v1', 'log_find_push_v1', 'log_fire_timers_step_v1',
             'log_index_times_step_v1', 'log_is_shared_queue_v1', 'log_kafka_end_transaction_v1', 'log_list_changes_v2',

@@ -5,7 +5,8 @@ DECLARE
     v_delay interval;
     v_before timestamptz;
 BEGIN
-    PERFORM queen.schedule_v1('q', '1', now()), queen.configure_queue_v1('q', '{"encryptionEnabled": true}');
+    PERFORM queen.schedule_v1('q', '1', now()), queen.configure_queue_v1('q');
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = 'q'; -- as if the timer had committed during the change
     FOREACH v_delay IN ARRAY '{1 hour, 2 hours, 3 hours}'::interval[] LOOP
         v_before := clock_timestamp();
         PERFORM queen.log_fire_timers_step_v1(10, 4, 3600000, 10800000);

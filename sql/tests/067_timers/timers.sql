@@ -127,7 +127,8 @@ DECLARE
     v_envelope text := '{"encrypted":"","iv":"","authTag":"","kid":"k"}';
 BEGIN
     PERFORM queen.schedule_v1('secret', '"plain"', now(), 'plain');
-    PERFORM queen.configure_queue_v1('secret', '{"encryptionEnabled": true}');
+    PERFORM queen.configure_queue_v1('secret');
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = 'secret'; -- as if the timer had committed during the change
     PERFORM queen.log_apply_timers_v1(json_build_array(json_build_object('queue', 'secret', 'timer_key', 'sealed',
         'partition', 'Default', 'payload', v_envelope, 'delay_ms', 0, 'sealed', true)));
     ASSERT pg_temp.fire('1 hour') = 'secret/Default failed 1, secret/Default fired 1';

@@ -197,7 +197,8 @@ DECLARE
         FROM queen.schedule_v2('unfired', '1', now() - interval '10 minutes', 'k', 'p', 'report') t;
 BEGIN
     PERFORM queen.schedule_v2('unfired', '1', now(), 'k', 'p', 'report');
-    PERFORM queen.configure_queue_v1('unfired', '{"encryptionEnabled": true}');
+    PERFORM queen.configure_queue_v1('unfired');
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = 'unfired'; -- as if the timer had committed during the change
     PERFORM queen.log_fire_timers_step_v1(p_max_attempts => 1);
     PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'dead_letter', 'its first reference');
 END $$;

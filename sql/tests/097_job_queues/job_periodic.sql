@@ -69,11 +69,14 @@ BEGIN
 
     -- The payloads of a definition, and of a schedule from before the encryption, enter an encrypted queue as they are.
     PERFORM queen.set_schedule_v1('u', 'plain', '@yearly', '1');
-    PERFORM queen.configure_queue_v1('u', '{"encryptionEnabled": true}'), pg_temp.tick();
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = 'u';
+    PERFORM pg_temp.tick();
     PERFORM pg_temp.is(translate(pg_temp.run_all('u'), '|', ' '), '0 1', 'an encrypted queue');
 
     -- They cannot have text, unless they had it before the queue was encrypted.
-    PERFORM queen.define_job_queue_v1('e', v_text), queen.configure_queue_v1('e', '{"encryptionEnabled": true}');
+    PERFORM queen.define_job_queue_v1('e', v_text);
+    ASSERT pg_temp.refusal($q$SELECT queen.configure_queue_v1('e', '{"encryptionEnabled": true}')$q$) LIKE 'QN400 %remove the text%';
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = 'e';
     PERFORM queen.define_job_queue_v1('e', v_text || '{"retryLimit": 1}');
     PERFORM queen.define_job_queue_v1('e', jsonb_set(v_text, '{schedules,0,payload}', '{"args": [], "name": "", "days": 0}'));
     ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'e', v_text)) LIKE 'QN409 %';

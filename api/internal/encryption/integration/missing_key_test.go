@@ -185,11 +185,7 @@ func TestJobsFromBeforeTheEncryptionRun(t *testing.T) {
 		ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", `{"retryLimit":0}`)
 	}
 	ts.Exec(`SELECT queen.enqueue_v2('q', '"delayed"', '{"delayMs": 1}'), queen.set_schedule_v1('q', 'nightly', '0 0 1 1 *', '"periodic"')`)
-	ts.SetEncryption("q", true)
-	const warnings = `SELECT count(*) FROM queen.doctor_v1() WHERE check_name = 'encryption' AND object = 'queue q.on_failure'`
-	require.Equal(t, 1, ts.QueryInt(warnings))
-	ts.Exec(`DO $$ BEGIN EXECUTE (SELECT statement FROM queen.doctor_v1() WHERE check_name = 'encryption'); END $$`)
-	require.Zero(t, ts.QueryInt(warnings))
+	ts.Exec(`UPDATE queen.queues SET encryption_enabled = true`) // as if they had committed during the change
 
 	ts.Exec(`SELECT queen.fire_schedule_v1('q', 'nightly')`)
 	ts.FireTimers()

@@ -99,7 +99,9 @@ func TestSchedulesOfAnEncryptedQueueAreEncrypted(t *testing.T) {
 	oldKey, secret := strings.Repeat("ab", 32), fmt.Sprintf(yearlyPayload, `"secret 1"`)
 	ts := apitest.NewServer(t, func(c *api.Config) { c.EncryptionKey = oldKey })
 	sendSchedule(ts, "PUT", scheduleURL, secret)
-	ts.Exec(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled":true}')`)
+	ts.Configure(`{"queue":"q"}`)
+	require.Equal(t, 400, ts.Post("/api/v1/configure", `{"queue":"q","options":{"encryptionEnabled":true}}`).Status)
+	ts.Exec(`UPDATE queen.queues SET encryption_enabled = true WHERE name = 'q'`) // as if it had committed during the change
 	const warnings = `SELECT count(*) FROM queen.doctor_v1() WHERE check_name = 'schedules'`
 	require.Equal(t, 1, ts.QueryInt(warnings))
 	require.Equal(t, 503, apitest.NewServerOn(t, ts.DB).Send("PUT", scheduleURL, secret).Status, "a server without a key")

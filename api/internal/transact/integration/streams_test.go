@@ -95,6 +95,29 @@ func TestStreamCycleCommitsOnce(t *testing.T) {
 	require.Contains(t, string(s.Post("/api/v1/lease/"+again.LeaseID+"/extend", "").Body), `"renewed":1`, "the other partition stays leased")
 }
 
+func TestStreamStateOfAnEncryptedQueueIsEncrypted(t *testing.T) {
+	t.Parallel()
+	s, _ := apitest.NewStream(t, apitest.WithKeys(apitest.KeyA, ""))
+	const window = `{"windowEnd":60,"name":"secret"}`
+	const put = `"state_ops":[{"type":"upsert","key":"w","value":` + window + `},{"type":"upsert","key":"x","value":{"windowEnd":"secret"}}]`
+	s.Commit(`"state_ops":[{"type":"upsert","key":"before","value":1}]`)
+	s.SetEncryption("in", true)
+	s.Commit(put)
+	require.Zero(t, s.QueryInt(`SELECT count(*) FROM queen_streams.state s WHERE s::text LIKE '%secret%'`))
+	require.Equal(t, []string{"before=1", "w=" + window}, s.State(`"keys":["before","w"]`))
+	require.Equal(t, []string{"w=" + window}, s.State(`"ripe_at_or_before":60`))
+	require.Contains(t, string(s.Get("/streams/v1/queries/s/partitions/"+s.PartitionID+"/state").Body), window)
+	_, err := s.DB.Pool.Exec(t.Context(), `SELECT queen.put_stream_state_v1($1, $2, 'w', '1')`, s.QueryID, s.PartitionID)
+	require.ErrorContains(t, err, "QN409")
+
+	keyless := s
+	keyless.Server = apitest.NewServerOn(t, s.DB)
+	require.Equal(t, 503, keyless.Call("cycle", put).Status)
+	s.SetEncryption("in", false)
+	require.Equal(t, 503, keyless.Call("state/get", `"keys":["w"]`).Status)
+	require.Equal(t, []string{"w=" + window}, s.State(`"keys":["w"]`))
+}
+
 func TestStreamCyclePushesToItsOutputQueues(t *testing.T) {
 	t.Parallel()
 	s, _ := apitest.NewStream(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))

@@ -188,7 +188,9 @@ func TestTimersOfAnEncryptedQueueAreEncrypted(t *testing.T) {
 	withKey := func(c *api.Config) { c.EncryptionKey = strings.Repeat("ab", 32) }
 	ts := apitest.NewServer(t, withKey)
 	applyTimers(ts, timerOp("before", 0, `"earlier"`, ""))
-	ts.Exec(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled":true}')`)
+	ts.Configure(`{"queue":"q"}`)
+	require.Equal(t, 400, ts.Post("/api/v1/configure", `{"queue":"q","options":{"encryptionEnabled":true}}`).Status)
+	ts.Exec(`UPDATE queen.queues SET encryption_enabled = true WHERE name = 'q'`) // as if it had committed during the change
 	applyTimers(ts, timerOp("a", 0, `"secret 1"`, ""))
 	r := apitest.NewServerOn(t, ts.DB, withKey).Post("/api/v1/transaction",
 		`{"operations":[{"type":"push","queue":"plain"}],"timers":[`+timerOp("b", 0, `"secret 2"`, "")+`]}`)

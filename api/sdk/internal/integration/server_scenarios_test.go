@@ -45,13 +45,9 @@ var serverScenarios = []scenario{
 		r.await(1, "jobs are waiting because a server cannot decrypt them")
 	}},
 	{name: "the failure hook runs for a job from before the encryption", run: func(f *fixture) {
-		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": true}')::text`)
 		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "q", Hook: true, RetryLimit: new(0)}}})
-		r.await(1, "progress that this failure hook reports is stored as plaintext")
-		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": false}')::text`)
-
 		r.enqueue("q", "held", `{}`)
-		f.query(`SELECT queen.configure_queue_v1(name, '{"encryptionEnabled": true}')::text FROM unnest('{q,q.on_failure}'::text[]) name`)
+		f.query(`SELECT queen.configure_queue_v1('q', '{"encryptionEnabled": true}')::text`)
 		r.end("held", 1, "fail")
 		f.awaitQuery(`SELECT queue FROM queen.log_timers`)
 		f.exec(`CALL queen.run_maintenance_v1()`)

@@ -20,7 +20,7 @@ from sqlalchemy import orm
 from sqlalchemy.ext import asyncio as aio
 from test_steps import StepsCase
 
-from regent import Regent, astep, current_job, step, wait_for_signal
+from regent import Item, Regent, astep, current_job, step, wait_for_signal
 from regent.testing import Server
 
 Way = tuple[Any, Callable[..., Any]]
@@ -269,3 +269,32 @@ class Transactions(StepsCase):
         with connect() as connection:
             rows = connection.execute("SELECT queen.get_journal_v1(%s)::text", [job.reference]).fetchall()
         self.assertNotIn("secret", str(rows))
+
+    def test_a_transaction_sends_no_value_to_an_encrypted_task(self) -> None:
+        dsn, sent = self.enterContext(Server()).dsn, list[object]()
+        self.regent = self.enterContext(Regent.start(dsn))
+        task = self.task(lambda text: text)
+
+        class Recording(psycopg.Cursor[object]):
+            def execute(self, query, params=None, **options):  # type: ignore[no-untyped-def]
+                sent.append(params)
+                return super().execute(query, params, **options)
+
+        connection = self.enterContext(psycopg.connect(dsn, cursor_factory=Recording))  # type: ignore[arg-type]
+        job, _ = task.enqueue("a", within=connection), task.enqueue("b", within=connection)
+        connection.commit()
+        self.assertEqual(len(sent), 3, "the answer is remembered")
+        self.regent.queue(task.name).configure(encryption_enabled=True)
+        within = self.regent.within(connection)
+        calls: list[Callable[[], object]] = [
+            lambda: task.enqueue("just after the change", within=connection),
+            lambda: task.enqueue("secret", within=connection),
+            lambda: task.enqueue_many(["secret", "secret"], within=connection),
+            lambda: within.push(task.name, Item("secret")),
+            lambda: within.schedule(task.name, "key", "secret", delay=1),
+            lambda: job.send_signal("go", "secret", within=connection),
+        ]
+        for call in calls:
+            self.assertRaisesRegex(psycopg.Error, "encrypted", call)
+            connection.rollback()
+        self.assertNotIn("secret", str(sent))

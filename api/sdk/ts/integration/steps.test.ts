@@ -521,6 +521,28 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     });
   });
 
+  void test('a transaction sends no value to an encrypted queue', async (t) => {
+    const regent = client();
+    const task = regent.task(randomUUID(), STEPS, (text: string) => text);
+    await regent.queue(task.name).configure({ ordered: false, encryptionEnabled: true });
+    const job = await task.enqueue('');
+    const within = await pool.connect();
+    t.after(() => within.release(true));
+    const query = t.mock.method(within, 'query');
+    for (const call of [
+      () => task.enqueue('secret', { within }),
+      () => task.enqueueMany(['secret', 'secret'], { within }),
+      () => regent.within(within).push(task.name, { value: 'secret' }),
+      () => regent.within(within).schedule(task.name, 'key', 'secret', { delayMs: 1 }),
+      () => job.sendSignal('go', 'secret', { within }),
+    ]) {
+      await within.query('BEGIN');
+      await assert.rejects(call, { code: 'QN409' });
+      await within.query('ROLLBACK');
+    }
+    assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /secret/);
+  });
+
   void test('journal returns the entries of all pages', async () => {
     const regent = client();
     const names = Array.from({ length: 1001 }, (_, i) => `s${i}`);

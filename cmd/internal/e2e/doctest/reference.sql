@@ -7,7 +7,7 @@ WITH subject (place, precedence, title, pattern) AS (
         (2, 7, 'Jobs', 'job|^(reference|set_output|set_progress|record_result|get_journal|list_children|log_(open_journal|record_result|await_entry|reopen_entry))_'),
         (3, 6, 'Tasks and workers', 'task_|definition|job_queue|list_workers'),
         (4, 4, 'Timers and schedules', 'timer|schedule|cron'),
-        (5, 11, 'Messages', '^(push|pop|n?ack)_|message|trace|get_latest|partitions_changed'),
+        (5, 11, 'Messages', '^(push|pop|n?ack)_|message|trace|get_latest|partitions_changed|check_unencrypted'),
         (6, 5, 'Dead letters', 'dead_letter|retry_message'),
         (7, 13, 'Queues and partitions', 'queue|partition|namespaces|list_tasks'),
         (8, 12, 'Consumer groups', 'group|subscription|lag|restrictions'),

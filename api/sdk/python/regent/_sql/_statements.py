@@ -5,6 +5,8 @@ the application's settings for rows and types, and a payload reaches the databas
 """
 
 import json
+import math
+import time
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
@@ -15,7 +17,7 @@ from .._core._items import Encoded, copy_headers
 from .._core._reference import build_reference
 from .._core._statement import Operation as Operation
 from .._core._statement import Statement as Statement
-from .._core._statement import query, sqlstate
+from .._core._statement import T, query, sqlstate
 from .._core._types import Item, Message
 from ..rest.models.job import Job
 
@@ -89,6 +91,13 @@ _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
 
+_CHECK_UNENCRYPTED = "SELECT queen.check_unencrypted_v1(CAST($1 AS text), CAST($2 AS text))::text"
+
+# When the database last said of a kind and target that it is not encrypted, and for how many seconds that is trusted.
+_unencrypted: dict[tuple[str, str], float] = {}
+_TRUSTED_FOR = 30
+_MAX_TARGETS = 10_000
+
 
 @dataclass(frozen=True)
 class Pushed:
@@ -129,12 +138,31 @@ def encode_messages(queue: str, items: Iterable[Item]) -> list[Encoded]:
     ]
 
 
+def _unless_encrypted(kind: str, target: str, operation: Operation[T]) -> Operation[T]:
+    """Run an operation that sends a value, unless its queue is encrypted. PostgreSQL would log the refused value."""
+    key, now = (kind, target), time.monotonic()
+    if now - _unencrypted.get(key, -math.inf) > _TRUSTED_FOR:
+        yield Statement(_CHECK_UNENCRYPTED, key)
+        if len(_unencrypted) >= _MAX_TARGETS:
+            _unencrypted.clear()
+        _unencrypted[key] = now
+    try:
+        return (yield from operation)
+    except Exception:
+        _unencrypted.pop(key, None)  # the queue may have become encrypted
+        raise
+
+
+def _run(sql: str, *arguments: str | None) -> Operation[Any]:
+    return json.loads((yield Statement(sql, arguments)))
+
+
 def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     queue = to_text("queue", queue) or ""  # psycopg would send the name of an enum's member, not its value
     if len(messages) == 1:
-        rows = [(yield from _push_one(queue, messages[0]))]
+        rows = [(yield from _unless_encrypted("message", queue, _push_one(queue, messages[0])))]
     else:
-        rows = yield from _push_many(queue, messages)
+        rows = yield from _unless_encrypted("message", queue, _push_many(queue, messages))
     return [
         Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
         for status, message_id, id, partition, offset in rows
@@ -143,7 +171,7 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
 
 def _push_one(queue: str, message: Encoded) -> Operation[Any]:
     arguments = queue, message["payload"], _partition(message), message["transactionId"], message["key"]
-    return json.loads((yield Statement(_PUSH_ONE, (*arguments, _headers(message)))))
+    return _run(_PUSH_ONE, *arguments, _headers(message))
 
 
 def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
@@ -159,7 +187,7 @@ def _push_many(queue: str, messages: list[Encoded]) -> Operation[Any]:
 
 
 def schedule(key: str, message: Encoded, delay: float | None, at: str | None) -> Operation[Scheduled]:
-    status, key, message_id, transaction_id, deliver_at = yield from query(
+    statement = query(
         _SCHEDULE,
         queue=message["queue"],
         key=to_text("key", key) or "",  # for NULL, the function would invent a key instead of rejecting it
@@ -170,6 +198,8 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
         id=message["transactionId"],
         headers=message.get("headers") or None,
     )
+    queue = to_text("queue", message["queue"]) or ""
+    status, key, message_id, transaction_id, deliver_at = yield from _unless_encrypted("message", queue, statement)
     due = datetime.fromisoformat(deliver_at).astimezone(UTC)
     milliseconds = (due - datetime.fromtimestamp(0, UTC)) // timedelta(milliseconds=1)
     reference = build_reference(message["queue"], message["partition"], transaction_id, f"@{milliseconds}")
@@ -179,9 +209,10 @@ def schedule(key: str, message: Encoded, delay: float | None, at: str | None) ->
 def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[Encoded]) -> Operation[Any]:
     """Return a row of enqueued_job for each payload."""
     if payloads[1:]:
-        return (yield from query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options))
+        statement = query(_ENQUEUE, queue=queue, definition=definition, payloads=payloads, options=options)
+        return (yield from _unless_encrypted("message", queue, statement))
     texts = (encode_json(value).decode() if value else None for value in (options[0], definition))
-    return [json.loads((yield Statement(_ENQUEUE_ONE, (queue, payloads[0], *texts))))]
+    return [(yield from _unless_encrypted("message", queue, _run(_ENQUEUE_ONE, queue, payloads[0], *texts)))]
 
 
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
@@ -207,22 +238,25 @@ def ack(message: Message, reserves_output: bool) -> Operation[None]:
 
 
 def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
-    yield from query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+    statement = query(_SET_OUTPUT, **members, output=encode_json(value).decode())
+    yield from _unless_encrypted("output", members["partitionId"], statement)
 
 
 def record_result(lease: dict[str, Any], name: str, value: str | None) -> Operation[bool]:
     """Return whether the job has been canceled."""
     place = lease["partitionId"], str(lease["offset"]), lease["leaseId"]
-    return (yield Statement(_RECORD_RESULT, (*place, _plain_text(name), value, lease["consumerGroup"]))) == "true"
+    statement = _run(_RECORD_RESULT, *place, _plain_text(name), value, lease["consumerGroup"])
+    return statement if value in (None, "null") else _unless_encrypted("step", lease["partitionId"], statement)
 
 
 def signal(reference: str, name: str, value: str) -> Operation[bool]:
     """Return whether it is a duplicate."""
-    return (yield Statement(_SIGNAL, (reference, _plain_text(name), value))) == "true"
+    statement = _run(_SIGNAL, reference, _plain_text(name), value)
+    return statement if value == "null" else _unless_encrypted("signal", reference, statement)
 
 
 def journal_page(reference: str, after: str | None) -> Operation[Any]:
-    return json.loads((yield Statement(_JOURNAL, (reference, after))))
+    return _run(_JOURNAL, reference, after)
 
 
 def message_of(error: BaseException) -> str:

@@ -25,6 +25,11 @@ export interface Scheduled {
   deliverAt: string;
 }
 
+/** When the database last said of a kind and target that it is not encrypted, and for how long that is trusted. */
+const unencrypted = new Map<string, number>();
+const TRUSTED_MS = 30_000;
+const MAX_TARGETS = 10_000;
+
 /** Is Regent.within for a process that needs no client, because it only sends messages in its own transactions. */
 export function within(handle: TransactionHandle, { pushMiddleware }: Pick<MiddlewareOptions, 'pushMiddleware'> = {}): DatabaseTransaction {
   return new DatabaseTransaction({ middleware: { pushMiddleware } }, handle);
@@ -53,7 +58,7 @@ export class DatabaseTransaction {
     const name = requiredText('queue', queue);
     const rows = toRows(name, items);
     const send = () => (rows.length === 1 ? this.pushOne(pushOneCall(rows[0])) : this.run<Pushed>(pushStatement(name, rows)));
-    return withReferences(name, await throughMiddleware(this.caller, rows, send));
+    return withReferences(name, await throughMiddleware(this.caller, rows, () => this.unlessEncrypted('message', name, send)));
   }
 
   private async pushOne({ call, values }: ReturnType<typeof pushOneCall>): Promise<Pushed[]> {
@@ -71,7 +76,7 @@ export class DatabaseTransaction {
       queue: requiredText('queue', queue), key: requiredText('key', key), payload: encodeValue(value), delay: options.delayMs,
       at, partition, txn: id, headers: withMessageKey(headers, options.messageKey),
     };
-    const [scheduled] = await throughMiddleware(this.caller, [timer], () => this.run<Scheduled>({
+    const [scheduled] = await throughMiddleware(this.caller, [timer], () => this.unlessEncrypted('message', timer.queue, () => this.run<Scheduled>({
       text: `SELECT t.status, t.timer_key AS key, t.message_id AS "messageId", t.transaction_id AS "transactionId",
           to_char(t.deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"') AS "deliverAt"
         FROM json_to_record($1::text::json)
@@ -79,7 +84,7 @@ export class DatabaseTransaction {
           queen.schedule_v2(i.queue, i.payload::json, coalesce(i.at, clock_timestamp() + i.delay * interval '1 millisecond'),
             i.key, coalesce(i.partition, 'Default'), i.txn, i.headers) AS t`,
       argument: JSON.stringify(timer),
-    }));
+    })));
     return { ...scheduled, reference: reference(timer.queue, partition, scheduled.transactionId, `@${Date.parse(scheduled.deliverAt)}`) };
   }
 
@@ -90,16 +95,16 @@ export class DatabaseTransaction {
   async enqueueMany(queue: string, payloads: string[], options: object[]): Promise<{ reference: string; duplicate: boolean }[]> {
     const { definition } = this;
     if (payloads.length === 1) {
-      return this.guarded(`SELECT json_build_array(j)::text AS result
+      return this.unlessEncrypted('message', queue, () => this.guarded(`SELECT json_build_array(j)::text AS result
         FROM queen.enqueue_v2($1::text, $2::text::json, nullif($3::text, '{}')::jsonb, $4::text::jsonb) AS j`,
-      [queue, payloads[0], JSON.stringify(options[0]), JSON.stringify(definition)]);
+      [queue, payloads[0], JSON.stringify(options[0]), JSON.stringify(definition)]));
     }
-    return this.run({
+    return this.unlessEncrypted('message', queue, () => this.run({
       text: `SELECT j.* FROM json_to_record($1::text::json) AS i (queue text, payloads text[], options jsonb, definition jsonb),
           queen.enqueue_many_v2(i.queue, i.payloads::json[], i.options, i.definition) AS j
         ORDER BY j.item`,
       argument: JSON.stringify({ queue, payloads, options, definition }),
-    });
+    }));
   }
 
   /**
@@ -107,11 +112,12 @@ export class DatabaseTransaction {
    * @internal
    */
   async recordResult(lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string, value: string): Promise<boolean> {
-    const [{ canceled }] = await this.run<{ canceled: boolean }>({
+    const record = () => this.run<{ canceled: boolean }>({
       text: `SELECT queen.record_result_v1(i."partitionId", i."offset", i."leaseId", i.name, i.value::json, i."consumerGroup") AS canceled
         FROM json_to_record($1::text::json) AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, name text, value text, "consumerGroup" text)`,
       argument: JSON.stringify({ ...lease, name, value }),
     });
+    const [{ canceled }] = await (value === 'null' ? record() : this.unlessEncrypted('step', lease.partitionId, record));
     return canceled;
   }
 
@@ -120,11 +126,12 @@ export class DatabaseTransaction {
    * @internal
    */
   async signalJob(reference: string, name: string, value: string): Promise<boolean> {
-    const [{ duplicate }] = await this.run<{ duplicate: boolean }>({
+    const send = () => this.run<{ duplicate: boolean }>({
       text: `SELECT queen.signal_job_v1(i.reference, i.name, i.value::json) AS duplicate
         FROM json_to_record($1::text::json) AS i (reference text, name text, value text)`,
       argument: JSON.stringify({ reference, name, value }),
     });
+    const [{ duplicate }] = await (value === 'null' ? send() : this.unlessEncrypted('signal', reference, send));
     return duplicate;
   }
 
@@ -174,12 +181,30 @@ export class DatabaseTransaction {
 
   /** Is Regent.setOutput in the transaction. Call it before ack, which ends the lease. */
   async setOutput(message: Message<unknown>, value: unknown, options: OutputOptions = {}): Promise<void> {
-    await this.run({
+    const statement = {
       text: `SELECT queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")::text
         FROM json_to_record($1::text::json)
           AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, output text, "consumerGroup" text, "ttlSeconds" integer)`,
       argument: JSON.stringify({ ...outputRequest(message, value, options), output: encodeValue(value) }),
-    });
+    };
+    await this.unlessEncrypted('output', message.partitionId, () => this.run(statement));
+  }
+
+  /** Calls a function that sends a value, unless its queue is encrypted. PostgreSQL would refuse the value, but log it. */
+  private async unlessEncrypted<R>(kind: 'message' | 'output' | 'step' | 'signal', target: string, send: () => Promise<R>): Promise<R> {
+    const key = `${kind} ${target}`;
+    const now = performance.now();
+    if (now - (unencrypted.get(key) ?? -Infinity) > TRUSTED_MS) {
+      await this.guarded('SELECT queen.check_unencrypted_v1($1::text, $2::text)::text AS result', [kind, target]);
+      if (unencrypted.size >= MAX_TARGETS) unencrypted.clear();
+      unencrypted.set(key, now);
+    }
+    try {
+      return await send();
+    } catch (error) {
+      unencrypted.delete(key); // the queue may have become encrypted
+      throw error;
+    }
   }
 
   /** Runs a statement, unless the handle is outside a transaction, and returns its rows. */

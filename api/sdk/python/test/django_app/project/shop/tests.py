@@ -543,6 +543,9 @@ class Commits(TransactionTestCase):
         note.using(run_after=datetime.now(UTC) + timedelta(days=1)).enqueue("left for later")
 
     def test_an_enqueue_outside_atomic_is_one_statement(self) -> None:
+        with transaction.atomic():  # the first use asks whether the queue is encrypted
+            note.enqueue("rolled back")
+            transaction.set_rollback(True)
         with self.assertNumQueries(1):
             note.enqueue("a")
 
