@@ -329,7 +329,7 @@ func (q *Queries) SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, e
 const storeChildOutput = `-- name: StoreChildOutput :exec
 SELECT queen.log_store_child_output_v1(
     p_partition_id => $1::uuid, p_offset => $2::bigint, p_name => $3::text, p_item => $4::integer,
-    p_envelope => $5::text)
+    p_envelope => ($5::text)::json)
 `
 
 type StoreChildOutputParams struct {

@@ -103,4 +103,4 @@ SELECT * FROM queen.log_list_child_outputs_v1();
 -- StoreChildOutput stores the envelope of an output from ListChildOutputs.
 SELECT queen.log_store_child_output_v1(
     p_partition_id => @partition_id::uuid, p_offset => @message_offset::bigint, p_name => @name::text, p_item => @item::integer,
-    p_envelope => @envelope::text);
+    p_envelope => (@envelope::text)::json);
