@@ -289,7 +289,7 @@ class Transactions(StepsCase):
         calls: list[Callable[[], object]] = [
             lambda: task.enqueue("just after the change", within=connection),
             lambda: task.enqueue("secret", within=connection),
-            lambda: task.enqueue_many(["secret", "secret"], within=connection),
+            lambda: task.using(within=connection).enqueue_many(["secret", "secret"]),
             lambda: within.push(task.name, Item("secret")),
             lambda: within.schedule(task.name, "key", "secret", delay=1),
             lambda: job.send_signal("go", "secret", within=connection),

@@ -537,7 +537,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       () => job.sendSignal('go', 'secret', { within }),
     ]) {
       await within.query('BEGIN');
-      await assert.rejects(call, { code: 'QN409' });
+      await assert.rejects(call, /the queue is encrypted/);
       await within.query('ROLLBACK');
     }
     assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /secret/);
