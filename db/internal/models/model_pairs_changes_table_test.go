@@ -69,6 +69,9 @@ var pairChanges = []pairChange{
 	{name: "a short retention", sql: configure(`"retentionEnabled": true, "completedRetentionSeconds": 1`), traits: early},
 	{name: "groupIdleSeconds", sql: configure(`"groupIdleSeconds": 300`), traits: early},
 	{name: "encryption", sql: configure(`"encryptionEnabled": true`), undo: configure(`"encryptionEnabled": false`), traits: mayBeRefused | encrypts},
+	// That is refused while jobs are delayed, but their transactions can commit during the change.
+	{name: "encryption of delayed jobs", undo: configure(`"encryptionEnabled": false`), traits: encrypts,
+		sql: `UPDATE queen.queues SET encryption_enabled = true WHERE name = 'q' AND NOT EXISTS (SELECT FROM queen.queues WHERE name = 'copies')`},
 	{name: "no deduplication", sql: configure(`"dedupWindowSeconds": 0`), traits: forgetsIDs},
 	{name: "an archive", traits: early, sql: `SELECT queen.log_sink_due_v1('default', 'server', '{q}');` +
 		configure(`"retentionSinkHold": "default", "retentionSinkHoldMaxSeconds": 86400`)},
@@ -143,7 +146,7 @@ func isWaiting(j *sceneJob) bool {
 
 // notActions matches the public functions that are no actions on a queue: those that only read, those of producers and
 // workers, and those for stored keys, stream state, traces and API keys. It also matches the procedures that only repeat a listed step.
-var notActions = regexp.MustCompile(`^(get|list|verify|doctor|measure|` +
+var notActions = regexp.MustCompile(`^(get|list|check|verify|doctor|measure|` +
 	`push|enqueue|schedule|fire_schedule|ensure_job_queue|pop|ack|nack|refuse_job|set_output|set_progress|record_result|run_maintenance|(cancel|retry|redrive)_jobs|` +
 	`kv|put_stream_state|record_trace|create_api_key|revoke_api_key)_`)
 
