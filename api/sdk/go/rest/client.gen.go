@@ -9309,7 +9309,7 @@ type PopDiscoveryParams struct {
 	// Task Take from queues with this task; empty is any.
 	Task *string `form:"task,omitempty" json:"task,omitempty"`
 
-	// Worker Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+	// Worker Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
 	Worker *string `form:"worker,omitempty" json:"worker,omitempty"`
 }
 
@@ -9354,7 +9354,7 @@ type PopQueueParams struct {
 	// LeaseAhead With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
 	LeaseAhead *bool `form:"leaseAhead,omitempty" json:"leaseAhead,omitempty"`
 
-	// Worker Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+	// Worker Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
 	Worker *string `form:"worker,omitempty" json:"worker,omitempty"`
 
 	// IsolateCrashes With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.
@@ -9405,7 +9405,7 @@ type PopPartitionParams struct {
 	// LeaseAhead With leases: some may wait before they are started. A lease then counts toward maxDeliveries only after it has been extended, so extend it before starting a message whose deliveryAttempt is above 1.
 	LeaseAhead *bool `form:"leaseAhead,omitempty" json:"leaseAhead,omitempty"`
 
-	// Worker Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+	// Worker Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
 	Worker *string `form:"worker,omitempty" json:"worker,omitempty"`
 
 	// IsolateCrashes With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.

@@ -12653,7 +12653,7 @@ export type PopDiscoveryData = {
          */
         task?: string;
         /**
-         * Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+         * Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
          */
         worker?: string;
     };
@@ -12764,7 +12764,7 @@ export type PopQueueData = {
          */
         leaseAhead?: boolean;
         /**
-         * Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+         * Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
          */
         worker?: string;
         /**
@@ -12887,7 +12887,7 @@ export type PopPartitionData = {
          */
         leaseAhead?: boolean;
         /**
-         * Name of the consumer, which operators see as the holder of its leases. At most 255 characters.
+         * Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.
          */
         worker?: string;
         /**
