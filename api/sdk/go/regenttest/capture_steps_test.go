@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -202,6 +204,40 @@ func TestCaptureRefusesWhatTheServerRefusesOfSteps(t *testing.T) {
 		must(task.Enqueue(t.Context(), client, 0))
 		require.Contains(t, failure(t, func(t testing.TB) { jobs.RunWith(t, scheduled, task) }), c.want)
 	}
+}
+
+func TestCaptureRefusesAWaitThatEndsAfterTheYear2199(t *testing.T) {
+	t.Parallel()
+	client, jobs := regenttest.Capture(t)
+	task := regent.NewTask("task", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
+		return regent.Sleep(ctx, "nap", time.Until(time.Date(2300, 1, 1, 0, 0, 0, 0, time.UTC)))
+	})
+	must(task.Enqueue(t.Context(), client, 0))
+	require.Contains(t, failure(t, func(t testing.TB) { jobs.Run(t, task) }), `"nap" must end before the year 2200`)
+}
+
+func TestCaptureKeeps16MiBOfTheOutputsOfASpawn(t *testing.T) {
+	t.Parallel()
+	client, jobs := regenttest.Capture(t)
+	child := regent.NewTaskWithOutput("child", regent.TaskOptions[int]{}, func(_ context.Context, m regent.Message[int]) (string, error) {
+		return strings.Repeat("x", m.Value), nil
+	})
+	sizes := append(slices.Repeat([]int{1<<16 - 2}, 255), 1<<16-5, 2, 1) // the first 256 leave three bytes
+	parent := regent.NewTaskWithOutput("parent", withSteps, func(ctx context.Context, _ regent.Message[int]) (lost int, _ error) {
+		children := must(child.SpawnMany(ctx, "a", sizes))
+		if err := children.Wait(ctx, 0); err != nil {
+			return 0, err
+		}
+		for outcome, err := range children.Outcomes(ctx) {
+			if must(outcome, err).OutputLost {
+				lost++
+			}
+		}
+		return lost, nil
+	})
+	job := must(parent.Enqueue(t.Context(), client, 0))
+	jobs.Run(t, parent, child)
+	require.Equal(t, 2, must(job.Wait(t.Context())))
 }
 
 // Under capture, a step that waits for a job runs its handler, with its own context and in its own goroutine.

@@ -122,10 +122,14 @@ func (sp *spawn) outcomes() []rest.Child {
 			o.Error = child.status.LastError
 		case child.status.OutputError != nil:
 			o.OutputLost, o.Error = new(true), child.status.OutputError
-		case size+len(child.status.Output) > maxJournalBytes:
-			o.OutputLost, o.Error = new(true), new("the spawn already has 16 MiB of outputs")
 		default:
-			o.Output, size = child.status.Output, size+len(child.status.Output)
+			o.Output = child.status.Output
+		}
+		if len(o.Output) > 0 && string(o.Output) != "null" {
+			size += len(o.Output)
+			if size > maxJournalBytes {
+				o.Output, o.OutputLost, o.Error = nil, new(true), new("the outputs of the children have more than 16 MiB in all")
+			}
 		}
 		outcomes[i] = o
 	}

@@ -3,6 +3,7 @@ package regenttest
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -17,6 +18,8 @@ const (
 	maxEntries, maxEntryBytes, maxJournalBytes = 10_000, 1 << 20, 16 << 20
 	// longestPostponement is that of a wait without a timeout.
 	longestPostponement = 365 * 24 * time.Hour
+	// finalYear is the first in which no wait can end.
+	finalYear = 2200
 )
 
 // journal is what a job with steps has recorded. It follows the stored functions in 099_journal.
@@ -117,7 +120,10 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	if isNew {
 		e = &rest.JournalEntry{Kind: request.Kind, Name: request.Name, Number: request.Number, State: "waiting"}
 		if request.TimeoutMs != nil {
-			e.Until = new(time.Now().Add(time.Duration(*request.TimeoutMs) * time.Millisecond))
+			e.Until = new(time.Now().Add(time.Duration(min(*request.TimeoutMs, math.MaxInt64/1_000_000)) * time.Millisecond))
+			if e.Until.UTC().Year() >= finalYear {
+				return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the wait %q must end before the year %d", e.Name, finalYear))
+			}
 		}
 		if err := j.journal.add(e); err != nil {
 			return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())

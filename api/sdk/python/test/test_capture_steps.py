@@ -7,6 +7,7 @@ import unittest
 import uuid
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from typing import Any
 from unittest import mock
 
@@ -147,11 +148,25 @@ class Captured(unittest.TestCase):
         job.cancel()
         self.assertEqual([each.state for each in self.jobs], ["retrying", "canceled", "canceled", "canceled"])
 
+    def test_a_spawn_keeps_16_mib_of_outputs(self) -> None:
+        child = self.task(lambda size: "x" * size or None, "child")
+        sizes = [2**16 - 2] * 255 + [2**16 - 5, 2, 1, 0]  # the first 256 leave three bytes
+
+        def parent(_: int) -> list[bool]:
+            children = child.spawn_many("a", sizes)
+            children.wait()
+            return [outcome.output_lost for outcome in children.outcomes()]
+
+        self.assertEqual(self.task(parent).enqueue(1).wait(), [False] * 256 + [True, True, False])
+
     def test_what_a_server_refuses(self) -> None:
+        late = datetime(2300, 1, 1, tzinfo=UTC)
         cases = {
             "one run for each key": self.task(lambda _: sleep("nap", 1), "a", one_run_per=str),
             "ancestor": (own := self.task(lambda n: own.spawn("same", n), "b", unique=True)),
             "1 MiB": self.task(lambda _: step("large", lambda: "x" * 2**20), "c"),
+            "'late' must end before the year 2200": self.task(lambda _: sleep("late", late), "e"),
+            "'long' must end before the year 2200": self.task(lambda _: wait_for_signal("long", timeout=9e9), "f"),
             "steps=True": self.regent.task("d")(lambda _: step("a", int)),
         }
         for text, task in cases.items():

@@ -186,6 +186,8 @@ await test('misuse and limits make a dead letter, as with a server', async () =>
     [/more than one step/, ({ step }) => Promise.all([step('a', () => 1), step('a', () => 1)])],
     [/larger than 1 MiB/, ({ step }) => step('a', () => 'x'.repeat(1 << 20))],
     [/16 MiB/, ({ step }) => Promise.all(Array.from({ length: 17 }, (_, i) => step(`s${i}`, () => 'x'.repeat(1_000_000))))],
+    [/"a" must end before the year 2200/, (m) => m.sleep('a', new Date('2300-01-01T00:00Z'))],
+    [/"a" must end before the year 2200/, (m) => m.waitForSignal('a', { timeoutMs: 9e12 })],
     [/10000 entries/, async ({ step }) => { for (let i = 0; ; i++) await step(`s${i}`, () => {}); }],
     [/cannot acknowledge its own job/, async (m) => regent.commit(new Transaction().ack(m))],
     [/has not committed/, ({ step }) => step('a', () => 1, { transaction: { transaction() {} } })],
@@ -200,4 +202,19 @@ await test('misuse and limits make a dead letter, as with a server', async () =>
   await assert.rejects((await replaced.enqueue()).wait(), /cannot wait/);
   await timed.enqueue();
   await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof SignalTimeout);
+});
+
+await test('a spawn keeps 16 MiB of outputs', async () => {
+  const regent = client();
+  const child = regent.task('child', {}, (size: number) => 'x'.repeat(size) || null);
+  const sizes = [...Array<number>(255).fill(2 ** 16 - 2), 2 ** 16 - 5, 2, 1, 0]; // the first 256 leave three bytes
+  const task = regent.task('parent', STEPS, async (_: void, m) => {
+    const children = await child.spawnMany(m, 'a', sizes);
+    await children.wait();
+    return (await toArray(children.outcomes())).flatMap((outcome, i) => (outcome.outputLost ? [i] : []));
+  });
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  await jobs.run();
+  assert.deepEqual(await job.wait(), [256, 257]);
 });

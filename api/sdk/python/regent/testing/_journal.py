@@ -15,6 +15,7 @@ Entry = dict[str, Any]
 
 _MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
 _MAX_SKIPS = 1000
+_END_OF_TIME = datetime(2200, 1, 1, tzinfo=UTC)
 _MAX_DELAY = timedelta(days=365)
 
 
@@ -35,10 +36,16 @@ class Spawn:
         return all(_outcome(child)["state"] != "unfinished" for child in reversed(self.children))
 
     def outcomes(self) -> list[dict[str, Any]]:
-        return [_outcome(child) | {"index": i} for i, child in enumerate(self.children)]
+        outcomes, size = [_outcome(child) | {"index": i} for i, child in enumerate(self.children)], 0
+        for outcome in (outcome for outcome in outcomes if outcome.get("output") is not None):
+            size += len(encode_json(outcome["output"]))
+            if size > _MAX_SIZE:
+                del outcome["output"]
+                outcome |= {"outputLost": True, "error": "the outputs of the children have more than 16 MiB in all"}
+        return outcomes
 
     def counts(self) -> dict[str, Any]:
-        states, total = collections.Counter(outcome["state"] for outcome in self.outcomes()), len(self.children)
+        states, total = collections.Counter(_outcome(child)["state"] for child in self.children), len(self.children)
         counts = {name: states[name] for name in ("completed", "unfinished")}
         return {"task": self.task, "total": total, "failed": total - sum(counts.values()), **counts}
 
@@ -91,7 +98,10 @@ class Journal:
         """Return the response, and whether the job is postponed for a new wait."""
         now, limit = datetime.now(UTC), {"until": request["until"]} if "until" in request else {}
         if "timeoutMs" in request:
-            limit["until"] = (now + timedelta(milliseconds=request["timeoutMs"])).isoformat()
+            milliseconds = min(request["timeoutMs"], 1000 * _END_OF_TIME.timestamp())  # a datetime could overflow
+            limit["until"] = (now + timedelta(milliseconds=milliseconds)).isoformat()
+        if limit and datetime.fromisoformat(limit["until"]) >= _END_OF_TIME:
+            raise RegentError(f"the wait {request['name']!r} must end before the year 2200", 400, "QN400")
         entry, is_new = self.add(request["kind"], request["name"], request["number"], state="waiting", **limit)
         if entry["state"] == "waiting" and (ending := self._ending(entry)):
             entry |= ending | {"endedAt": _now()}

@@ -8,6 +8,7 @@ import type { ChildTask, Chunk, Journal, WaitKey, WaitLimit } from '../tasks/jou
 const MAX_ENTRIES = 10_000;
 const MAX_VALUE_BYTES = 1 << 20;
 const MAX_JOURNAL_BYTES = 16 << 20;
+const END_OF_TIME = Date.UTC(2200, 0);
 /** The server's longest delay for a job that waits. */
 const MAX_POSTPONE_MS = 365 * 86_400_000;
 
@@ -85,6 +86,9 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   async wait(key: WaitKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
     await nextTurn(); // as in a worker, it outlasts the replay of concurrent steps
     if (this.parent.conflates()) throw refuse(400, 'a job of a task with oneRunPer cannot wait, because a newer job would replace it');
+    if ((timeoutMs === undefined ? Date.parse(until ?? '') : Date.now() + timeoutMs) >= END_OF_TIME) {
+      throw refuse(400, `the wait ${JSON.stringify(key.name)} must end before the year 2200`);
+    }
     const earlier = this.find(key.kind, key.name, key.number);
     const entry = earlier ?? this.add({ ...key, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
     const leftMs = entry === this.skipped ? 0 : entry.until ? Date.parse(entry.until) - Date.now() : Infinity;
@@ -117,7 +121,14 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   }
 
   children(name: string): Promise<ChildPage> {
-    return Promise.resolve({ children: structuredClone(this.outcomes(name)) });
+    let bytes = 0;
+    const children = this.outcomes(name).map((child) => {
+      if (child.output === undefined || child.output === null) return child;
+      bytes += Buffer.byteLength(JSON.stringify(child.output));
+      if (bytes <= MAX_JOURNAL_BYTES) return structuredClone(child);
+      return { ...child, output: undefined, outputLost: true, error: 'the outputs of the children have more than 16 MiB in all' };
+    });
+    return Promise.resolve({ children });
   }
 
   /** Stores a signal, and reports whether it is a duplicate. */
