@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import functools
 import inspect
 import itertools
@@ -200,21 +201,29 @@ class Calls(unittest.TestCase):
             self.assertEqual([job.duplicate for job in jobs], [False, True, True, True, i >= 3])
             self.assertEqual(self.jobs.of(task)[0].payload, 1)
 
-    def test_a_key_function_of_one_value_receives_only_the_first_argument(self) -> None:
-        def run(user: int, language: str = "en") -> None: ...
+    def test_a_key_function_receives_the_arguments_that_it_names(self) -> None:
+        def notify(text: str, user: int = 0, *, language: str = "en") -> None: ...
 
-        decorated = functools.wraps(lambda value, *, db: value)(lambda value: value)
-        keys: list[Any] = [lambda user, language="": f"{user}{language}", decorated]
-        for i, key in enumerate(keys):
-            task = self.regent.task(str(i), unique=key)(run)
-            self.assertEqual([task.enqueue(1).duplicate, task.enqueue(2, unique_key="1").duplicate], [False, True])
-        with self.assertLogs("regent") as logs:
-            task = self.regent.task("misnamed", unique=lambda language: language)(run)
-            jobs = task.enqueue(1), task.enqueue(2), task.enqueue(1, "en")
-        self.assertEqual([job.duplicate for job in jobs], [False, False, True])
-        self.assertIn("arguments=True", logs.output[0])
-        task = self.regent.task("named", arguments=True, unique=lambda language: language)(run)
-        self.assertEqual([task.enqueue(user).duplicate for user in (1, 2)], [False, True])
+        keys: list[tuple[Any, list[str]]] = [
+            (lambda user: user, ["0", "7", "8"]),
+            (lambda user, /: user, ["0", "7", "8"]),
+            (lambda user, prefix="u": f"{prefix}{user}", ["u0", "u7", "u8"]),
+            (lambda user, *others, **keywords: user, ["0", "7", "8"]),
+            (lambda text, user=-1: f"{text}{user}", ["a0", "a7", "a8"]),
+            (lambda t, u, language: f"{t}{u}{language}", ["a0en", "a7en", "a8en"]),
+            (lambda value: value, ["a", "a", "a"]),
+            (functools.wraps(lambda value, *, db: value)(lambda value: value), ["a", "a", "a"]),
+        ]
+        for i, (key, expected) in enumerate(keys):
+            with self.subTest(i), self.assertNoLogs("regent"):
+                task = self.regent.task(str(i), unique=key)(notify)
+                jobs = task.prepare("a"), task.prepare("a", 7), task.prepare(text="a", user=8)
+                self.assertEqual([job._unique for job in jobs], expected)
+        task = self.regent.task("per user", unique=lambda user: user)(notify)
+        jobs_of_users = task.enqueue("a", 1), task.enqueue("a", 2), task.enqueue("b", user=2)
+        self.assertEqual([job.duplicate for job in jobs_of_users], [False, False, True])
+        swapped = self.regent.task("swapped", order_by=lambda user, t, language: user)
+        self.assertRaisesRegex(TypeError, r"order_by must take the task's parameters \(text, user", swapped, notify)
 
     def test_message_may_be_known_only_to_the_type_checker(self) -> None:
         texts = "AnyMessage", "Union[None, Message[Unknown]]", "Annotated[Message[Unknown], 1]"
@@ -242,17 +251,19 @@ class Calls(unittest.TestCase):
             self.regent.task(str(i), retry_limit=0, supplied=["db"])(function).enqueue(1).wait()
             self.assertEqual(seen, [((1,), []), {1, "db"}])
 
-    def test_a_keyword_that_could_be_an_option_stays_one(self) -> None:
-        remedies = r"using\(id=.*arguments=True"
-        with self.assertLogs("regent") as logs:
-            purge = self.regent.task("purge")(lambda table, id="all": id)
-            self.assertEqual(purge.enqueue("x", id="7").wait(), "all")
-        self.assertRegex("\n".join(logs.output), f"(?s){remedies}.*this call.*{remedies}")
-        with self.assertNoLogs("regent"):
-            self.assertEqual(purge.using(id="8").enqueue("x", "7").wait(), "7")
-            load = self.regent.task("load")(lambda id: id)
-            self.assertEqual([load.enqueue(id=7).wait(), load.enqueue(8, id="a").wait()], [7, 8])
-        self.assertEqual([job.options.get("id") for job in self.jobs], ["7", "8", None, "a"])
+    def test_a_keyword_that_names_a_parameter_is_that_argument(self) -> None:
+        reindex = self.regent.task("reindex")(lambda model, id=None, *, within=5: [model, id, within])
+        jobs = [reindex.enqueue("order", id=7), asyncio.run(reindex.aenqueue("invoice", id=7, within=None))]
+        jobs += reindex.using(id="a").enqueue_many([reindex.prepare("user", id=7, within=1, priority="low")])
+        self.assertEqual([job.wait() for job in jobs], [["order", 7, 5], ["invoice", 7, None], ["user", 7, 1]])
+        load = self.regent.task("load")(lambda id: id)
+        self.assertEqual([load.enqueue(id=7).wait(), load.enqueue(8, id="b").wait()], [7, 8])
+        self.assertEqual([job.options.get("id") for job in self.jobs], [None, None, "a", None, "b"])
+
+    def test_a_function_that_takes_any_keyword_gets_options_only_from_using(self) -> None:
+        track = self.regent.task("track")(lambda event, **details: details)
+        self.assertRaisesRegex(TypeError, r"'id'.*using\(id=.*arguments=True", track.enqueue, "a", id=7)
+        self.assertEqual(track.using(id="7").enqueue("a", page=1).wait(), {"page": 1})
 
     def test_only_the_type_message_receives_the_message(self) -> None:
         def declared(user: int, message: Message[int] | None = None, language: str = "en") -> Any:

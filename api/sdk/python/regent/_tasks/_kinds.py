@@ -1,11 +1,10 @@
 """The tasks of the two clients, each with one payload or with arguments."""
 
 import asyncio
-import logging
-from collections.abc import AsyncIterable, Callable, Iterable
+from collections.abc import AsyncIterable, Iterable
 from typing import Annotated, Any, Generic, ParamSpec, TypeVar, Unpack, overload
 
-from .._core._steps import drive, drive_async, members, run, run_async
+from .._core._steps import drive, drive_async, run, run_async
 from .._sql import _first_use
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _enqueue, _query, _schedule
@@ -17,7 +16,6 @@ from ._filter import JobFilter
 from ._job import AsyncJobHandle, JobHandle, capture_of
 from ._journal_spawn import Source, source_of, source_of_call, spawn, spawn_async
 from ._listed_job import AsyncListedJob, ListedJob
-from ._options import TaskOptions
 from ._payload import PayloadFunction
 from ._query import AsyncJobs, JobCounts, Jobs, Scope
 from ._schedule import ScheduleOptions
@@ -33,39 +31,24 @@ Keyword = Annotated[Any, EnqueueOptions]
 NO_PAYLOAD: Any = object()
 
 _OPTIONS = EnqueueOptions.__optional_keys__ | {"within"}
-_AMBIGUOUS = (
-    "regent: %(call)s takes the keyword %(name)s as an option of the job, not as the parameter of task %(task)r; "
-    "for the option write using(%(name)s=...).enqueue(...), and for the parameter pass it by position or define the "
-    "task with arguments=True"
-)
-
-_log = logging.getLogger("regent")
 
 
 class _Payload(BaseTask[V, R]):
     _function: PayloadFunction
 
-    def __init__(self, client: Any, name: str, function: Callable[..., Any], options: TaskOptions):
-        super().__init__(client, name, function, options)
-        self._warned: set[str] = set()
-        for keyword, is_needed in (self._function.open_keywords(0) | self._function.open_keywords(1)).items():
-            if keyword in _OPTIONS and not is_needed:
-                _log.warning(_AMBIGUOUS, {"call": "enqueue", "name": keyword, "task": name})
-
-    def _split(
-        self, payload: object, more: tuple[Any, ...], keywords: dict[str, Any], within: object = None
-    ) -> PreparedJob:
-        """Prepare a call whose keywords may be options. Such a name is a parameter only if the call needs it."""
+    def _split(self, payload: object, more: tuple[Any, ...], keywords: dict[str, Any]) -> PreparedJob:
+        """Prepare a call. A keyword is an option only if the function cannot receive it."""
         args: tuple[Any, ...] = () if payload is NO_PAYLOAD else (payload, *more)
         options: dict[str, Any] = {}
-        keywords |= members(within=within)
         for name in _OPTIONS.intersection(keywords):
-            if is_needed := self._function.open_keywords(len(args)).get(name):
-                continue
-            options[name] = keywords.pop(name)
-            if (is_needed is not None or self._function._parameters.others) and name not in self._warned:
-                self._warned.add(name)
-                _log.warning(_AMBIGUOUS, {"call": "this call", "name": name, "task": self.name}, stack_info=True)
+            parameters = self._function._parameters
+            if parameters.others and name not in parameters.named:
+                raise TypeError(
+                    f"task {self.name!r} takes any keyword, so {name!r} can be an option or an argument: for the "
+                    f"option write using({name}=...), and for the argument define the task with arguments=True"
+                )
+            if not parameters.takes_keyword(name, after=len(args)):
+                options[name] = keywords.pop(name)
         return (BaseTask.using(self, **options) if options else self)._prepare_call(args, keywords)
 
     @overload
@@ -215,12 +198,11 @@ class BlockingTask(BaseTask[V, R]):
 class Task(_Payload[V, R], BlockingTask[V, R]):
     """A task of a Regent whose function can be called with one value; see Regent.task."""
 
-    def enqueue(
-        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
-    ) -> JobHandle[R]:
+    def enqueue(self, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> JobHandle[R]:
         """Store a job, and create the task's queue unless it exists.
 
-        It takes every call that fits the function. Give the options to using; they are also accepted as keywords.
+        It takes every call that fits the function. Give the options to using. They are also accepted as keywords,
+        except that a keyword which names a parameter is that argument, and that a function with **kwargs needs using.
 
         Args:
             payload: The first argument. TypeError is raised if an argument does not match its annotation, or if
@@ -239,14 +221,12 @@ class Task(_Payload[V, R], BlockingTask[V, R]):
             unique_key: The job is a duplicate if an unfinished job of the task has this key. It replaces the key
                 from the task's option unique.
         """
-        job = self._split(payload, more, options, within)
+        job = self._split(payload, more, options)
         return self._store([job._task._new_job(job)], job._task._within)[0]
 
-    async def aenqueue(
-        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
-    ) -> JobHandle[R]:
+    async def aenqueue(self, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> JobHandle[R]:
         """Do the same as enqueue in a thread, so that the event loop is not blocked."""
-        job = self._split(payload, more, options, within)
+        job = self._split(payload, more, options)
         return await self._store_apart(job._task._new_job(job), job._task._within)
 
     def enqueue_many(self, jobs: Iterable[V | PreparedJob], /) -> list[JobHandle[R]]:
@@ -336,11 +316,9 @@ class _Awaitable(BaseTask[V, R]):
 class AsyncTask(_Payload[V, R], _Awaitable[V, R]):
     """A task of an AsyncRegent whose function can be called with one value; see AsyncRegent.task."""
 
-    async def enqueue(
-        self, payload: V = NO_PAYLOAD, /, *more: Any, within: object = None, **options: Keyword
-    ) -> AsyncJobHandle[R]:
+    async def enqueue(self, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> AsyncJobHandle[R]:
         """Do the same as Task.enqueue. within is a handle that AsyncRegent.within accepts."""
-        job = self._split(payload, more, options, within)
+        job = self._split(payload, more, options)
         return (await self._store([job._task._new_job(job)], job._task._within))[0]
 
     async def enqueue_many(

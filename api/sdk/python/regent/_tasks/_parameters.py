@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
-from ._function import POSITIONAL, fits
+from ._function import POSITIONAL
 from ._payload_key import payload_key
 
 Named = dict[str, Any]
@@ -41,6 +41,11 @@ class Parameters:
             if name in values:
                 raise TypeError(f"multiple values for argument {name!r}")
         return values | {name: kwargs[name] for name in (*self.named, *kwargs) if name in kwargs}
+
+    def takes_keyword(self, name: str, after: int) -> bool:
+        """Report whether a keyword names a parameter that is still open after some positional arguments."""
+        is_open = name in self.named and name != self._rest and name not in self.positional[:after]
+        return is_open and self.named[name].kind is not Parameter.POSITIONAL_ONLY
 
     def as_call(self, values: Named, positional: Sequence[str] | None = None) -> Call:
         """Pass these names by position, or else those before the first one that was not given."""
@@ -77,15 +82,14 @@ class Parameters:
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Named], object]:
         """Adapt a function that takes the same parameters, or names only some of them."""
         names = self.named_by(function)
+        own = self if names is None else Parameters(inspect.signature(function))
 
         def key_of(values: Named) -> object:
             values = self.with_defaults(values)
-            if names is None:
-                args, kwargs = self.as_call(values)
-                return function(*args, **kwargs)
-            if missing := [name for name in names if name not in values]:
+            if missing := [name for name in names or () if name not in values]:
                 raise TypeError(f"{option} needs the argument {missing[0]!r}: pass it by keyword")
-            return function(**{name: values[name] for name in names})
+            args, kwargs = own.as_call(values if names is None else {name: values[name] for name in names})
+            return function(*args, **kwargs)
 
         if names is None and not self.all_fit(function):
             declared = ", ".join(self._signature.parameters) or "none"
@@ -93,17 +97,30 @@ class Parameters:
         return key_of
 
     def all_fit(self, function: Callable[..., object]) -> bool:
-        """Report whether a function takes all of these parameters."""
+        """Report whether a function takes all of these parameters, and none in the place of another that it names."""
+        args, kwargs = self.as_call({name: name for name in self.with_defaults(dict.fromkeys(self.required))})
         try:
-            return fits(inspect.signature(function), *self.as_call(self.with_defaults(dict.fromkeys(self.required))))
+            received = inspect.signature(function).bind(*args, **kwargs).arguments
         except ValueError:  # a built-in, such as str
             return True
+        except TypeError:
+            return False
+        return all(received.get(name) == name for name in self.shared_with(function))
+
+    def shared_with(self, function: Callable[..., object]) -> list[str]:
+        """Return the parameters of a function that name one of these. Those of a built-in do so only by chance."""
+        with contextlib.suppress(ValueError):
+            own = Parameters(inspect.signature(function))
+            if not inspect.isbuiltin(function):
+                return [name for name in own.named if name in self.named and name not in (own._rest, self._rest)]
+        return []
 
     def named_by(self, function: Callable[..., object]) -> list[str] | None:
-        """Return the parameters of a function if each names one of these."""
+        """Return the parameters that a function receives by name, or None if it must take all in their order."""
         with contextlib.suppress(ValueError):
-            own = inspect.signature(function).parameters
-            by_keyword = all(p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY) for p in own.values())
-            if by_keyword and own.keys() <= self.named.keys() - {self._rest}:
-                return list(own)
+            own, names = inspect.signature(function), self.shared_with(function)
+            if len(names) == len(own.parameters):
+                return names
+            if {next(iter(own.parameters)), *Parameters(own).required} <= set(names) and not self.all_fit(function):
+                return names
         return None

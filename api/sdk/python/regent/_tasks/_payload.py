@@ -11,18 +11,12 @@ from typing import Any
 from .._core._annotations import alternatives
 from .._core._decoders import MISMATCH, Decoder
 from .._core._encoding import encode_typed
-from .._core._http import warn_once
 from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
 from ._parameters import Call, Named, Parameters
 from ._payload_key import payload_key
-
-_NAMES_OPTIONAL = (
-    "the function of {option} receives the first argument of task {task!r}, although it names another parameter; "
-    "for the first argument rename its parameter, and for the other define the task with arguments=True"
-)
 
 
 class PayloadFunction(ArgumentFunction):
@@ -47,12 +41,6 @@ class PayloadFunction(ArgumentFunction):
                     return second
         found = super()._find_message()
         return None if found is self._first else found
-
-    def open_keywords(self, given: int) -> dict[str, bool]:
-        """Return the keywords that a call can have after some positional arguments, and whether it needs each."""
-        parameters = (p for p in self._signature.parameters.values() if p not in self._positional[:given])
-        by_keyword = (p for p in parameters if p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY))
-        return {p.name: p.default is p.empty and (p is self._first or not given) for p in by_keyword}
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
         if len(args) == 1 and not (kwargs or self._parameters.required[1:] or self._wrappers):
@@ -123,27 +111,22 @@ class PayloadFunction(ArgumentFunction):
         return [args[0], message, *args[1:]], kwargs
 
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
-        """A function of one value receives the first argument, whatever it names: stored keys depend on that."""
+        """A function that takes one value, and names no other parameter, receives the first argument."""
         parameters, message = Parameters(self._signature), self._implied or self._find_message()
+        first = self._first.name if self._first else ""
+        names_another = set(parameters.shared_with(function)) - {first, message and message.name}
         names = parameters.named_by(function)
         takes_all = names or (inspect.isfunction(function) and parameters.all_fit(function))
-        if not _takes_one(function) and (takes_all or not wrappers_of(function)):
+        if names_another or (not _takes_one(function) and (takes_all or not wrappers_of(function))):
             return super().key_function(option, function)
         needed = {message.name} if message and (not names or message.name in names) else set()
-        adapt = super().key_function if names and not needed else parameters.key_function
-        of_all = adapt(option, function) if takes_all else None
-        first = self._first.name if self._first else ""
-        names_optional = bool(names and names[0] != first and names[0] not in parameters.required)
+        of_all = parameters.key_function(option, function) if takes_all else None
 
         def key_of(value: Any) -> object:
-            is_bare = type(value) is not _ByName
-            has_first = is_bare or first in parameters.with_defaults(value)
-            if names_optional and has_first:
-                warn_once(_NAMES_OPTIONAL.format(option=option, task=self._task))
-            elif of_all and not is_bare and needed <= value.keys():
-                return of_all(value)
-            if is_bare:
+            if type(value) is not _ByName:
                 return function(value)
+            if of_all and needed <= value.keys():
+                return of_all(value)
             args, kwargs = parameters.as_call(parameters.with_defaults(value))
             return function(*[*args, *kwargs.values()][:1])
 
