@@ -66,7 +66,11 @@ class Exits(QuietTest):
         def fatal() -> None:
             raise Fatal
 
+        def without_a_signal() -> None:
+            raise KeyboardInterrupt
+
         self.check("exit", self.ways(sys.exit), SystemExit, 1)
+        self.check("keyboard", self.ways(without_a_signal), KeyboardInterrupt, 1)
         self.check("other", self.ways(fatal)[:2], Fatal, 1)
 
     def test_a_failure_in_a_task_group_does_not_end_consume(self) -> None:
@@ -86,7 +90,11 @@ class Exits(QuietTest):
 
     def test_an_interrupt_is_no_failure(self) -> None:
         def interrupt() -> None:
-            raise KeyboardInterrupt
+            send(signal.default_int_handler)
+
+        async def interrupted_runner() -> None:
+            signal.raise_signal(signal.SIGINT)
+            await asyncio.Event().wait()
 
         def uninstalls_itself(*_: object) -> None:
             signal.signal(signal.SIGUSR1, signal.SIG_IGN)
@@ -107,7 +115,10 @@ class Exits(QuietTest):
             signal.raise_signal(signal.SIGUSR1)
 
         self.addCleanup(signal.signal, signal.SIGUSR1, signal.SIG_DFL)
-        self.check("keyboard", self.ways(interrupt), KeyboardInterrupt, 0)
+        self.addCleanup(signal.signal, signal.SIGINT, signal.signal(signal.SIGINT, signal.default_int_handler))
+        in_main_thread = [self.ways(interrupt)[i] for i in (0, 1, 2, 5)]
+        self.check("keyboard", in_main_thread, KeyboardInterrupt, 0)
+        self.check("runner", self.ways(lambda: asyncio.run(interrupted_runner()))[:1], KeyboardInterrupt, 0)
         self.check("converted", self.ways(exit_after_interrupt)[:1], SystemExit, 0)
         self.check("uninstalled", self.ways(lambda: send(uninstalls_itself))[:3], SystemExit, 0)
         self.check("deleted", self.ways(lambda: send(deletes_its_arguments))[:1], SystemExit, 0)

@@ -66,7 +66,7 @@ class Handlers(unittest.TestCase):
         def handle(m: Message) -> None:
             threads.add(threading.current_thread())
             if m.value == 2:
-                raise KeyboardInterrupt
+                signal.default_int_handler(signal.SIGINT, None)
 
         with self.assertRaises(KeyboardInterrupt):
             regent.consume(self.queue, handle)

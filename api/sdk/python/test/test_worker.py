@@ -33,6 +33,33 @@ class WorkerTest(unittest.TestCase):
         signal.raise_signal(signal.SIGTERM)
         self.assertEqual(received, [signal.SIGTERM])
 
+    def test_a_job_that_fails_just_after_a_signal_runs_again(self) -> None:
+        async def main(name: str) -> None:
+            async with AsyncRegent(URL) as regent:
+
+                @regent.task(name, retry_limit=0)
+                async def convert() -> None:
+                    signal.raise_signal(signal.SIGTERM)
+                    raise OSError("the same signal has ended the subprocess")
+
+                job = await convert.enqueue()
+                await regent.work()
+                self.assertEqual((await job.status()).state, "retrying")
+
+        with self.assertLogs("regent"):
+            asyncio.run(main(f"{self.id()} task"))
+
+    def test_a_job_that_fails_just_after_a_stop_runs_again(self) -> None:
+        @self.regent.task(f"{self.id()} task", retry_limit=0)
+        def convert() -> None:
+            self.stop.set()
+            raise OSError("the same signal has ended the subprocess")
+
+        job = convert.enqueue()
+        with self.assertLogs("regent"):
+            self.regent.work(stop=self.stop)
+        self.assertEqual(job.status().state, "retrying")
+
     def test_the_workers_of_an_event_loop_stop_before_its_application(self) -> None:
         events: list[object] = []
         self.addCleanup(signal.signal, signal.SIGTERM, signal.signal(signal.SIGTERM, lambda n, _: events.append(n)))

@@ -124,6 +124,7 @@ class _Supervisor:
 
     def _add(self, consumer: Consumer, loop: Loop) -> None:
         consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
+        loop.is_told_to_stop = self._is_told_to_stop
         # Without the queue of its hook, a task's first dead letters would be missed.
         queues = consumer.options.queue, consumer.options.queue + HOOK_SUFFIX
         loop.awaits_definition = lambda: not self._undefined.isdisjoint(queues)
@@ -149,6 +150,9 @@ class _Supervisor:
         if loops and (not self._undefined or time.monotonic() >= self._first_report_due):
             yield from self._reporter.report(loops)
 
+    def _is_told_to_stop(self) -> bool:
+        return bool(self._signals.first or (self._stop and self._stop.is_set()))
+
     def _poll(self) -> bool:
         """Pass on every reason to stop, and report whether the worker may wait any longer."""
         self._reporter.show_alive()
@@ -156,7 +160,7 @@ class _Supervisor:
             self._follow(self.lifetime)
         first, second = self._signals.first, self._signals.second
         # A loop that has failed waits for its handlers before it raises. The others stop meanwhile.
-        if first or (self._stop and self._stop.is_set()) or any(loop.is_stopping() for loop in self._loops):
+        if self._is_told_to_stop() or any(loop.is_stopping() for loop in self._loops):
             self._stopping.set()
         if first and not self._signal_logged:
             self._signal_logged = True

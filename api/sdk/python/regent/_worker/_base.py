@@ -76,6 +76,7 @@ class WorkerBase:
         self.lease_seconds = int(options.lease)
         self.stopping = Interrupter()  # no further handler may start
         self.canceled = Interrupter()  # the grace period is over
+        self.is_told_to_stop: Callable[[], bool] = lambda: False  # a signal shows here before a supervisor polls it
         self.gate = process_gate()
         self.running_calls: set[RunningCall] = set()
         self.django = AsyncRequests(self.canceled)
@@ -86,7 +87,8 @@ class WorkerBase:
 
     def is_stopping(self) -> bool:
         """Report, in any thread, whether no further handler may start."""
-        return self.stopping.is_set() or (self.options.stop is not None and self.options.stop.is_set())
+        stop = self.options.stop
+        return self.stopping.is_set() or (stop is not None and stop.is_set()) or self.is_told_to_stop()
 
     def stop_requested(self) -> bool:
         """Do the same as is_stopping in the event loop, and end the waits that a stop ends."""

@@ -1,6 +1,7 @@
 """Tells a handler that ends the process from one that is interrupted."""
 
 import asyncio
+import dis
 import inspect
 import signal
 import traceback
@@ -17,11 +18,24 @@ def is_interrupt(error: BaseException | None) -> bool:
     if error is None or not ends_consume(error):
         return False
     return (
-        isinstance(error, KeyboardInterrupt)
+        (isinstance(error, KeyboardInterrupt) and not _is_raised_by_application(error))
         or any(_handles_signal(frame) for frame, _ in traceback.walk_tb(error.__traceback__))
         or (isinstance(error, BaseExceptionGroup) and any(map(is_interrupt, error.exceptions)))
         or is_interrupt(error.__context__)  # as in "except KeyboardInterrupt: sys.exit(1)"
     )
+
+
+def _is_raised_by_application(error: KeyboardInterrupt) -> bool:
+    """Python's own handler of Ctrl-C has no frame, so only the lack of a raise statement shows that it has run.
+
+    asyncio.run handles Ctrl-C by canceling its task, and then has such a statement.
+    """
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    if last is None or last.tb_frame.f_globals is vars(asyncio.runners):
+        return False
+    return last.tb_frame.f_code.co_code[last.tb_lasti] == dis.opmap["RAISE_VARARGS"]
 
 
 def _handles_signal(frame: FrameType) -> bool:

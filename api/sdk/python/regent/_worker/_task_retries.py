@@ -20,6 +20,7 @@ _REPEAT_DELAY_MS = 8000  # pgbouncer refuses connections for up to 15 seconds af
 _REPEATS = 2  # a job that crashes its worker is also delivered three times
 _STOP_REPEATS = 10  # the same for stops, because a job may itself be what stops its workers
 _SIGNAL_SPREAD = 0.25  # a signal that is sent to all processes of a machine has reached each of them in this time
+_SIGNAL_DELAY = 0.05  # a process has run the handler of its own signal in this time
 
 _log = logging.getLogger("regent")
 
@@ -57,13 +58,13 @@ class Retries:
     def wait_for_stop(self, error: BaseException, attempt: int, seconds: float) -> float | None:
         """Return how soon the worker must be stopping for a job that would fail for good to run again, if it may.
 
-        The same signal may have ended a subprocess of the job, even before it has reached the worker. The wait is no
-        longer than the seconds of the call, so that jobs which fail at once do not hold their slots.
+        The same signal may have ended a subprocess of the job, even before it has reached the worker. The wait is
+        shorter after a call of fewer seconds, so that jobs which fail at once hold their slots only briefly.
         """
         limit = _DEFAULT_LIMIT if self.limit is None else self.limit
         if isinstance(error, DeadLetter) or not isinstance(error, Exception) or attempt > limit + _STOP_REPEATS:
             return None
-        return min(seconds, _SIGNAL_SPREAD)
+        return min(_SIGNAL_DELAY + seconds, _SIGNAL_SPREAD)
 
     @property
     def repeat_delay_ms(self) -> int:
