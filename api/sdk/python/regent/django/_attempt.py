@@ -21,6 +21,7 @@ from .._sql import _statements
 from .._tasks._handler import require_started, warn_of_output
 from .._tasks._job import capture_of
 from .._tasks._journal_run import call_function
+from .._worker._exits import is_interrupt
 from .._worker._options import default_name
 from .._worker._scope import name_task
 from .._worker._task_failure import NO_STEPS_ERROR, REPORTED, capture
@@ -76,9 +77,9 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     try:
         value = call_function(has_steps, functools.partial(_call, task, *context, *call.args, **call.kwargs))
         _keep(framework, message, record, value)
-    except (Postpone, KeyboardInterrupt):  # neither counts as a failure
-        raise
     except BaseException as error:
+        if isinstance(error, Postpone) or (isinstance(error, KeyboardInterrupt) and is_interrupt(error)):
+            raise  # neither counts as a failure
         _outcome.end_time_limit()
         if is_mismatch(error, task.func, [*context, *call.args], call.kwargs):
             refuse(message, error)
@@ -86,7 +87,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         record.add_error(error)
         _store_failure(message, record)
         # As with Django's own backends, an exit ends only the task.
-        exit = RuntimeError(f"the task has called sys.exit({error.code!r})") if isinstance(error, SystemExit) else None
+        is_exit = isinstance(error, SystemExit | KeyboardInterrupt)
+        exit = RuntimeError(f"the task has raised {error!r}") if is_exit else None
         # The signal depends on the error that the worker will see. After the timeout, it takes any error for that.
         cause = HandlerTimeout() if time.monotonic() >= _outcome.deadline.get() else exit or error
         is_final = _is_final(source._settings.retries, cause, message, time.monotonic() - began)
@@ -156,7 +158,7 @@ def _keep(framework: Framework, message: Message, record: Record, value: object)
             raise ValueError("the result is larger than 64 KiB")
     except (TypeError, ValueError, RecursionError) as error:  # another attempt would repeat the task's effects
         record.return_value, record.finished_at = None, datetime.now(UTC)
-        result_of(message.info).members["outputError"] = warn_of_output(message, error)
+        record.output_error = result_of(message.info).members["outputError"] = warn_of_output(message, error)
 
 
 def _store_failure(message: Message, record: Record) -> None:

@@ -143,8 +143,8 @@ class Backend(BaseTaskBackend):
             yield checks.Error(text, hint="Set REGENT_DATABASE to another alias.", id="regent.E002")
         for queue, options in self.options.items():
             if options.get("retry_limit", 0) is None:
-                text = f"retry_limit of the queue {queue!r} is None, which means Regent's default of 12 retries."
-                yield checks.Warning(text, hint="Write 0 for no retries, or another number.", id="regent.W001")
+                text = f"retry_limit of the queue {queue!r} is None, which means neither no retries nor unlimited ones."
+                yield checks.Error(text, hint="Write 0 for no retries, or another number.", id="regent.E006")
         for key, options in (*self.options.items(), *self._task_options.items()):
             for name, path in dotted_paths(options).items():
                 try:
@@ -159,7 +159,7 @@ class Backend(BaseTaskBackend):
         yield from self._check_limits()
 
     def _check_limits(self) -> Iterator[checks.CheckMessage]:
-        """Warn of the tasks that have left a limited queue by getting options, and have no such limit of their own."""
+        """Refuse the tasks that have left a limited queue by getting options, and have no such limit of their own."""
         if not any(options.get(limit) for options in self.options.values() for limit in _LIMITS):
             return  # the other checks import no tasks
         try:
@@ -171,11 +171,11 @@ class Backend(BaseTaskBackend):
             own = getattr(task._owner.func, OPTIONS_ATTRIBUTE, {}) | self._task_options.get(task.name, {})
             for limit in _LIMITS:
                 if (value := self.options.get(queue, {}).get(limit)) and limit not in own:
-                    yield checks.Warning(
-                        f"The task {task.name!r} has options, so it runs beside the queue {queue!r} with another "
+                    yield checks.Error(
+                        f"The task {task.name!r} has options, so it would run beside the queue {queue!r} with another "
                         f"{limit} of {value!r}, instead of sharing the queue's.",
                         hint=f"Divide the limit, and give the task its own {limit}. Or remove the task's options.",
-                        id="regent.W002",
+                        id="regent.E005",
                     )
 
     def _find_own_tasks(self) -> list[QueueTask]:

@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.module_loading import autodiscover_modules, import_string
 
 from .._core._tracebacks import format_from_application
-from ._framework import framework_of, loaded
+from ._framework import LostValue, framework_of, loaded
 
 # An output has at most 64 KiB, which the errors share with the return value.
 _MAX_ERRORS = 10
@@ -74,6 +74,7 @@ class Record:
     last_attempted_at: datetime | None = None
     finished_at: datetime | None = None
     return_value: Any = None
+    output_error: str | None = None  # why the return value is missing
     metadata: dict[str, Any] = field(default_factory=dict)  # only django-tasks 0.11 has it
 
     def members(self) -> dict[str, Any]:
@@ -86,6 +87,8 @@ class Record:
             members["errors"] = [vars(error) for error in self.errors]
         if self.return_value is not None:
             members["return_value"] = self.return_value
+        if self.output_error:
+            members["output_error"] = self.output_error
         if self.metadata:
             members["metadata"] = self.metadata
         return members
@@ -118,7 +121,8 @@ def task_result(task: Any, id: str, status: str, call: Call, record: Record) -> 
         worker_ids=list(record.worker_ids),
         metadata={},
     )
-    later = {"_return_value": record.return_value, "metadata": record.metadata}  # as Django's own backends set them
+    value = LostValue(record.output_error) if record.output_error else record.return_value
+    later = {"_return_value": value, "metadata": record.metadata}  # as Django's own backends set them
     if status != "RUNNING":  # the constructor would copy the arguments, and refuse what the task may have put in them
         later["args"], later["kwargs"] = call.args, call.kwargs
         values["args"], values["kwargs"] = [], {}
@@ -126,7 +130,7 @@ def task_result(task: Any, id: str, status: str, call: Call, record: Record) -> 
         values["errors"] = [framework.base.TaskError(**dataclasses.asdict(error)) for error in record.errors]
     elif status == "FAILED" and record.errors:  # django-tasks 0.7
         later |= {"_exception_class": _class_of(record.errors[-1]), "_traceback": record.errors[-1].traceback}
-    result = framework.base.TaskResult(**{name: values[name] for name in values.keys() & framework.result_fields})
+    result = framework.result_class(**{name: values[name] for name in values.keys() & framework.result_fields})
     for name in later.keys() & framework.result_fields:
         object.__setattr__(result, name, later[name])
     return result

@@ -26,9 +26,9 @@ def options(**options: Unpack[TaskOptions]) -> Callable[[F], F]:
     """Return a decorator that gives a task of django.tasks the options of Regent.task. Write it below @task.
 
     The task gets a queue of its own, whose name is its dotted path, and which regent_worker runs together with its
-    Django queue. The OPTIONS of that queue are its defaults, but limits count for it separately. Without retry_limit
-    or retry_on it is not retried. Key functions take the task's parameters except context, or name some of them.
-    Other backends ignore the options.
+    Django queue. The OPTIONS of that queue are its defaults, but it cannot share a limit of that queue, and must have
+    its own. Without retry_limit or retry_on it is not retried. Key functions take the task's parameters except context,
+    or name some of them. Other backends ignore the options.
     """
     check_options("the task", options)
 

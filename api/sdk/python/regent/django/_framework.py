@@ -13,9 +13,35 @@ import django
 from django.apps import apps
 from django.core.exceptions import ImproperlyConfigured
 
+from .._tasks._job import NoOutput
+
 _NATIVE, _BACKPORT = "django.tasks", "django_tasks"
 _OLDEST = (0, 7)
 _EARLIER_STATUSES = {"READY": "NEW", "SUCCESSFUL": "SUCCEEDED"}
+
+
+class LostValue(str):
+    """Takes the place of a return value that could not be stored, and says why."""
+
+
+def _result_class(base: Any) -> Any:
+    class TaskResult(base):
+        __slots__ = ()
+
+        @property
+        def return_value(self) -> Any:
+            if isinstance(value := super().return_value, LostValue):
+                raise NoOutput(f"the task has succeeded, but its return value cannot be stored: {value}")
+            return value
+
+        def __reduce__(self) -> tuple[Any, ...]:  # pickle cannot import this class
+            return _empty_result, (self.task,), self.__getstate__()
+
+    return TaskResult
+
+
+def _empty_result(task: object) -> Any:
+    return object.__new__(framework_of(task).result_class)
 
 
 class Framework:
@@ -38,6 +64,7 @@ class Framework:
         self.invalid_task = _first(self.module("exceptions"), "InvalidTask", "InvalidTaskError")
         utilities = self.module("utils") if package == _BACKPORT else importlib.import_module("django.utils.json")
         self.normalize_json = _first(utilities, "normalize_json", "json_normalize")
+        self.result_class = _result_class(self.base.TaskResult)
         self.result_fields = {field.name for field in dataclasses.fields(self.base.TaskResult)}
         self.accepts_naive_times = version >= (0, 8)
         self._statuses = {status.value: status for status in _first(self.base, "TaskResultStatus", "ResultStatus")}

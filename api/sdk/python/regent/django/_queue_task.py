@@ -54,11 +54,11 @@ class QueueTask(DjangoTask[Call, Record]):
     def __init__(self, backend: str, sender: type, queue: str, options: dict[str, Any], owner: Any = None):
         """queue is Django's name. owner is the task of django.tasks that has this one for itself."""
         self.backend, self.sender, self.django_queue, self._owner = backend, sender, queue, owner
-        options = with_functions(options)
+        paths, options = dotted_paths(options), with_functions(options)
         self._cron_arguments = options.pop("args", []), options.pop("kwargs", {})
         self._supplied = options.pop("supplied", None)
         if owner:
-            self._adapt_keys(options)
+            self._adapt_keys(options, paths)
             options["priority"] = priority_of(owner.priority) if owner.priority else None
         if options.get("retry_on") is None:  # as with Django's own backends
             options.setdefault("retry_limit", 0)
@@ -69,8 +69,8 @@ class QueueTask(DjangoTask[Call, Record]):
         given: Any = options
         super().__init__(regent, owner.module_path if owner else queue, run, given)
 
-    def _adapt_keys(self, options: dict[str, Any]) -> None:
-        """Make the key functions take a Call."""
+    def _adapt_keys(self, options: dict[str, Any], paths: dict[str, str]) -> None:
+        """Make the key functions take a Call. The parameters of one with a dotted path are read at its first use."""
         parameters = parameters_of(self._owner, self._supplied)
 
         def by_name(call: Call) -> dict[str, Any]:
@@ -80,8 +80,11 @@ class QueueTask(DjangoTask[Call, Record]):
                 raise TypeError(f"{error}{supplied_hint(self._owner.func)}") from None
 
         def adapt(name: str, finish: Callable[[str], str]) -> Callable[[Call], str]:
-            key_of = parameters.key_function(name, options[name])
-            return lambda call: finish(check_key(f"the key from {name}", key_of(by_name(call))))
+            given, path = options[name], paths.get(name)
+            key_of = functools.cache(lambda: parameters.key_function(name, import_string(path) if path else given))
+            if not path:
+                key_of()  # it checks the function's parameters
+            return lambda call: finish(check_key(f"the key from {name}", key_of()(by_name(call))))
 
         options |= {name: adapt(name, short_partition) for name in KEY_OPTIONS if callable(options.get(name))}
         if callable(options.get("unique")):

@@ -57,6 +57,7 @@ def read(source: Any, id: str, reference: str) -> Any:
 def decode_record(job: Job) -> Record:
     """Return what the attempts have stored, and add what they could not, such as the error of a crash."""
     record: Record = _decode_record(job.output) if job.output else Record()
+    record.output_error = record.output_error or job.output_error or None
     recorded, state = len(record.worker_ids), job.state.value
     record.count_attempts(job.attempts or 0, job.worker)
     if state == "canceled":

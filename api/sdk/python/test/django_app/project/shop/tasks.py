@@ -131,12 +131,16 @@ def hopeless(context: Any) -> None:
     raise OSError(f"last: {context.last_attempt}")
 
 
+def error_key(error: str) -> str:
+    return error
+
+
 @task(takes_context=True)
 @options(retry_on=OSError, retry_limit=1, backoff=0, unique=True, on_failure=failed)
 def export(context: Any, user: int, error: str = "") -> Any:
     current_job().set_progress({"attempt": context.attempt})
     if error:
-        raise {"busy": OSError, "bug": KeyError, "exit": SystemExit}[error](error)
+        raise {"busy": OSError, "bug": KeyError, "exit": SystemExit, "interrupt": KeyboardInterrupt}[error](error)
     return context.task_result.id
 
 

@@ -1,6 +1,7 @@
 """The tests that a project would write. Each also shows that the earlier ones have left nothing."""
 
 import contextlib
+import copy
 import dataclasses
 import html
 import importlib
@@ -161,7 +162,8 @@ class Results(TestCase):
         self.assertEqual(result.status, "RUNNING")
         sql("UPDATE queen.kv SET value = value || jsonb_build_object('pending_until', now()) RETURNING 1")
         result.refresh()
-        self.assertEqual((result.status, result.return_value), ("SUCCESSFUL", None))
+        self.assertEqual(result.status, "SUCCESSFUL")
+        self.assertRaisesRegex(NoOutput, "no result has followed", getattr, result, "return_value")
         self.assertRaisesRegex(NoOutput, "no result has followed", job_of(result).wait, 0)
 
     def test_a_task_succeeds_without_a_result_that_cannot_be_stored(self) -> None:
@@ -171,7 +173,9 @@ class Results(TestCase):
                 self.assertEqual(run_tasks(), 1)
             self.assertIn(text, logs.output[0])
             result.refresh()
-            self.assertEqual((result.status, result.return_value), ("SUCCESSFUL", None))
+            self.assertEqual(result.status, "SUCCESSFUL")
+            for each in result, copy.copy(result):
+                self.assertRaisesRegex(NoOutput, text, getattr, each, "return_value")
         job = tasks.connect.enqueue(None)
         with self.assertLogs("regent", "WARNING"):
             self.assertEqual(run_tasks(), 1)
@@ -323,6 +327,13 @@ class Options(TestCase):
         seen, result = listen(self), tasks.export.enqueue(1, "exit")
         with self.assertLogs(FRAMEWORK, "ERROR"):
             self.assertRaises(RuntimeError, run_tasks)
+        self.assertEqual((tasks.export.get_result(result.id).status, seen[-1]), ("FAILED", ("finished", "FAILED", 1)))
+
+    def test_a_keyboard_interrupt_without_a_signal_ends_only_the_task(self) -> None:
+        seen, result = listen(self), tasks.export.enqueue(1, "interrupt")
+        with self.assertLogs(FRAMEWORK, "ERROR"), self.assertRaises(BaseException) as raised:
+            run_tasks()
+        self.assertIsInstance(raised.exception, RuntimeError)
         self.assertEqual((tasks.export.get_result(result.id).status, seen[-1]), ("FAILED", ("finished", "FAILED", 1)))
 
     def test_only_a_lost_connection_repeats_a_job_beyond_its_retries(self) -> None:
@@ -699,19 +710,26 @@ class Settings(SimpleTestCase):
         ):
             self.assertRaisesRegex(ImproperlyConfigured, text, Backend, "default", parameters)
 
-    def test_a_retry_limit_of_none_gets_a_warning(self) -> None:
+    def test_a_retry_limit_of_none_gets_an_error(self) -> None:
         backend = Backend("default", {"OPTIONS": {"default": {"retry_limit": None, "timeout": timedelta(hours=1)}}})
-        self.assertEqual([warning.id for warning in backend.check()], ["regent.W001"])
+        self.assertEqual([(error.id, error.is_serious()) for error in backend.check()], [("regent.E006", True)])
 
-    def test_a_task_that_leaves_a_limited_queue_gets_a_warning(self) -> None:
-        def warned(limit: dict[str, Any], own: dict[str, Any]) -> list[str]:
+    def test_a_task_that_leaves_a_limited_queue_gets_an_error(self) -> None:
+        def errors(limit: dict[str, Any], own: dict[str, Any]) -> list[str]:
             parameters = {"QUEUES": ["default", "retried", "limited"], "OPTIONS": {"default": limit}}
             backend = Backend("default", parameters | {"TASK_OPTIONS": {"shop.tasks.export": own}})
-            return [warning.id for warning in backend.check() if "'shop.tasks.export'" in warning.msg]
+            return [error.id for error in backend.check() if error.is_serious() and "'shop.tasks.export'" in error.msg]
 
         for limit in {"max_concurrency": 2}, {"concurrency": 2}, {"rate_limit": (2, 60)}:
-            self.assertEqual((warned(limit, {}), warned(limit, limit)), (["regent.W002"], []))
-        self.assertEqual(warned({"timeout": 5}, {}), [])
+            self.assertEqual((errors(limit, {}), errors(limit, limit)), (["regent.E005"], []))
+        self.assertEqual(errors({"timeout": 5}, {}), [])
+
+    def test_a_key_function_with_a_dotted_path_receives_the_argument_that_it_names(self) -> None:
+        keyed = {"shop.tasks.export": {"unique": "shop.tasks.error_key"}}
+        backend = Backend("default", {"QUEUES": ["default"], "TASK_OPTIONS": keyed})
+        with capture(regent):
+            results = [backend.enqueue(tasks.export, args, {}) for args in ([1, "a"], [1, "b"], [2, "b"])]
+            self.assertEqual([backend._job_of(result).duplicate for result in results], [False, False, True])
 
     def test_a_hook_that_cannot_be_imported_gets_an_error(self) -> None:
         for path, expected in (("shop.tasks.failed", []), ("shop.tasks.typo", ["regent.E003"])):
