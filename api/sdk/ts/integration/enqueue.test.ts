@@ -73,20 +73,23 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.deepEqual(await task.enqueueMany([]), []);
   });
 
-  void test('ids and keys that have lost their value are refused or reported', async () => {
+  void test('ids and keys that have lost their value are refused', async () => {
     const regent = client();
     const task = regent.task(randomUUID(), {}, (n: number) => n);
-    for (const lost of [NaN, Infinity] as never[]) {
+    for (const lost of [NaN, Infinity, 2 ** 53, -(2 ** 53)] as never[]) {
       for (const call of [
         () => task.enqueue(1, { id: lost }), () => task.enqueue(1, { uniqueKey: lost }), () => task.enqueueMany([task.prepare(1, { id: lost })]),
         () => task.debounce(lost, 1, { delayMs: 1 }), () => task.setSchedule(lost, '@yearly', 1),
         () => regent.push('q', { value: 1, id: lost }), () => regent.push('q', { value: 1, key: lost }),
         () => regent.timers('q').schedule(lost, 1, { delayMs: 1 }), () => regent.schedules('q').set(lost, '@yearly', 1),
         () => regent.schedules('q').set('s', '@yearly', 1, { uniqueKey: lost }),
-      ]) await assert.rejects(call, /must be a string or a finite number/);
+        () => regent.push('q', { value: 1, partition: lost }), () => regent.kv('n').put(lost, 1), () => task.find({ id: lost }),
+        () => regent.timers('q').get(lost), () => regent.schedules('q').delete(lost),
+      ]) await assert.rejects(call, /must be a string, a bigint or a number below 2\^53/);
     }
-    await regent.push(task.name, { value: 1, id: (2 ** 60) as never, partition: NaN as never });
-    assert.match(warnings.join('\n'), /partition is NaN.*id is a number of 2\^53/s);
+    const keyed = regent.task(randomUUID(), { orderBy: (n) => n }, (n: number) => n);
+    await assert.rejects(keyed.enqueue(2 ** 53), /^TypeError: orderBy must be a string, a bigint or a number below 2\^53/);
+    for (const id of [2 ** 53 - 1, 2n ** 53n, 2n ** 53n + 1n]) assert.equal((await task.enqueue(1, { id: id as never })).duplicate, false);
   });
 
   void test('a key that names a partition of Regent gets a warning', async () => {
@@ -113,7 +116,7 @@ await describe('enqueue', { concurrency: 4 }, () => {
 
   void test("setSchedule applies the task's options, and a plain schedule or push warns", async () => {
     const regent = client();
-    const task = regent.task(randomUUID(), { unique: true, priority: 'high', expiresMs: HOUR_MS }, (n: number) => n);
+    const task = regent.task(`Bestätigung ${randomUUID()}`, { unique: true, priority: 'high', expiresMs: HOUR_MS }, (n: number) => n);
     const schedules = regent.schedules(task.name);
     const own = () => warnings.filter((text) => text.includes(task.name));
     await assert.rejects(task.setSchedule('cron', '@yearly', 7), /must not be "cron"/);
@@ -125,7 +128,9 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.deepEqual([(await task.enqueue(7)).duplicate, own()], [true, []]);
     await schedules.set('plain', '@every 90d', 7);
     // The server gives no warning while it reads the definitions of other tests.
-    for (; !own().some((text) => text.includes('belongs to a task whose jobs')); await sleep(50)) await regent.push(task.name, { value: 7 });
+    for (; !warnings.some((text) => text.includes(task.name.slice(-36)) && text.includes('belongs to a task whose jobs')); await sleep(50)) {
+      await regent.push(task.name, { value: 7 });
+    }
 
     const keyed = regent.task(randomUUID(), { orderBy: (n) => n, priority: 'low' }, (n: number) => n);
     assert.equal((await keyed.setSchedule('own', '@every 90d', 7)).partition, '7');

@@ -76,11 +76,11 @@ function draw(random: (limit: number) => number, depth: number): [sent: unknown,
     const [sent, want, ordinary] = draw(random, random(depth));
     return random(2) ? [[1, sent], [1, want], ordinary] : [{ a: sent, b: undefined }, { a: want }, ordinary];
   }
-  const converted = [[new Date(0), '1970-01-01T00:00:00.000Z'], [7n, '7'], [new URL('http://a/'), 'http://a/'], [new Point(1), { x: 1 }]];
+  const converted = [[new Date(0), '1970-01-01T00:00:00.000Z'], [7n, '7'], [new Point(1), { x: 1 }]];
   const ordinary = [...[0, 0.5, 2 ** 53, '', 'é\0{}', null, false, [], {}, { then: 'later' }].map((value) => [value, value]), ...converted];
   const others = [
     Promise.resolve(1), { then() {} }, new Error('x'), Object.assign(new TypeError('x'), { code: 7 }), /x/, new Map([[1, 2]]), new WeakSet(), NaN,
-    new Date(NaN), new Uint8Array(2), new ArrayBuffer(2), new Blob(['x']), new URLSearchParams('a=1'), new Response('x'), () => 1, Symbol('x'), [1].values(),
+    new Date(NaN), new URL('http://a/'), new Uint8Array(2), new ArrayBuffer(2), new Blob(['x']), new URLSearchParams('a=1'), new Response('x'), () => 1, Symbol('x'), [1].values(),
   ];
   const other = others[random(others.length)];
   return random(2) ? [...(ordinary[random(ordinary.length)] as [unknown, unknown]), true] : [other, other, false];
@@ -156,14 +156,13 @@ await describe('failures', { concurrency: 3 }, () => {
     assert.match(lines.join('\n'), /retryOn failed.*a broken filter/);
   });
 
-  void test('a value that its toJSON changes is reported, unless a schema reads it', async () => {
+  void test('an object that would arrive as something else is refused, unless a schema reads it', async () => {
     const regent = client();
     const [plain, checked] = [regent.task(randomUUID(), {}, (_: unknown) => _), regent.task(randomUUID(), { schema: z.unknown() }, (_) => _)];
-    const warnings: string[] = [];
-    process.on('warning', ({ message }) => [plain, checked].some(({ name }) => message.includes(name)) && warnings.push(message));
-    for (const payload of [new Date(), new User('Ada').toJSON(), { link: new URL('http://a/') }, new Money(), Buffer.from('x')]) await plain.enqueue(payload);
+    await assert.rejects(plain.enqueue({ link: new URL('http://a/') }), /^TypeError: payload holds in "link" an object of type URL, .* give the task a schema$/);
+    for (const payload of [new Money(), [Buffer.from('x')]]) await assert.rejects(plain.enqueue(payload), /an object of type (Money|Buffer)/);
+    for (const payload of [new Date(), new User('Ada')]) await plain.enqueue(payload);
     await checked.enqueue([Buffer.from('x'), new URL('http://a/')]);
-    assert.match(warnings.join('\n'), /^task .*: the payload holds in "link" an object of type URL, which the handler receives as .*$/);
   });
 
   void test('a delay can last for months', async () => {

@@ -65,7 +65,7 @@ export class Caller {
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
     const warning = result.response?.headers.get('Regent-Warning');
-    if (warning?.includes('belongs to a task')) warnOnce(warning);
+    if (warning?.includes('belongs to a task')) warnOnce(Buffer.from(warning, 'latin1').toString()); // fetch reads its UTF-8 as Latin-1
     return check(result) as D;
   }
 

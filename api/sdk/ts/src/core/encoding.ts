@@ -1,5 +1,3 @@
-import { warnOnce } from './warnings.js';
-
 /** Matches half of a surrogate pair, which UTF-8 cannot represent. */
 const UNPAIRED = /\p{Surrogate}/u;
 
@@ -35,7 +33,10 @@ export function checked<T>(value: T, field?: string): T {
 export function toText<T extends string | null | undefined>(field: string, value: T): T {
   if (value === undefined || value === null) return value;
   if (!['string', 'number', 'bigint'].includes(typeof value)) throw new TypeError(`${field} must be a string`);
-  if (typeof value === 'number') checkNumericName(field, value);
+  // Different inputs become the same NaN or rounded number. As an id or key, it would make one message replace another.
+  if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) {
+    throw new TypeError(`${field} must be a string, a bigint or a number below 2^53, not ${String(value)}`);
+  }
   if (UNPAIRED.test(value)) throw new TypeError(`${field} is not valid Unicode`);
   return String(value) as T;
 }
@@ -44,12 +45,4 @@ export function toText<T extends string | null | undefined>(field: string, value
 export function requiredText(field: string, name: string): string {
   if (name === undefined || name === null) throw new TypeError(`${field} must be a string`);
   return toText(field, name);
-}
-
-/** Different inputs become the same NaN or rounded number. As an id or key, it makes one message replace another. */
-function checkNumericName(field: string, value: number): void {
-  if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return;
-  if (Number.isFinite(value)) warnOnce(`${field} is a number of 2^53 or more, so different values may have been rounded to it; use a string or a bigint`);
-  else if (field === 'partition' || field === 'queue') warnOnce(`${field} is ${value}, which is used as its name`);
-  else throw new TypeError(`${field} must be a string or a finite number, not ${value}`);
 }

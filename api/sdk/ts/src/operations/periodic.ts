@@ -28,7 +28,7 @@ export class Schedules<T> {
   /** Pushes value at the times of cron. The same definition changes nothing, so every worker can call this when it starts. */
   async set(name: string, cron: string, value: T, options: SetScheduleOptions = {}): Promise<PeriodicSchedule> {
     const body = scheduleRequest(cron, value, options);
-    const path = this.path(requiredText('name', name));
+    const path = this.path(name);
     const schedule = await this.caller.read((client) => setSchedule({ client, path, body }));
     schedule.warnings?.forEach(warnOnce);
     return schedule;
@@ -36,8 +36,9 @@ export class Schedules<T> {
 
   /** Returns a schedule with its payload, or undefined. */
   async get(name: string): Promise<PeriodicSchedule | undefined> {
+    const path = this.path(name);
     try {
-      return await this.caller.read((client) => getSchedule({ client, path: this.path(name) }));
+      return await this.caller.read((client) => getSchedule({ client, path }));
     } catch (error) {
       if (error instanceof RegentError && error.status === 404) return undefined;
       throw error;
@@ -55,26 +56,30 @@ export class Schedules<T> {
   }
 
   /** Stops a schedule. The times that pass until resume never fire. */
-  pause(name: string): Promise<PeriodicSchedule> {
-    return this.caller.read((client) => pauseSchedule({ client, path: this.path(name) }));
+  async pause(name: string): Promise<PeriodicSchedule> {
+    const path = this.path(name);
+    return this.caller.read((client) => pauseSchedule({ client, path }));
   }
 
   /** Continues a paused schedule with its next time. */
-  resume(name: string): Promise<PeriodicSchedule> {
-    return this.caller.read((client) => resumeSchedule({ client, path: this.path(name) }));
+  async resume(name: string): Promise<PeriodicSchedule> {
+    const path = this.path(name);
+    return this.caller.read((client) => resumeSchedule({ client, path }));
   }
 
   /** Sends the message of a schedule now, in addition to its regular times. */
-  fire(name: string): Promise<ScheduleFiring> {
-    return this.caller.write((client) => fireSchedule({ client, path: this.path(name) }));
+  async fire(name: string): Promise<ScheduleFiring> {
+    const path = this.path(name);
+    return this.caller.write((client) => fireSchedule({ client, path }));
   }
 
   /** Deletes a schedule. Resolves to false if there was none. */
   async delete(name: string): Promise<boolean> {
-    return (await this.caller.write((client) => deleteSchedule({ client, path: this.path(name) }))).deleted;
+    const path = this.path(name);
+    return (await this.caller.write((client) => deleteSchedule({ client, path }))).deleted;
   }
 
   private path(name: string): { queue: string; name: string } {
-    return { queue: this.queue, name };
+    return { queue: this.queue, name: requiredText('name', name) };
   }
 }

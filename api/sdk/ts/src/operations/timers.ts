@@ -74,12 +74,13 @@ export class Timers<T> {
 
   /** Cancels a timer. Resolves to false if it does not exist, which includes that it has fired. */
   async cancel(key: string): Promise<boolean> {
-    return (await this.apply({ op: 'cancel', queue: this.queue, timerKey: key })).ok;
+    return (await this.apply({ op: 'cancel', queue: this.queue, timerKey: toText('key', key) })).ok;
   }
 
   /** Returns a pending timer, with its stored payload in base64, or undefined. */
   async get(key: string): Promise<TimerLookup | undefined> {
-    const timer = await this.caller.read((client) => getTimer({ client, path: { queue: this.queue, timerKey: key } }));
+    const path = { queue: this.queue, timerKey: toText('key', key) };
+    const timer = await this.caller.read((client) => getTimer({ client, path }));
     return timer.found ? timer : undefined;
   }
 

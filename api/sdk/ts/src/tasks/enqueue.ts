@@ -10,7 +10,7 @@ import { DatabaseStore } from './database-store.js';
 import { TaskJob } from './job.js';
 import type { EncodedJob, EnqueueOptions, JobStore, StoredJob } from './job-store.js';
 import { checkKey, checkPriority, expiry, jobKeys, requireKnown, type TaskSettings } from './options.js';
-import { encodeTaskValue, NO_PAYLOAD, type OnConversion } from './values.js';
+import { encodeTaskValue, NO_PAYLOAD } from './values.js';
 
 /** The options of Task.debounce, which needs delayMs or at. */
 export type DebounceOptions = Omit<EnqueueOptions, 'id'>;
@@ -21,7 +21,6 @@ const NOT_ENQUEUED = 'job was not enqueued: the running job with its unique key 
 /** Enqueues and finds the jobs of one task. */
 export class Enqueuer<T, R> {
   readonly database: DatabaseStore;
-  private hasWarned = false;
 
   constructor(
     readonly caller: Caller,
@@ -62,7 +61,7 @@ export class Enqueuer<T, R> {
     // JSON has no undefined. A handler without parameters does not miss it, and for one with a default or its message a header marks it.
     const isMarked = payload === undefined && (parameters > 1 || hasDefault) && !schema && !settings.schedule;
     const isAbsent = isMarked || (payload === undefined && (parameters === 0 || settings.schedule !== undefined));
-    const text = isAbsent ? 'null' : encodeTaskValue(payload, 'payload', schema ? undefined : this.onConversion);
+    const text = isAbsent ? 'null' : encodeTaskValue(payload, 'payload', { keepsObjects: !schema });
     const given = members({ id: options.id, headers: options.headers, priority: options.priority ?? settings.priority });
     const headers = isMarked ? { ...given.headers, [NO_PAYLOAD]: 'true' } : given.headers;
     const expires = this.expiry(options);
@@ -87,17 +86,6 @@ export class Enqueuer<T, R> {
     if (expiresMs && expiresAt) throw new TypeError('a job must have either expiresMs or expiresAt');
     return expiresAt ? { expiresAt } : { expiresMs: expiresMs ?? this.settings.expiresMs };
   }
-
-  /**
-   * These values are only reported, because JavaScript programs rely on the text of a URL or of a database's id, and restore
-   * a Buffer with Buffer.from. The type checker refuses them; see Sendable.
-   */
-  private readonly onConversion: OnConversion = (value, place) => {
-    if (this.hasWarned) return;
-    this.hasWarned = true;
-    const text = `the ${place} an object of type ${value.constructor?.name ?? 'Object'}, which the handler receives as the result of its toJSON`;
-    process.emitWarning(`task ${JSON.stringify(this.queue)}: ${text}; enqueue that result, or give the task a schema`, 'RegentWarning');
-  };
 }
 
 function invalid(issues: string): Error {

@@ -36,16 +36,15 @@ export type Concrete<T> = T extends { readonly 'never matches': typeof encodeVal
 /** The kinds of objects whose content is not in their properties, or is not read back from them. */
 const OPAQUE = /^\[object (?!Object\]|Array\]|String\]|Number\]|Boolean\])(.+)\]$/;
 
-/** Is called for each object other than a Date that its toJSON replaces. place begins a sentence, as in "payload is". */
-export type OnConversion = (value: object, place: string) => void;
-
-/** Is encodeValue for a payload or an output. It also throws for what has no JSON form, such as a promise or an Error. */
-export function encodeTaskValue(value: unknown, field: string, onConversion?: OnConversion): string {
+/**
+ * Is encodeValue for a payload or an output. It also throws for what has no JSON form, such as a promise or an Error, and with
+ * keepsObjects for an object that would arrive as something else, such as a URL.
+ */
+export function encodeTaskValue(value: unknown, field: string, { keepsObjects = false } = {}): string {
   const text = encodeValue(value, field);
   JSON.stringify(value, function (this: Record<string, unknown>, key, member: unknown) {
-    const lost = describeLoss(this, key, member);
+    const lost = describeLoss(this, key, member) ?? (keepsObjects && describeConversion(this[key], member));
     if (lost) throw new TypeError(`${place(field, key)} ${lost}`);
-    if (onConversion && hasToJson(this[key])) onConversion(this[key], place(field, key));
     return typeof member === 'bigint' ? null : member;
   });
   return text;
@@ -81,8 +80,11 @@ function place(field: string, key: string): string {
   return key ? `${field} holds in ${JSON.stringify(key)}` : `${field} is`;
 }
 
-function hasToJson(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && typeof (value as { toJSON?: unknown }).toJSON === 'function' && !types.isDate(value);
+/** member is value, or the result of its toJSON. If that is an object, it is taken for the value's data, except for that of a Buffer. */
+function describeConversion(value: unknown, member: unknown): string | undefined {
+  if (typeof value !== 'object' || value === null || types.isDate(value)) return undefined;
+  if (typeof member === 'object' && member !== null && !ArrayBuffer.isView(value)) return undefined;
+  return `an object of type ${value.constructor?.name ?? 'Object'}, which would arrive as the result of its toJSON; enqueue that, or give the task a schema`;
 }
 
 /** member is holder[key], or the result of its toJSON. */
