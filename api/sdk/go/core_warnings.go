@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"errors"
 	"log/slog"
 	"net/http"
 	"regexp"
@@ -40,11 +41,12 @@ func warnOfSkippedRules(r *http.Response) {
 	}
 }
 
-// warnOfMissingUnit logs a duration that was probably meant as a number of seconds or milliseconds.
-func warnOfMissingUnit(task, option string, d time.Duration) {
+// checkUnit returns an error for a duration that was probably meant as a number of seconds or milliseconds.
+func checkUnit(option string, d time.Duration) error {
 	if d > 0 && d < time.Millisecond {
-		warnOnce(option + ` of task "` + task + `" is less than a millisecond; a time.Duration counts nanoseconds, so give it a unit, as in 300 * time.Second`)
+		return errors.New(option + " is less than a millisecond; a time.Duration counts nanoseconds, so give it a unit, as in 300 * time.Second")
 	}
+	return nil
 }
 
 // chosenPartition matches the names of the partitions for jobs without a key.

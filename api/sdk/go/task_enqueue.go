@@ -50,7 +50,7 @@ func (o EnqueueOptions) check() error {
 	case o.Expires < 0:
 		return fmt.Errorf("the option Expires must not be negative, but is %v", o.Expires)
 	}
-	return nil
+	return checkUnit("the option Expires", o.Expires)
 }
 
 // Enqueuer is a [*Client], or a [*DatabaseTransaction] with which the job commits or rolls back.
@@ -126,8 +126,9 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions, handled bool) (j n
 	if err := o.check(); err != nil {
 		return j, err
 	}
-	warnOfMissingUnit(s.name, "Delay", o.Delay)
-	warnOfMissingUnit(s.name, "Expires", o.Expires)
+	if err := checkUnit("Delay", o.Delay); err != nil { // it is valid, because a random or computed delay can be this short
+		warnOnce(fmt.Sprintf("task %q: %v", s.name, err))
+	}
 	j = newJob{EnqueueOptions: o, queue: s.name, headers: copyHeaders(&o.Headers), definition: &s.definition}
 	if o.ExpiresAt.IsZero() {
 		j.Expires = cmp.Or(o.Expires, s.options.Expires)

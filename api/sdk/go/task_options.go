@@ -96,9 +96,9 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 		return s, errors.New("the name must be UTF-8 and not empty")
 	}
 	s = taskSettings[P]{name: name, group: queueMode, options: o}
-	warnOfMissingUnit(name, "Expires", o.Expires)
-	warnOfMissingUnit(name, "Timeout", o.Timeout)
-	warnOfMissingUnit(name, "Rollout", o.Rollout)
+	if err := cmp.Or(checkUnit("Expires", o.Expires), checkUnit("Timeout", o.Timeout), checkUnit("Rollout", o.Rollout)); err != nil {
+		return s, fmt.Errorf("the option %w", err)
+	}
 	keyOptions := []string{"OrderBy", "OneRunPer", "PartitionBy"}
 	for i, key := range []func(P) string{o.OrderBy, o.OneRunPer, o.PartitionBy} {
 		if key == nil {

@@ -127,9 +127,9 @@ func TestProducersAreWarned(t *testing.T) {
 	log.SetOutput(logged)
 	c := serve(t, func(http.ResponseWriter, *http.Request) bool { return false })
 	name := time.Now().Format("150405.000000") // a process logs each warning once
-	task := regent.NewTask(name, orderOptions{Expires: 300, UniqueBy: city}, nil)
-	require.Contains(t, logged.String(), `Expires of task "`+name+`" is less than a millisecond`)
-	must(task.Enqueue(ctx, c, order{1, "a"}))
+	task := regent.NewTask(name, orderOptions{Expires: time.Hour, UniqueBy: city}, nil)
+	must(task.EnqueueWith(ctx, c, order{1, "a"}, regent.EnqueueOptions{Delay: 300}))
+	require.Contains(t, logged.String(), `task "`+name+`": Delay is less than a millisecond`)
 	require.NotContains(t, logged.String(), "belongs to a task")
 	require.Eventually(t, func() bool {
 		must(regent.Push(ctx, c, name, regent.Item[int]{}))

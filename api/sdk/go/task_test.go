@@ -379,6 +379,7 @@ func (f taskFixture) invalidJobs(t *testing.T) {
 		"Priority cannot be combined with OrderBy":  {"a", regent.EnqueueOptions{Priority: regent.PriorityHigh}},
 		"Delay cannot be combined with At":          {"a", regent.EnqueueOptions{Delay: 1, At: time.Now()}},
 		"Expires cannot be combined with ExpiresAt": {"a", regent.EnqueueOptions{Expires: 1, ExpiresAt: time.Now()}},
+		"Expires is less than a millisecond":        {"a", regent.EnqueueOptions{Expires: 300}},
 		"UniqueKey must have from 1 to 1024 bytes":  {"a", regent.EnqueueOptions{UniqueKey: strings.Repeat("k", 1025)}},
 		"UniqueKey must be UTF-8 without control":   {"a", regent.EnqueueOptions{UniqueKey: "a\nb"}},
 	} {
@@ -409,6 +410,10 @@ func TestInvalidTasks(t *testing.T) {
 		"the option Cron enqueues the zero value of the payload: the key from OrderBy must not be empty": {Cron: "@daily", OrderBy: city},
 	} {
 		require.PanicsWithError(t, `regent: task "t": `+want, func() { regent.NewTask("t", o, nil) })
+	}
+	for option, o := range map[string]orderOptions{"Expires": {Expires: 300}, "Timeout": {Timeout: 300}, "Rollout": {Rollout: 300}} {
+		const remedy = "a time.Duration counts nanoseconds, so give it a unit, as in 300 * time.Second"
+		require.PanicsWithError(t, `regent: task "t": the option `+option+" is less than a millisecond; "+remedy, func() { regent.NewTask("t", o, nil) })
 	}
 	require.Panics(t, func() { regent.NewTask("", orderOptions{}, nil) })
 
