@@ -2,6 +2,7 @@ package regentserver
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/md5"
 	"crypto/sha256"
@@ -12,6 +13,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -24,9 +26,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
@@ -86,6 +90,7 @@ func readFolder(t *testing.T, dir string) (all []byte) {
 type vault struct {
 	*testing.T
 	ctx    context.Context
+	server *Server
 	client *regent.Client
 	pool   *pgxpool.Pool
 	url    string
@@ -117,9 +122,9 @@ func TestEncryptedPayloadsLeaveNoTrace(t *testing.T) {
 	t.Cleanup(web.Close)
 
 	// The spool is last, because it pauses the pushes.
-	for _, feature := range []func(*vault){useTasks, useSteps, useEvents, useSpool} {
+	for _, feature := range []func(*vault){useTasks, useSteps, useEvents, useKafka, useStreams, useOwnTransaction, useSpool} {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		feature(&vault{t, ctx, server.Client(), pool, web.URL, spool})
+		feature(&vault{t, ctx, server, server.Client(), pool, web.URL, spool})
 		cancel()
 	}
 	push(t, server, "plain", canary)
@@ -223,7 +228,7 @@ func useTasks(v *vault) {
 	unique := regent.NewTaskWithOutput("receipt", regent.TaskOptions[string]{Unique: true},
 		func(_ context.Context, m regent.Message[string]) (unstorable, error) { return unstorable(m.Value), nil })
 	undecodable := regent.NewTask("due", regent.TaskOptions[time.Time]{}, func(context.Context, regent.Message[time.Time]) error { return nil })
-	v.encrypt("charge", "receipt", "due", "charge.on_failure")
+	v.encrypt("charge", "receipt", "due")
 	defer v.work(task, unique, undecodable)()
 
 	job, err := task.Enqueue(v.ctx, v.client, secret)
@@ -267,15 +272,16 @@ func (v *vault) awaitStatus(reference, text string) {
 
 // useSteps records a result, a failure, a signal, and the results and failures of children.
 func useSteps(v *vault) {
-	child := func(name string) *regent.Task[string, string] {
+	child := func(name, result string) *regent.Task[string, string] {
 		return regent.NewTaskWithOutput(name, regent.TaskOptions[string]{RetryLimit: new(0)}, func(_ context.Context, m regent.Message[string]) (string, error) {
 			if m.Value == "fail" {
-				return "", errors.New(secret)
+				return "", errors.New(result)
 			}
-			return secret, nil
+			return result, nil
 		})
 	}
-	encrypted := child("page")
+	// A plain task stores its own output as plaintext, so that cannot be the secret.
+	encrypted, plain := child("page", secret), child("lookup", canary)
 	parent := regent.NewTaskWithOutput("order", regent.TaskOptions[string]{Steps: true}, func(ctx context.Context, m regent.Message[string]) ([]string, error) {
 		result, err := regent.Step(ctx, "copy", func(context.Context) (string, error) { return m.Value, nil })
 		if err != nil {
@@ -288,6 +294,13 @@ func useSteps(v *vault) {
 		signal, err := regent.WaitForSignal[string](ctx, "approved", time.Hour)
 		if err != nil {
 			return nil, err
+		}
+		lookup, err := plain.Spawn(ctx, "lookup", "")
+		if err != nil {
+			return nil, err
+		}
+		if output, err := lookup.Result(ctx, 0); output != canary {
+			return nil, cmp.Or(err, errors.New("the output of the plain child is "+output))
 		}
 		results := []string{result, fmt.Sprint(failure), signal}
 		for i, payload := range []string{m.Value, "fail"} {
@@ -305,7 +318,7 @@ func useSteps(v *vault) {
 		return results, nil
 	})
 	v.encrypt("order", "page")
-	defer v.work(parent, encrypted)()
+	defer v.work(parent, encrypted, plain)()
 	job, err := parent.Enqueue(v.ctx, v.client, secret)
 	require.NoError(v, err)
 	v.succeeds(job.SendSignal(v.ctx, "approved", secret))
@@ -315,6 +328,10 @@ func useSteps(v *vault) {
 		require.Contains(v, result, secret)
 	}
 	require.Contains(v, v.call("GET", "/api/v1/jobs/"+job.Reference()+"/children?name=child1", ""), `"error":"`+secret)
+	var journal []byte
+	require.NoError(v, v.pool.QueryRow(v.ctx, `
+		SELECT (SELECT string_agg(c::text, '') FROM queen.job_children c) || (SELECT string_agg(e::text, '') FROM queen.job_journal e)`).Scan(&journal))
+	assert.Empty(v, search(journal, canary), "the journal has the output of the plain child")
 }
 
 // useEvents publishes in every way, and has a handler and a client of Queen MQ's routes fail.
@@ -349,6 +366,69 @@ func useEvents(v *vault) {
 	require.Equal(v, 3, strings.Count(v.call("GET", "/api/v1/dlq?queue=payments", ""), `"errorMessage":"`+secret))
 	require.Contains(v, v.call("GET", "/console/dead-letters?queue=payments", ""), secret)
 	v.call("POST", "/api/v1/dlq/redrive", `{"queue":"payments","limit":1}`)
+}
+
+func useKafka(v *vault) {
+	v.call("POST", "/api/v1/configure", `{"queue":"topic","options":{"encryptionEnabled":true,"numberedPartitions":1}}`)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(v, err)
+	go func() { _ = v.server.ServeKafka(listener) }() // until the server is closed
+	client, err := kgo.NewClient(kgo.SeedBrokers(listener.Addr().String()), kgo.DefaultProduceTopic("topic"), kgo.ConsumeTopics("topic"))
+	require.NoError(v, err)
+	defer client.Close()
+	require.NoError(v, client.ProduceSync(v.ctx, kgo.StringRecord(secret)).FirstErr())
+	records := client.PollFetches(v.ctx).Records()
+	require.Len(v, records, 1)
+	require.Equal(v, secret, string(records[0].Value))
+}
+
+// useStreams fails once, and then copies an event into a stream's state and into another queue.
+func useStreams(v *vault) {
+	v.encrypt("readings", "totals")
+	stream, err := regent.NewStream[string, string](v.ctx, v.client, "sum", "readings", regent.StreamOptions{Version: "1"})
+	require.NoError(v, err)
+	var failed atomic.Bool
+	defer v.run(func(ctx context.Context) error {
+		return stream.Run(ctx, regent.Consumer{Backoff: time.Millisecond, Logger: apitest.Log()}, func(_ context.Context, c *regent.Cycle[string, string]) error {
+			if !failed.Swap(true) {
+				return errors.New(c.Messages[0].Value)
+			}
+			c.Push("totals", regent.Item[any]{Value: "before: " + c.State["last"]})
+			c.Put("last", c.Messages[0].Value)
+			return nil
+		})
+	})()
+	for _, want := range []string{`"before: "`, `"before: ` + secret} {
+		v.succeeds(regent.Push(v.ctx, v.client, "readings", regent.Item[string]{Value: secret, Partition: "a"}))
+		require.Contains(v, v.call("GET", "/api/v1/pop/queue/totals?wait=true&timeout=60000&autoAck=true", ""), want)
+	}
+}
+
+// useOwnTransaction tries all that an application can send on its own connection, where nothing can be encrypted.
+func useOwnTransaction(v *vault) {
+	v.encrypt("ledger")
+	task := regent.NewTask("ledger", regent.TaskOptions[string]{Steps: true, RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[string]) error {
+		_, err := regent.StepPgx(ctx, "book", v.pool, func(context.Context, pgx.Tx) (string, error) { return m.Value, nil })
+		return err
+	})
+	job, err := task.Enqueue(v.ctx, v.client, secret)
+	require.NoError(v, err)
+	type within = *regent.DatabaseTransaction
+	for _, send := range []func(within) (any, error){
+		func(tx within) (any, error) { return task.Enqueue(v.ctx, tx, secret) },
+		func(tx within) (any, error) { return tx.Push(v.ctx, "ledger", regent.Item[any]{Value: secret}) },
+		func(tx within) (any, error) {
+			return tx.Schedule(v.ctx, "ledger", regent.Timer{Key: "a", Delay: time.Hour, Value: secret})
+		},
+		func(tx within) (any, error) { return tx.SendSignal(v.ctx, job.Reference(), "go", secret) },
+	} {
+		require.ErrorContains(v, pgx.BeginFunc(v.ctx, v.pool, func(tx pgx.Tx) error {
+			_, err := send(regent.WithinPgx(v.client, tx))
+			return err
+		}), "encrypted")
+	}
+	defer v.work(task)()
+	v.awaitStatus(job.Reference(), "the queue is encrypted")
 }
 
 // useSpool searches the spool while it holds a message, and lets the server replay it.

@@ -10,6 +10,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// Stored errors must stay readable in every later release.
+func TestTheStoredFormOfAnError(t *testing.T) {
+	t.Parallel()
+	ring, err := NewKeyring(strings.Repeat("a", 64), "", slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	stored := "stuck; last error: KeyError: [encrypted:P6wzwzVoxT8QzStvvPTHO73yvjarHb0xvyKvospW_iLBSmo]"
+	assert.True(t, ring.For(uuid.Max).DecryptErrors(&stored))
+	assert.Equal(t, "stuck; last error: KeyError: 'Süß'", stored)
+}
+
 func TestOnlyTheTypeOfAnErrorStaysReadable(t *testing.T) {
 	t.Parallel()
 	ring, err := NewKeyring(strings.Repeat("a", 64), "", slog.New(slog.DiscardHandler))
