@@ -93,6 +93,7 @@ type vault struct {
 	server *Server
 	client *regent.Client
 	pool   *pgxpool.Pool
+	log    *slog.Logger
 	url    string
 	spool  string
 }
@@ -115,16 +116,16 @@ func TestEncryptedPayloadsLeaveNoTrace(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(pool.Close)
 	serverLog, spool := &apitest.LogBuffer{}, t.TempDir()
-	server := start(t, Options{DSN: postgres.DSN(), Migrate: true,
-		Logger:    slog.New(slog.NewTextHandler(serverLog, &slog.HandlerOptions{Level: slog.LevelDebug})),
+	log := slog.New(slog.NewTextHandler(serverLog, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	server := start(t, Options{DSN: postgres.DSN(), Migrate: true, Logger: log,
 		Configure: func(c *api.Config) { c.EncryptionKey, c.BufferDir = apitest.KeyA, spool }})
 	web := httptest.NewServer(server.Handler(""))
 	t.Cleanup(web.Close)
 
 	// The spool is last, because it pauses the pushes.
-	for _, feature := range []func(*vault){useTasks, useSteps, useEvents, useKafka, useStreams, useOwnTransaction, useSpool} {
+	for _, feature := range []func(*vault){useTasks, useSteps, useEvents, useKafka, useStreams, useOwnTransaction, useServerWithoutKey, useSpool} {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
-		feature(&vault{t, ctx, server, server.Client(), pool, web.URL, spool})
+		feature(&vault{t, ctx, server, server.Client(), pool, log, web.URL, spool})
 		cancel()
 	}
 	push(t, server, "plain", canary)
@@ -336,6 +337,11 @@ func useSteps(v *vault) {
 
 // useEvents publishes in every way, and has a handler and a client of Queen MQ's routes fail.
 func useEvents(v *vault) {
+	timers := regent.NewTimers(v.client, "payments")
+	v.succeeds(timers.Schedule(v.ctx, regent.Timer{Key: "early", Delay: time.Hour, Value: canary}))
+	_, err := regent.NewQueue(v.client, "payments").Configure(v.ctx, rest.ConfigureOptions{EncryptionEnabled: new(true)})
+	require.ErrorContains(v, err, "plaintext timer")
+	v.succeeds(timers.Cancel(v.ctx, "early"))
 	v.encrypt("payments")
 	seen := make(chan string, 100)
 	defer v.run(func(ctx context.Context) error {
@@ -349,7 +355,7 @@ func useEvents(v *vault) {
 			})
 	})()
 	v.succeeds(regent.Push(v.ctx, v.client, "payments", regent.Item[string]{Value: secret, Partition: "a"}))
-	v.succeeds(regent.NewTimers(v.client, "payments").Schedule(v.ctx, regent.Timer{Key: "a", Partition: "b", Delay: time.Millisecond, Value: secret}))
+	v.succeeds(timers.Schedule(v.ctx, regent.Timer{Key: "a", Partition: "b", Delay: time.Millisecond, Value: secret}))
 	var transaction regent.Transaction
 	transaction.Push("payments", regent.Item[any]{Value: secret, Partition: "c"})
 	transaction.Schedule("payments", regent.Timer{Key: "b", Partition: "d", Delay: time.Millisecond, Value: secret})
@@ -359,13 +365,18 @@ func useEvents(v *vault) {
 
 	for path, body := range map[string]string{"/api/v1/ack": `{%s}`, "/api/v1/ack/batch": `{"acknowledgments":[{%s}]}`,
 		"/api/v1/transaction": `{"operations":[{"type":"ack",%s}]}`} {
-		popped := apitest.ParseObject(v, v.call("GET", "/api/v1/pop/queue/payments", ""))["messages"].([]any)[0].(map[string]any)
-		v.call("POST", path, fmt.Sprintf(body, fmt.Sprintf(`"partitionId":%q,"transactionId":%q,"leaseId":%q,"status":"dlq","error":%q`,
-			popped["partitionId"], popped["transactionId"], popped["leaseId"], popped["data"])))
+		v.call("POST", path, fmt.Sprintf(body, v.failNext("payments")))
 	}
 	require.Equal(v, 3, strings.Count(v.call("GET", "/api/v1/dlq?queue=payments", ""), `"errorMessage":"`+secret))
 	require.Contains(v, v.call("GET", "/console/dead-letters?queue=payments", ""), secret)
 	v.call("POST", "/api/v1/dlq/redrive", `{"queue":"payments","limit":1}`)
+}
+
+// failNext pops a message, and returns the members of an ack whose error quotes it.
+func (v *vault) failNext(queue string) string {
+	popped := apitest.ParseObject(v, v.call("GET", "/api/v1/pop/queue/"+queue, ""))["messages"].([]any)[0].(map[string]any)
+	return fmt.Sprintf(`"partitionId":%q,"transactionId":%q,"leaseId":%q,"status":"dlq","error":%q`,
+		popped["partitionId"], popped["transactionId"], popped["leaseId"], popped["data"])
 }
 
 func useKafka(v *vault) {
@@ -429,6 +440,34 @@ func useOwnTransaction(v *vault) {
 	}
 	defer v.work(task)()
 	v.awaitStatus(job.Reference(), "the queue is encrypted")
+}
+
+// useServerWithoutKey gives such a server a payload and an error, and lets a handler read through it.
+func useServerWithoutKey(v *vault) {
+	v.encrypt("mixed")
+	v.succeeds(regent.Push(v.ctx, v.client, "mixed", regent.Item[string]{Value: secret}))
+	keyless := start(v.T, Options{DSN: v.pool.Config().ConnString(), Logger: v.log, Configure: func(c *api.Config) { c.BufferDir = v.spool + "/keyless" }})
+	web := httptest.NewServer(keyless.Handler(""))
+	defer web.Close()
+	response, err := http.Post(web.URL+"/api/v1/push", "application/json", strings.NewReader(apitest.Items(apitest.Item("mixed", "a", strconv.Quote(secret)))))
+	require.NoError(v, err)
+	require.NoError(v, response.Body.Close())
+	require.Equal(v, http.StatusServiceUnavailable, response.StatusCode)
+
+	ack := v.failNext("mixed")
+	v.url = web.URL
+	v.call("POST", "/api/v1/ack", "{"+ack+"}")
+	stop := v.run(func(ctx context.Context) error {
+		return regent.Consume(ctx, keyless.Client(), "mixed", regent.Consumer{Group: "g", Logger: apitest.Log()},
+			func(context.Context, regent.Message[any]) error {
+				return errors.New("the handler has received an envelope")
+			})
+	})
+	for !strings.Contains(v.call("GET", "/api/v1/resources/queues/mixed/partitions?consumerGroup=g", ""), "decrypt") {
+		time.Sleep(20 * time.Millisecond)
+	}
+	stop()
+	require.NoError(v, keyless.Close())
 }
 
 // useSpool searches the spool while it holds a message, and lets the server replay it.
