@@ -1512,6 +1512,9 @@ components:
         all:
           description: Must be true if no queue is given.
           type: boolean
+        allGroups:
+          description: Deliver a redriven message to every group, including those that have already handled it.
+          type: boolean
         consumerGroup:
           description: Only this group.
           examples:
@@ -1535,7 +1538,7 @@ components:
           minimum: 1
           type: integer
         onlyGroup:
-          description: "Redrive only: deliver each message only to the group that failed. By default every group receives it."
+          description: Deliver a redriven message only to the group that failed. That is the default, except in another queue.
           type: boolean
         partition:
           description: Only this partition.
@@ -7079,12 +7082,12 @@ components:
           format: int32
           type: integer
         retentionSinkHold:
-          description: Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+          description: Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
           examples:
             - ""
           type: string
         retentionSinkHoldMaxSeconds:
-          description: Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+          description: Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
           examples:
             - 604800
           format: int32
@@ -7370,12 +7373,12 @@ components:
           format: int32
           type: integer
         retentionSinkHold:
-          description: Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+          description: Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
           examples:
             - ""
           type: string
         retentionSinkHoldMaxSeconds:
-          description: Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+          description: Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
           examples:
             - 604800
           format: int32
@@ -8142,8 +8145,11 @@ components:
       type: object
     ReplayRequest:
       properties:
+        allGroups:
+          description: Deliver a redriven message to every group, including those that have already handled it.
+          type: boolean
         onlyGroup:
-          description: Deliver the message only to the group that failed. By default every group receives it.
+          description: Deliver a redriven message only to the group that failed. That is the default, except in another queue.
           type: boolean
         partition:
           description: Another partition, created when it is missing. Trimmed; blank is rejected.
@@ -8811,7 +8817,7 @@ components:
             - string
             - "null"
         evictBefore:
-          description: "Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally."
+          description: "Cutoff of maxWaitTimeSeconds: older messages are deleted, even leased ones."
           format: date-time
           type:
             - string
@@ -8828,7 +8834,7 @@ components:
             - string
             - "null"
         holdBefore:
-          description: The latest cutoff that the sink hold allows for the two retention ages.
+          description: The latest cutoff that the archive and the sink in retentionSinkHold allow for the two retention ages.
           format: date-time
           type:
             - string
@@ -9360,7 +9366,7 @@ components:
             - string
             - "null"
         hold:
-          description: Whether the queue's retentionSinkHold names this sink.
+          description: Whether the queue's retention waits for this sink.
           type: boolean
         lagSeconds:
           description: Age of the pointer. Up to the maximum window age is normal.
@@ -17297,7 +17303,7 @@ paths:
       x-access-level: admin
   /api/v1/dlq/redrive:
     post:
-      description: Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      description: Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
       operationId: redrive-dead-letters
       requestBody:
         content:
@@ -17968,7 +17974,7 @@ paths:
       x-access-level: read-only
   /api/v1/dlq/{id}/replay:
     post:
-      description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+      description: In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
       operationId: replay-dead-letter
       parameters:
         - description: Id of the dead letter.
@@ -22807,12 +22813,21 @@ paths:
             examples:
               - order-4711
             type: string
-        - description: "Whether to deliver the message only to the group that failed: true or false (the default)."
+        - description: true states the default, which is that only the group that failed receives the message.
           explode: false
           in: query
           name: onlyGroup
           schema:
-            description: "Whether to deliver the message only to the group that failed: true or false (the default)."
+            description: true states the default, which is that only the group that failed receives the message.
+            examples:
+              - "true"
+            type: string
+        - description: "Whether to deliver the message to every group: true or false (the default)."
+          explode: false
+          in: query
+          name: allGroups
+          schema:
+            description: "Whether to deliver the message to every group: true or false (the default)."
             examples:
               - "false"
             type: string

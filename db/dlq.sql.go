@@ -381,7 +381,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_after_id => $11::uuid,
     p_dry_run => $12::boolean,
     p_tenant_id => $13::uuid,
-    p_only_group => $14::boolean)
+    p_only_group => $14::boolean,
+    p_all_groups => $15::boolean)
 `
 
 type RedriveMatchingStepParams struct {
@@ -399,6 +400,7 @@ type RedriveMatchingStepParams struct {
 	DryRun        bool
 	TenantID      uuid.UUID
 	OnlyGroup     bool
+	AllGroups     bool
 }
 
 // RedriveMatchingStep moves a batch of matching dead letters back to their partitions, oldest first, and returns one
@@ -419,6 +421,7 @@ func (q *Queries) RedriveMatchingStep(ctx context.Context, arg RedriveMatchingSt
 		arg.DryRun,
 		arg.TenantID,
 		arg.OnlyGroup,
+		arg.AllGroups,
 	)
 	if err != nil {
 		return nil, err
@@ -457,7 +460,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_partition => $3::text,
     p_tenant_id => $4::uuid,
     p_sealed_payload => $5::text,
-    p_only_group => $6::boolean)
+    p_only_group => $6::boolean,
+    p_all_groups => $7::boolean)
 `
 
 type ReplayDeadLetterParams struct {
@@ -467,6 +471,7 @@ type ReplayDeadLetterParams struct {
 	TenantID      uuid.UUID
 	SealedPayload *string
 	OnlyGroup     bool
+	AllGroups     bool
 }
 
 // ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
@@ -479,6 +484,7 @@ func (q *Queries) ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterPara
 		arg.TenantID,
 		arg.SealedPayload,
 		arg.OnlyGroup,
+		arg.AllGroups,
 	)
 	var i ReplayRow
 	err := row.Scan(
@@ -502,7 +508,8 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_partition_id => $1::uuid,
     p_transaction_id => $2::text,
     p_tenant_id => $3::uuid,
-    p_only_group => $4::boolean)
+    p_only_group => $4::boolean,
+    p_all_groups => $5::boolean)
 `
 
 type RetryMessageParams struct {
@@ -510,6 +517,7 @@ type RetryMessageParams struct {
 	TransactionID string
 	TenantID      uuid.UUID
 	OnlyGroup     bool
+	AllGroups     bool
 }
 
 // RetryMessage moves a message's newest dead letter back to the end of its partition, or returns no row if it
@@ -520,6 +528,7 @@ func (q *Queries) RetryMessage(ctx context.Context, arg RetryMessageParams) ([]R
 		arg.TransactionID,
 		arg.TenantID,
 		arg.OnlyGroup,
+		arg.AllGroups,
 	)
 	if err != nil {
 		return nil, err

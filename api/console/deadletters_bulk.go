@@ -12,7 +12,7 @@ import (
 const deadLetterStepSize = 500
 
 func redriveDialog(r *request) (ui.Dialog, error) {
-	return deadLetterDialog(r, "Redrive", "dlq redrive", recipientsField(r), "--only-group")
+	return deadLetterDialog(r, "Redrive", "dlq redrive", recipientsField(r))
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
@@ -24,7 +24,7 @@ func purgeDialog(r *request) (ui.Dialog, error) {
 func confirmPurge(r *request) string { return ui.DisplayName(cmp.Or(r.queue(), "all queues")) }
 
 // deadLetterDialog counts the matches and fixes the end of the time range, so later failures are left alone.
-func deadLetterDialog(r *request, verb, cliVerb string, extra ui.Node, flags ...string) (ui.Dialog, error) {
+func deadLetterDialog(r *request, verb, cliVerb string, extra ui.Node) (ui.Dialog, error) {
 	query, summary, err := summarizeDeadLetters(r)
 	if err != nil || summary.Total == 0 {
 		return ui.Dialog{Title: verb, Body: ui.Paragraph("No dead letter matches this filter any more.")}, err
@@ -32,6 +32,7 @@ func deadLetterDialog(r *request, verb, cliVerb string, extra ui.Node, flags ...
 	if to, err := time.Parse(time.RFC3339, query.Get("to")); err != nil || to.After(time.Now()) {
 		query.Set("to", summary.At)
 	}
+	var flags []string
 	if !query.Has("queue") {
 		flags = append(flags, "--all")
 	}
@@ -46,7 +47,7 @@ func deadLetterDialog(r *request, verb, cliVerb string, extra ui.Node, flags ...
 
 func redriveStep(r *request) (outcome, error) {
 	return deadLetterStep(r, "Redrive", func(body wire.DeadLetterBatchRequest) (stepResult, error) {
-		body.OnlyGroup = onlyGroup(r)
+		body.Recipients = recipients(r)
 		step, err := post[wire.RedriveResponse](r, "dlq/redrive", body)
 		result := stepResult{next: step.Next, counts: []resultCount{
 			{"Moved", int64(step.Moved)}, {"Duplicate", int64(step.Duplicate)}, {"Failed", int64(step.Failed)},

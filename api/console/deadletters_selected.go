@@ -22,10 +22,12 @@ func recipientsField(r *request) ui.Node {
 	}
 	return ui.Field{Name: "recipients", Label: "Deliver to", Choices: []ui.Choice{{Label: "Only the group that failed"}, {Value: "all", Label: "Every group"}},
 		Hint: "Each message is appended to its partition again. With every group, those that already processed it do so a second time; " +
-			"the command for that omits --only-group."}
+			"the command for that also needs --all-groups."}
 }
 
-func onlyGroup(r *request) bool { return r.PostForm.Get("recipients") != "all" }
+func recipients(r *request) wire.Recipients {
+	return wire.Recipients{AllGroups: r.PostForm.Get("recipients") == "all"}
+}
 
 // selection returns the ids of the selected dead letters, oldest first. The list shows the newest first.
 func selection(r *request) ([]string, error) {
@@ -41,7 +43,7 @@ func replayDialog(r *request) (ui.Dialog, error) {
 	ids, err := selection(r)
 	var commands []string
 	for _, id := range ids {
-		commands = append(commands, command("dlq replay", []string{id}, "--only-group"))
+		commands = append(commands, command("dlq replay", []string{id}))
 	}
 	return ui.Dialog{
 		Title: "Redrive " + ui.Plural(len(ids), "dead letter"), Submit: "Redrive",
@@ -54,7 +56,7 @@ func replaySelected(r *request) (outcome, error) {
 }
 
 func replayLetter(r *request, id string) error {
-	result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{OnlyGroup: onlyGroup(r)})
+	result, err := post[wire.ReplayResponse](r, apiPath("dlq/%s/replay", id), wire.ReplayRequest{Recipients: recipients(r)})
 	if result.Result == "duplicate" {
 		return wire.NewError(http.StatusConflict, "", result.Reason)
 	}

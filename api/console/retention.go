@@ -109,7 +109,7 @@ func retentionPreview(label string, preview wire.RetentionPreview) ui.Node {
 		ui.If(compaction.Later > 0, ui.Notice(ui.Warning, "Compaction would later delete another "+ui.Plural(compaction.Later, "message")+
 			". It keeps the newest segment, and what is too young or held for a sink.")),
 		ui.If(!preview.Complete, ui.Notice(ui.Warning, "The preview reached its size limit, so more may be deleted.")),
-		ui.If(preview.Rules.HoldBefore != nil, ui.Notice(ui.Neutral, "The sink in retentionSinkHold keeps the age rules from deleting messages stored after "+orZero(preview.Rules.HoldBefore)+".")),
+		ui.If(preview.Rules.HoldBefore != nil, ui.Notice(ui.Neutral, "Retention waits for the archive or another sink to copy the messages stored after "+orZero(preview.Rules.HoldBefore)+".")),
 		table.Or(nil))
 }
 

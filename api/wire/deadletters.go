@@ -52,7 +52,13 @@ type DeleteDeadLettersResponse struct {
 type ReplayRequest struct {
 	Queue     *string `json:"queue,omitempty" nullable:"true" doc:"Another queue, created when it is missing. Trimmed; blank is rejected." example:"orders-repair"`
 	Partition *string `json:"partition,omitempty" nullable:"true" doc:"Another partition, created when it is missing. Trimmed; blank is rejected."`
-	OnlyGroup bool    `json:"onlyGroup,omitempty" doc:"Deliver the message only to the group that failed. By default every group receives it."`
+	Recipients
+}
+
+// Recipients selects the groups that receive a redriven dead letter.
+type Recipients struct {
+	OnlyGroup bool `json:"onlyGroup,omitempty" doc:"Deliver a redriven message only to the group that failed. That is the default, except in another queue."`
+	AllGroups bool `json:"allGroups,omitempty" doc:"Deliver a redriven message to every group, including those that have already handled it."`
 }
 
 // ReplayResponse is the result of a replay.

@@ -41,11 +41,11 @@ type DeadLetterCause struct {
 // DeadLetterBatchRequest asks for one step of a redrive or purge.
 type DeadLetterBatchRequest struct {
 	DeadLetterFilter
-	All       bool   `json:"all,omitempty" doc:"Must be true if no queue is given."`
-	Limit     *int32 `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Dead letters in this step. The default is 100." example:"500"`
-	After     string `json:"after,omitempty" doc:"The value of next from the previous step."`
-	OnlyGroup bool   `json:"onlyGroup,omitempty" doc:"Redrive only: deliver each message only to the group that failed. By default every group receives it."`
-	Details   bool   `json:"details,omitempty" doc:"Redrive only: list the result for each dead letter."`
+	Recipients
+	All     bool   `json:"all,omitempty" doc:"Must be true if no queue is given."`
+	Limit   *int32 `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Dead letters in this step. The default is 100." example:"500"`
+	After   string `json:"after,omitempty" doc:"The value of next from the previous step."`
+	Details bool   `json:"details,omitempty" doc:"Redrive only: list the result for each dead letter."`
 }
 
 // RedriveResponse counts the results of one step of a redrive.

@@ -37,11 +37,11 @@ type RetentionDeadLetters struct {
 type RetentionRules struct {
 	AgeBefore       *string `json:"ageBefore" nullable:"true" format:"date-time" doc:"Cutoff of retentionSeconds: older messages are deleted, consumed or not."`
 	CompletedBefore *string `json:"completedBefore" nullable:"true" format:"date-time" doc:"Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them."`
-	EvictBefore     *string `json:"evictBefore" nullable:"true" format:"date-time" doc:"Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally."`
+	EvictBefore     *string `json:"evictBefore" nullable:"true" format:"date-time" doc:"Cutoff of maxWaitTimeSeconds: older messages are deleted, even leased ones."`
 	HashesBefore    *string `json:"hashesBefore" nullable:"true" format:"date-time" doc:"Cutoff for deduplication entries."`
 	MaxBytes        *int64  `json:"maxBytes" nullable:"true" doc:"retentionBytes."`
 	MaxMessages     *int64  `json:"maxMessages" nullable:"true" doc:"retentionMessages."`
-	HoldBefore      *string `json:"holdBefore" nullable:"true" format:"date-time" doc:"The latest cutoff that the sink hold allows for the two retention ages."`
+	HoldBefore      *string `json:"holdBefore" nullable:"true" format:"date-time" doc:"The latest cutoff that the archive and the sink in retentionSinkHold allow for the two retention ages."`
 	Hold            *string `json:"hold" nullable:"true" doc:"Source of that cutoff: pointer or cap."`
 }
 

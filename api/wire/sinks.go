@@ -20,7 +20,7 @@ type SinkStatus struct {
 	Records        int64      `json:"records" doc:"Messages archived."`
 	Bytes          int64      `json:"bytes" doc:"Size of the objects written."`
 	RecordsLost    int64      `json:"recordsLost" doc:"Messages deleted before they were archived."`
-	Hold           bool       `json:"hold" doc:"Whether the queue's retentionSinkHold names this sink."`
+	Hold           bool       `json:"hold" doc:"Whether the queue's retention waits for this sink."`
 	LastCommitAt   *time.Time `json:"lastCommitAt" nullable:"true"`
 	LastError      *string    `json:"lastError" nullable:"true" doc:"The latest failure. It remains after the sink has recovered."`
 	LastErrorAt    *time.Time `json:"lastErrorAt" nullable:"true"`

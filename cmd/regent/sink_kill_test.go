@@ -95,7 +95,7 @@ func TestSinkKilledTenTimes(t *testing.T) {
 	}
 	archive := s3test.New(t)
 	d := newSinkDatabase(t, "sink_source", archive)
-	d.exec(`SELECT queen.configure_queue_v1('orders', '{"retentionEnabled": true, "retentionSeconds": 1, "retentionSinkHold": "default"}')`)
+	d.exec(`SELECT queen.configure_queue_v1('orders', '{"retentionEnabled": true, "retentionSeconds": 1}')`)
 	pushed := total / 2
 	d.push(0, pushed)
 	d.exec(`UPDATE queen.log_segments SET created_at = now() - interval '1 hour' - (now() - created_at) * 100;

@@ -31,4 +31,4 @@ steps:
     expect: "1"
   - note: the log is as it was
     pop: {queue: q, group: new, batch: 9}
-    expect: [a, b, "dlq:*"]
+    expect: [a, b]

@@ -18,6 +18,6 @@ steps:
   - note: it is appended under a new id
     pop: {queue: q, group: g, batch: 9}
     expect: [b, {_: "dlq:*", data: '{"n": 1}'}]
-  - note: every group sees it
+  - note: only the group that failed sees it
     pop: {queue: q, group: h, batch: 9}
-    expect: [a, b, "dlq:*"]
+    expect: [a, b]

@@ -104,7 +104,7 @@ func TestEveryInterruptionArchivesOnce(t *testing.T) {
 // interrupt reports whether a window has an nth event.
 func (f *fixture) interrupt(s *Sink, injector *faults, mode string, n int) bool {
 	queue := fmt.Sprint("q", n)
-	f.exec(`SELECT queen.configure_queue_v1($1, '{"cleanupPolicy": "compact"}')`, queue)
+	f.exec(`SELECT queen.configure_queue_v1($1, '{"cleanupPolicy": "compact", "retentionSinkHoldMaxSeconds": 60}')`, queue)
 	f.push(queue, 0, "1", "2")
 	f.exec(`SELECT queen.push_v1($1, '3', 'p')`, queue)
 	f.backdate(time.Hour)

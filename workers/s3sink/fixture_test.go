@@ -109,8 +109,7 @@ func (f *fixture) compact(queue string) {
 
 // retain applies the queue's retention rules.
 func (f *fixture) retain(queue string) {
-	f.exec(`SELECT queen._retention_step(p.id, c.age_before, NULL, c.max_bytes, c.max_messages, NULL, NULL, 1000, 'retention')`+
-		partitionsOf+`, queen.log_retention_cutoffs_v1(ARRAY[q.id]) c`, queue)
+	f.exec(`SELECT queen.log_sweep_step_v1(1, p.id)`+partitionsOf, queue)
 }
 
 func (f *fixture) status(queue string) db.SinkStatusRow {

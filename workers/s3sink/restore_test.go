@@ -29,7 +29,7 @@ func TestRoundTripKeepsEveryField(t *testing.T) {
 	odd := []string{`42.50`, `18446744073709551615`, `"\u0000"`, `null`, `""`, " [1 ,\t2] ", `{"a":1,"a":"é😀<"}`, `{"x":1,"id":"y","payload":2}`}
 	for encoding, extension := range extensions {
 		queue := encoding.Format + encoding.Compression
-		f.exec(`SELECT queen.configure_queue_v1($1, '{"dedupWindowSeconds": 0, "cleanupPolicy": "compact"}')`, queue)
+		f.exec(`SELECT queen.configure_queue_v1($1, '{"dedupWindowSeconds": 0, "cleanupPolicy": "compact", "retentionSinkHoldMaxSeconds": 60}')`, queue)
 		f.exec(`SELECT queen.log_push_v1(ARRAY[$1], '{Z}', '{8}', $2)`, queue, odd)
 		f.exec(`SELECT queen.log_push_v1(ARRAY[$1], ARRAY['a","payload":\'], '{3}', '{1,2,3}', ARRAY[NULL, ',"id":', 'same'], '{k,NULL,NULL}',
 			p_trace_ids => ARRAY[NULL, gen_random_uuid()::text, NULL], p_producer_subs => '{NULL,shop,""}') FROM generate_series(1, 2)`, queue)

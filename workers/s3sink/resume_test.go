@@ -125,7 +125,7 @@ func TestReplacedFolderStopsTheQueue(t *testing.T) {
 // empty makes retention delete all messages of a queue.
 func (f *fixture) empty(queue string) {
 	f.backdate(10 * time.Hour)
-	f.exec(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 1}')`, queue)
+	f.exec(`SELECT queen.configure_queue_v1($1, '{"retentionEnabled": true, "retentionSeconds": 1, "retentionSinkHoldMaxSeconds": 60}')`, queue)
 	f.retain(queue)
 	require.Empty(f.t, f.stored(queue))
 }
@@ -175,7 +175,7 @@ func TestRestartInPlaceSkipsTheCopiesOfEarlierRuns(t *testing.T) {
 func TestObjectOfAStoredManifestIsWrittenAgain(t *testing.T) {
 	f := setup(t)
 	for _, queue := range []string{"unchanged", "compacted"} {
-		f.exec(`SELECT queen.configure_queue_v1($1, '{"cleanupPolicy": "compact"}')`, queue)
+		f.exec(`SELECT queen.configure_queue_v1($1, '{"cleanupPolicy": "compact", "retentionSinkHoldMaxSeconds": 60}')`, queue)
 		f.push(queue, 0, "1", "2")
 		s := f.sink("QUEEN_S3_FORMAT=parquet")
 		s.queries = uncommitted{s.queries}

@@ -11,7 +11,7 @@ import (
 func TestHoldDelaysRetentionAndCompaction(t *testing.T) {
 	f := setup(t)
 	f.exec(`SELECT queen.configure_queue_v1('q', '{"retentionEnabled": true, "retentionSeconds": 1,
-		"cleanupPolicy": "compact,delete", "deleteRetentionSeconds": 0, "retentionSinkHold": "default"}')`)
+		"cleanupPolicy": "compact,delete", "deleteRetentionSeconds": 0}')`)
 	f.push("q", 0, "1", "2", "null")
 	f.exec(`SELECT queen.push_v1('q', '4', 'p')`)
 	f.backdate(time.Minute)
@@ -37,7 +37,8 @@ func TestLossesAreListed(t *testing.T) {
 	_, err := f.step(s, "q")
 	require.NoError(t, err)
 	for _, keep := range []int{2, 1} {
-		f.exec(`SELECT queen.configure_queue_v1('q', jsonb_build_object('retentionEnabled', true, 'retentionMessages', $1::int))`, keep)
+		f.exec(`SELECT queen.configure_queue_v1('q', jsonb_build_object('retentionEnabled', true, 'retentionMessages', $1::int,
+			'retentionSinkHoldMaxSeconds', 60))`, keep)
 		f.retain("q")
 	}
 	require.EqualValues(t, 2, f.status("q").RecordsLost)
@@ -81,8 +82,6 @@ func TestDoctorFindings(t *testing.T) {
 	require.Equal(t, []string{"error archiving fails:"}, f.column(`SELECT severity || ' ' || left(finding, 16)`+findings))
 	f.exec(`UPDATE queen.sink_queues SET failure = NULL`)
 	for _, c := range []struct{ cause, finding string }{
-		{`SELECT queen.configure_queue_v1('q', '{"retentionEnabled": true, "retentionSeconds": 60}')`, "does not wait"},
-		{`SELECT queen.configure_queue_v1('q', '{"retentionBytes": 1000}')`, "size limits"},
 		{`SELECT queen.configure_queue_v1('q', '{"retentionSinkHoldMaxSeconds": 200000}')`, "the hold ends at 200000 s"},
 		{`UPDATE queen.maintenance_leases SET enabled = false`, "paused"},
 	} {

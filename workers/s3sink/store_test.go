@@ -90,7 +90,7 @@ func TestUploadHeadersAndServerThatOverwrites(t *testing.T) {
 func TestHoldKeepsMessagesWhileTheBucketIsDown(t *testing.T) {
 	t.Parallel()
 	f := &fixture{s3test.Bucket(t), t, dbtest.Reused(t)}
-	f.exec(`SELECT queen.configure_queue_v1('q', '{"retentionEnabled": true, "retentionSeconds": 1, "retentionSinkHold": "default"}')`)
+	f.exec(`SELECT queen.configure_queue_v1('q', '{"retentionEnabled": true, "retentionSeconds": 1}')`)
 	f.push("q", 0, "1")
 	f.Stop()
 	f.run(f.sink("QUEEN_S3_MAX_WINDOW_MS=1"))

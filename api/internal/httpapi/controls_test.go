@@ -63,9 +63,9 @@ func TestOperatorDeadLettersAMessageAndRedrivesItToItsGroup(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, r.Status, "%s", r.Body)
 	require.Equal(t, http.StatusBadRequest, ts.Post("/api/v1/dlq/purge", `{"queue":"q","onlyGroup":true}`).Status)
 	for _, redrive := range []func() apitest.Response{
-		func() apitest.Response { return ts.Post("/api/v1/dlq/redrive", `{"queue":"q","onlyGroup":true}`) },
+		func() apitest.Response { return ts.Post("/api/v1/dlq/redrive", `{"queue":"q"}`) },
 		func() apitest.Response {
-			return ts.Post("/api/v1/dlq/"+ts.DeadLetters("").Messages[0].ID+"/replay", `{"onlyGroup":true}`)
+			return ts.Post("/api/v1/dlq/"+ts.DeadLetters("").Messages[0].ID+"/replay", `{"onlyGroup":false}`)
 		},
 		func() apitest.Response {
 			letter := ts.DeadLetters("").Messages[0]
@@ -82,4 +82,29 @@ func TestOperatorDeadLettersAMessageAndRedrivesItToItsGroup(t *testing.T) {
 		ts.AckAll(got, "dlq")
 	}
 	require.Zero(t, ts.QueryInt(`SELECT sum(pending) FROM queen.group_status`))
+}
+
+func TestRedriveOfADeletedGroupNeedsAllGroups(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Push(`{"items":[{"queue":"q","payload":1},{"queue":"q","payload":2},{"queue":"q","payload":3}]}`)
+	ts.AckAll(ts.Pop("q", "consumerGroup=other&subscriptionMode=all&batch=9"), "completed")
+	for range 3 {
+		ts.AckAll(ts.Pop("q", "consumerGroup=g&subscriptionMode=all&batch=1"), "dlq")
+	}
+	ts.Exec(`SELECT queen.delete_consumer_group_v1('g')`)
+	letters := ts.DeadLetters("").Messages
+	replay := "/api/v1/dlq/" + letters[0].ID + "/replay"
+	retry := fmt.Sprintf("/api/v1/messages/%s/%s/retry", letters[1].PartitionID, letters[1].TransactionID)
+	for _, r := range []apitest.Response{
+		ts.Post(replay, ""), ts.Post(retry, ""), ts.Post(retry+"?allGroups=g", ""), ts.Post(replay, `{"onlyGroup":true,"allGroups":true}`),
+		ts.Post("/api/v1/dlq/redrive", `{"queue":"q","onlyGroup":true,"allGroups":true}`), ts.Post("/api/v1/dlq/purge", `{"queue":"q","allGroups":true}`),
+	} {
+		require.Equal(t, http.StatusBadRequest, r.Status, "%s", r.Body)
+		require.Contains(t, string(r.Body), "allGroups")
+	}
+	require.Equal(t, http.StatusOK, ts.Post(replay, `{"allGroups":true}`).Status)
+	require.Equal(t, http.StatusOK, ts.Post(retry+"?allGroups=true", "").Status)
+	require.Equal(t, http.StatusOK, ts.Post("/api/v1/dlq/redrive", `{"queue":"q","allGroups":true}`).Status)
+	require.Len(t, ts.Pop("q", "consumerGroup=other&batch=9").Messages, 3)
 }

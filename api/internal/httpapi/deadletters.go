@@ -55,7 +55,7 @@ func (h *deadLetterHandler) register(api *router) {
 		OperationID: "replay-dead-letter", Method: http.MethodPost, Path: "/api/v1/dlq/{id}/replay", Tags: []string{"dead letters"},
 		Summary: "Move a dead letter back to its queue",
 		Description: "In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead " +
-			"letter. Every group receives the new message, or with onlyGroup the one that failed. Its header " +
+			"letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header " +
 			"regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter " +
 			"is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.",
 		RequestBody: optionalBody("Where to, when not where it came from.", map[string]any{"queue": "orders-repair"}),
@@ -114,7 +114,8 @@ func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInpu
 	if invalid != nil {
 		return nil, invalid
 	}
-	args := db.ReplayDeadLetterParams{Queue: request.Queue, Partition: request.Partition, OnlyGroup: request.OnlyGroup, TenantID: auth.Tenant(ctx)}
+	args := db.ReplayDeadLetterParams{Queue: request.Queue, Partition: request.Partition, OnlyGroup: request.OnlyGroup, AllGroups: request.AllGroups,
+		TenantID: auth.Tenant(ctx)}
 	var err error
 	if args.ID, err = uuid.Parse(in.ID); err != nil || len(in.ID) != 36 {
 		return missingLetter(in.ID), nil

@@ -27,8 +27,8 @@ func (h *letterBulkHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive", Tags: []string{"dead letters"},
 		Summary: "Move matching dead letters back to their queues",
-		Description: "Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that " +
-			"failed. A dead letter moves only once, so it is safe to repeat a step." + steps,
+		Description: "Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups " +
+			"is true. A dead letter moves only once, so it is safe to repeat a step." + steps,
 		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.redrive)
 	route(api, auth.Admin, huma.Operation{
@@ -45,7 +45,7 @@ func (h *letterBulkHandler) register(api *router) {
 }
 
 func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {
-	l, onlyGroup, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
+	l, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -57,7 +57,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 		rows, err = q.RedriveMatchingStep(ctx, db.RedriveMatchingStepParams{Queue: l.Queue, ConsumerGroup: l.ConsumerGroup,
 			Partition: l.Partition, TransactionID: l.TransactionID, Error: l.Error, Signature: l.Signature, Since: l.Since,
 			Until: l.Until, MaxRows: l.MaxRows, AfterFailedAt: l.AfterFailedAt, AfterID: l.AfterID, TenantID: l.TenantID,
-			OnlyGroup: onlyGroup})
+			OnlyGroup: in.Body.OnlyGroup, AllGroups: in.Body.AllGroups})
 		return err
 	})
 	if err != nil {
@@ -67,7 +67,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	if last := len(rows) - 1; last >= 0 {
 		next = l.cursorAfter(rows[last].FailedAt, rows[last].DlqID)
 	}
-	h.replayKept(ctx, rows, onlyGroup)
+	h.replayKept(ctx, rows, in.Body.AllGroups)
 	counts, kept := map[string]int{}, []wire.KeptDeadLetter{}
 	var results []wire.RedriveResult
 	for _, row := range rows {
@@ -94,9 +94,9 @@ func redriveResultOf(row db.ReplayRow) wire.RedriveResult {
 
 // replayKept individually replays the dead letters that a step skipped because their partition was locked or their
 // payload must be encrypted. It stops at the first error, so that a step waits for at most one lock timeout.
-func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow, onlyGroup bool) {
+func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow, allGroups bool) {
 	for i := range rows {
-		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, OnlyGroup: onlyGroup, TenantID: auth.Tenant(ctx)}
+		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, AllGroups: allGroups, TenantID: auth.Tenant(ctx)}
 		result := rows[i : i+1]
 		var failed *statusReply
 		if rows[i].Result == "busy" {
@@ -112,9 +112,11 @@ func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow,
 }
 
 func (h *letterBulkHandler) purge(ctx context.Context, in *letterBatchInput) (*typedReply[wire.PurgeResponse], error) {
-	query, onlyGroup, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
-	if invalid == nil && onlyGroup {
+	query, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
+	if invalid == nil && in.Body.OnlyGroup {
 		invalid = wire.BadField("onlyGroup", "applies only to a redrive; use consumerGroup to purge the dead letters of one group")
+	} else if invalid == nil && in.Body.AllGroups {
+		invalid = wire.BadField("allGroups", "applies only to a redrive")
 	} else if invalid == nil && in.Body.Details {
 		invalid = wire.BadField("details", "applies only to a redrive")
 	}

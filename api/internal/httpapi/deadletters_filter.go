@@ -94,17 +94,16 @@ func checkMembers[T any](raw []byte) *wire.Error {
 }
 
 // readLetterBatch validates the body of a redrive or purge.
-func readLetterBatch(ctx context.Context, request wire.DeadLetterBatchRequest, raw []byte) (query letterQuery, onlyGroup bool, invalid *wire.Error) {
+func readLetterBatch(ctx context.Context, request wire.DeadLetterBatchRequest, raw []byte) (query letterQuery, invalid *wire.Error) {
 	if invalid = checkMembers[wire.DeadLetterBatchRequest](raw); invalid != nil {
-		return query, false, invalid
+		return query, invalid
 	}
 	limit := *cmp.Or(request.Limit, new(int32(100)))
 	switch {
 	case request.Queue == "" && !request.All:
-		return query, false, wire.BadField("queue", "is required unless all is true")
+		return query, wire.BadField("queue", "is required unless all is true")
 	case limit < 1 || limit > maxListed:
-		return query, false, wire.BadField("limit", "must be from 1 to 1000")
+		return query, wire.BadField("limit", "must be from 1 to 1000")
 	}
-	query, invalid = readLetterQuery(ctx, request.DeadLetterFilter, Paging{Limit: limit, After: request.After})
-	return query, request.OnlyGroup, invalid
+	return readLetterQuery(ctx, request.DeadLetterFilter, Paging{Limit: limit, After: request.After})
 }

@@ -24,7 +24,8 @@ type MessagePath struct {
 
 type retryInput struct {
 	MessagePath
-	OnlyGroup boolParam `query:"onlyGroup" doc:"Whether to deliver the message only to the group that failed: true or false (the default)." example:"false"`
+	OnlyGroup boolParam `query:"onlyGroup" doc:"true states the default, which is that only the group that failed receives the message." example:"true"`
+	AllGroups boolParam `query:"allGroups" doc:"Whether to deliver the message to every group: true or false (the default)." example:"false"`
 }
 
 func (h *messageHandler) register(api *router) {
@@ -104,14 +105,18 @@ func (h *messageHandler) retryMessage(ctx context.Context, in *retryInput) (*sta
 	if invalid != nil {
 		return nil, invalid
 	}
+	allGroups, invalid := in.AllGroups.parse("allGroups", false)
+	if invalid != nil {
+		return nil, invalid
+	}
 	partition, ok := in.address()
 	if !ok {
 		return in.missing(), nil
 	}
-	args := db.RetryMessageParams{PartitionID: partition, TransactionID: in.TransactionID, OnlyGroup: onlyGroup, TenantID: auth.Tenant(ctx)}
+	args := db.RetryMessageParams{PartitionID: partition, TransactionID: in.TransactionID, OnlyGroup: onlyGroup, AllGroups: allGroups, TenantID: auth.Tenant(ctx)}
 	rows, failed := h.replay(ctx, func(ctx context.Context, q db.Querier) ([]db.ReplayRow, error) { return q.RetryMessage(ctx, args) })
 	if failed == nil && len(rows) > 0 {
-		rows, failed = h.replayEncrypted(ctx, rows, db.ReplayDeadLetterParams{OnlyGroup: onlyGroup, TenantID: args.TenantID})
+		rows, failed = h.replayEncrypted(ctx, rows, db.ReplayDeadLetterParams{AllGroups: allGroups, TenantID: args.TenantID})
 	}
 	switch {
 	case failed != nil:

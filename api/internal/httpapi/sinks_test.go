@@ -14,7 +14,7 @@ func TestSinksAreListed(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
 	require.JSONEq(t, `{"sinks":[]}`, string(ts.Get("/api/v1/sinks").Body))
-	ts.Configure(`{"queue":"q","options":{"retentionSinkHold":"lake"}}`)
+	ts.Configure(`{"queue":"q"}`)
 	ts.Exec(`SELECT queen.log_sink_due_v1('lake', 'one')`)
 	ts.Exec(`SELECT queen.log_sink_release_v1('lake', 'q', fence, 0, 'no bucket') FROM queen.log_sink_claim_v1('lake', 'q', 'one', 's3://b/p')`)
 	ts.Exec(`UPDATE queen.sink_queues SET archived_until = now() - interval '1 day'`)

@@ -50,8 +50,10 @@ type RedriveOptions struct {
 	ID string
 	// Error is text that the dead letter's error must contain.
 	Error string
-	// OnlyGroup delivers each message only to the group that failed. By default every group receives it.
+	// OnlyGroup states the default, which is that each message is delivered only to the group that failed.
 	OnlyGroup bool
+	// AllGroups delivers each message to every group, including those that have already handled it.
+	AllGroups bool
 }
 
 // Redrive pushes again the selected dead letters that exist now, and returns the totals. After an error, these are the
@@ -60,7 +62,7 @@ func (q *Queue) Redrive(ctx context.Context, o RedriveOptions) (total rest.Redri
 	c := q.client
 	body := rest.DeadLetterBatchRequest{
 		Queue: &q.name, ConsumerGroup: optional(o.Group), Partition: optional(o.Partition), TransactionID: optional(o.ID), Error: optional(o.Error),
-		OnlyGroup: optional(o.OnlyGroup),
+		OnlyGroup: optional(o.OnlyGroup), AllGroups: optional(o.AllGroups),
 	}
 	// The database's time is the upper bound, so that a message that fails again is not redriven again.
 	summary, err := call[struct{ At time.Time }](ctx, c, transient, func(ctx context.Context) (*http.Response, error) {

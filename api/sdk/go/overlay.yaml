@@ -20,7 +20,7 @@ actions:
   - target: $.components.schemas['KVOperation','KVPutRequest','KVResponse','KVResult','KVEntry','StreamStateOp','StreamStateRow','JournalEntry','SignalRequest','RecordResultRequest'].properties.value
     update: {x-go-type: json.RawMessage, x-go-type-skip-optional-pointer: true}
   # A first query parameter would add an argument to these released methods. A request editor can set it.
-  - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup')]
+  - target: $.paths['/api/v1/messages/{partitionId}/{transactionId}/retry'].post.parameters[?(@.name == 'onlyGroup' || @.name == 'allGroups')]
     remove: true
   - target: $.paths['/api/v1/resources/queues/{queue}','/api/v1/status/queues/{queue}','/api/v1/consumer-groups/{group}'].get.parameters[?(@.name == 'maxPartitions')]
     remove: true

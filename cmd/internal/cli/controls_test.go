@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -130,14 +131,37 @@ func TestDeadLetterABlockingMessageAndRedriveItToItsGroup(t *testing.T) {
 		s.run(4, "group dead-letter G Q --yes")
 		s.run(0, "group dead-letter G Q --partition b --offset 1 --yes")
 
-		s.run(0, "dlq replay --only-group", letter[len(`{"id":"`):][:36])
+		s.run(0, "dlq replay", letter[len(`{"id":"`):][:36])
 		_, partitionID, _ := strings.Cut(s.run(0, "dlq list Q -o ndjson"), `"partitionId":"`)
-		s.run(0, "message retry --only-group", partitionID[:36], "first")
+		s.run(0, "message retry", partitionID[:36], "first")
 		s.run(0, "dlq redrive Q --only-group --yes")
 		s.run(4, other)
 		again := s.run(0, "pop Q --group G --batch 10 --partitions 0 -o ndjson")
 		require.Equal(t, 2, strings.Count(again, `"regent-original-transaction-id":"first"`))
 		require.Equal(t, 1, strings.Count(again, `"regent-original-transaction-id":"second"`))
+	})
+}
+
+func TestRedriveToAllGroups(t *testing.T) {
+	eachBackend(t, func(s session) {
+		const other = "pop Q --group other --from earliest --batch 9 --auto-ack -o ndjson"
+		s.pipe(0, "1\n2\n3\n", "push Q")
+		s.run(0, other)
+		for range 3 {
+			s.pipe(0, s.run(0, "pop Q --group G --from earliest --batch 1 -o ndjson"), "ack - --status dlq")
+		}
+		s.run(0, "group delete G --yes")
+		var letters [2]struct{ ID, PartitionID, TransactionID string }
+		listed := json.NewDecoder(strings.NewReader(s.run(0, "dlq list Q -o ndjson")))
+		for i := range letters {
+			require.NoError(s.t, listed.Decode(&letters[i]))
+		}
+		require.Contains(s.t, s.run(1, "dlq redrive Q --yes"), "--all-groups")
+		require.Contains(s.t, s.run(1, "dlq redrive Q --yes --all-groups --only-group"), "all-groups")
+		s.run(0, "dlq replay --all-groups", letters[0].ID)
+		s.run(0, "message retry --all-groups", letters[1].PartitionID, letters[1].TransactionID)
+		s.run(0, "dlq redrive Q --all-groups --yes")
+		require.Equal(s.t, 3, strings.Count(s.run(0, other), "\n"))
 	})
 }
 

@@ -78,7 +78,11 @@ func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadL
 	})
 }
 
-const onlyGroupUsage = "deliver only to the group that failed (default: to every group)"
+func addRecipientFlags(cmd *cobra.Command, r *client.Recipients) {
+	cmd.Flags().BoolVar(&r.AllGroups, "all-groups", false, "deliver to every group, including those that have already handled the message")
+	cmd.Flags().BoolVar(&r.OnlyGroup, "only-group", false, "deliver only to the group that failed (the default, except in another queue)")
+	cmd.MarkFlagsMutuallyExclusive("all-groups", "only-group")
+}
 
 func newDLQReplayCmd() *cobra.Command {
 	var remote target.Flags
@@ -89,10 +93,10 @@ func newDLQReplayCmd() *cobra.Command {
 		Short: "Move one dead letter back to its queue",
 		Long: `Replay is a redrive of a single dead letter.
 It atomically appends the message to its partition, with transactionId
-dlq:ID, and deletes the dead letter. Every group receives the new message, or
-with --only-group the one that failed. Its header regent-original-transaction-id
-has the earlier id. --to-queue and --to-partition select another destination,
-which is created if needed.`,
+dlq:ID, and deletes the dead letter. Only the group that failed receives the
+new message, whose header regent-original-transaction-id has the earlier id.
+--to-queue and --to-partition select another destination, which is created if
+needed. In another queue, every group receives the message.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -116,7 +120,7 @@ which is created if needed.`,
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	cmd.Flags().StringVar(&to.Queue, "to-queue", "", "destination queue (default: the original)")
-	cmd.Flags().BoolVar(&to.OnlyGroup, "only-group", false, onlyGroupUsage)
+	addRecipientFlags(cmd, &to.Recipients)
 	cmd.Flags().StringVar(&to.Partition, "to-partition", "", "destination partition (default: the original)")
 	return cmd
 }

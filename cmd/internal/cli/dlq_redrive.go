@@ -22,9 +22,10 @@ type redriveFlags struct {
 	target target.Flags
 	format term.Format
 	letterFlags
-	dryRun, yes, onlyGroup bool
-	rate, step             int
-	began                  time.Time // end of the first step
+	recipients  client.Recipients
+	dryRun, yes bool
+	rate, step  int
+	began       time.Time // end of the first step
 }
 
 func newDLQRedriveCmd() *cobra.Command {
@@ -34,8 +35,8 @@ func newDLQRedriveCmd() *cobra.Command {
 		Short: "Move many dead letters back to their queues",
 		Long: `Redrive moves the matching dead letters of a queue, or of all queues with
 --all, oldest first, each to the end of its original partition. It moves only
-messages that failed before it started. Every group receives them again, unless
-you give --only-group.
+messages that failed before it started. Only the group that failed receives each
+one, unless you give --all-groups.
 
 It prints one result per dead letter: moved, gone (already moved or deleted), or
 failed, duplicate or busy, in which case the dead letter is kept. One whose
@@ -48,11 +49,12 @@ Requires --yes. Exits with code 1 if any dead letter was kept and 4 if none
 matched.
 
 --dry-run lists what would be moved, but cannot predict duplicates. With --url
-it also cannot detect lost or damaged payloads or a missing encryption key, and
-reports them as movable. With --dsn they are reported as failed, as is plaintext
-for an encrypted queue, which only a server can encrypt.`,
+it also cannot detect lost or damaged payloads, a missing encryption key or a
+group that cannot receive the message, and reports them as movable. With --dsn
+they are reported as failed, as is plaintext for an encrypted queue, which only
+a server can encrypt.`,
 		Example: `  regent dlq redrive orders --group billing --error 'timeout' --dry-run
-  regent dlq redrive orders --group billing --error 'timeout' --only-group --rate 50 --yes
+  regent dlq redrive orders --group billing --error 'timeout' --rate 50 --yes
   regent dlq redrive --all --since '2h ago' --yes -o ndjson`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runRedrive(cmd, &f, args) },
@@ -63,7 +65,7 @@ for an encrypted queue, which only a server can encrypt.`,
 	fl.BoolVar(&f.filter.All, "all", false, "include every queue")
 	f.addFilterFlags(cmd)
 	fl.IntVar(&f.rate, "rate", 0, "maximum dead letters per second (0: unlimited)")
-	fl.BoolVar(&f.onlyGroup, "only-group", false, onlyGroupUsage)
+	addRecipientFlags(cmd, &f.recipients)
 	fl.BoolVar(&f.dryRun, "dry-run", false, "show what would be moved and change nothing")
 	fl.BoolVar(&f.yes, "yes", false, "confirm the redrive")
 	return cmd
@@ -96,7 +98,7 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	lines := f.format.Resolve(cmd.OutOrStdout(), "json") == "ndjson"
 	var sum tally
 	var all []client.ReplayResult
-	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, OnlyGroup: f.onlyGroup}
+	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, Recipients: f.recipients}
 	err = c.Redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
 		sum.add(done).of = of
 		term.Progress(cmd.Context(), "%s", sum.soFar())

@@ -283,6 +283,8 @@ func TestRedriveRestartsAfterKill(t *testing.T) {
 		queue := fmt.Sprintf("killed-%s-%d", name, time.Now().UnixNano())
 		_, err := conn.Exec(t.Context(), `WITH made AS (SELECT queen.push_v1($1, '-1', 'p' || i) FROM generate_series(0, 3) i) SELECT count(*) FROM made`, queue)
 		require.NoError(t, err)
+		_, err = conn.Exec(t.Context(), `SELECT queen.log_subscribe_v1($1, 'g', 'all')`, queue)
+		require.NoError(t, err)
 		// Without queue_id, as early releases stored them, maintenance would lock the rows to add it, and others would overtake them.
 		_, err = conn.Exec(t.Context(), `INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, failed_at)
 			SELECT q.id, p.id, 'g', i, gen_random_uuid(), 't' || i, i::text, now() - interval '1 hour' + i * interval '1 ms'

@@ -64,12 +64,12 @@ func messageDetailTable(m client.BrowsedMessage) term.Table {
 func newMessageRetryCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
-	var onlyGroup bool
+	var recipients client.Recipients
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
 		Short: "Move the newest dead letter of a message back to its queue",
 		Long: `Retry redrives the newest dead letter of a message, like "regent dlq replay".
-Every group receives it, or with --only-group the one that failed.
+Only the group that failed receives it, unless you give --all-groups.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -78,7 +78,7 @@ Every group receives it, or with --only-group the one that failed.
 				return err
 			}
 			defer c.Close()
-			o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, onlyGroup)
+			o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, recipients)
 			if err != nil {
 				return err
 			}
@@ -91,7 +91,7 @@ Every group receives it, or with --only-group the one that failed.
 			return (&tally{}).add([]client.ReplayResult{o}).err()
 		},
 	}
-	cmd.Flags().BoolVar(&onlyGroup, "only-group", false, onlyGroupUsage)
+	addRecipientFlags(cmd, &recipients)
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
 	return cmd

@@ -60,7 +60,7 @@ type Client interface {
 	// DeleteMessage deletes the dead letters of a message and counts them.
 	DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 	// RetryMessage replays the newest dead letter of a message, for all groups or only the one that failed.
-	RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error)
+	RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error)
 	// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
 	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error)
 	// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.

@@ -34,16 +34,22 @@ type DeadLetterFilter struct {
 	Since, Until                    *time.Time
 }
 
+// Recipients say which groups receive a dead letter. By default that is the one that failed, or in another queue all.
+type Recipients struct {
+	OnlyGroup, AllGroups bool
+}
+
 // ReplayOptions say where a dead letter goes.
 type ReplayOptions struct {
 	Queue, Partition string // empty: the original
-	OnlyGroup        bool   // only the group that failed receives it
+	Recipients
 }
 
 // RedriveOptions say how dead letters are moved.
 type RedriveOptions struct {
-	Step              int
-	DryRun, OnlyGroup bool
+	Step   int
+	DryRun bool
+	Recipients
 }
 
 // ReplayResult is the result for one dead letter: moved, movable (dry run), gone, or duplicate,

@@ -82,7 +82,7 @@ func (c *HTTP) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRe
 	if err := CheckPathNames(id); err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
-	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition), OnlyGroup: &o.OnlyGroup}
+	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition), OnlyGroup: &o.OnlyGroup, AllGroups: &o.AllGroups}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), id, request)
 	})
@@ -120,7 +120,7 @@ func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions
 		return c.previewRedrive(ctx, f, each)
 	}
 	request := letterBatch(f, o.Step)
-	request.OnlyGroup, request.Details = &o.OnlyGroup, new(true)
+	request.OnlyGroup, request.AllGroups, request.Details = &o.OnlyGroup, &o.AllGroups, new(true)
 	for ctx.Err() == nil {
 		var step struct {
 			Results []ReplayResult

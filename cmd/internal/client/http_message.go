@@ -90,15 +90,13 @@ func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 }
 
 // RetryMessage implements Client.
-func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error) {
+func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error) {
 	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID, func(_ context.Context, r *http.Request) error {
-			if onlyGroup {
-				r.URL.RawQuery = "onlyGroup=true"
-			}
+			r.URL.RawQuery = fmt.Sprintf("onlyGroup=%t&allGroups=%t", to.OnlyGroup, to.AllGroups)
 			return nil
 		})
 	})

@@ -133,7 +133,7 @@ func (c *SQL) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRes
 	var row db.ReplayRow
 	err = c.write(ctx, RetryUnsent, func() (err error) {
 		row, err = c.Queries.ReplayDeadLetter(ctx, db.ReplayDeadLetterParams{ID: letter, Queue: Optional(o.Queue), Partition: Optional(o.Partition),
-			OnlyGroup: o.OnlyGroup, TenantID: OwnTenant()})
+			OnlyGroup: o.OnlyGroup, AllGroups: o.AllGroups, TenantID: OwnTenant()})
 		return err
 	})
 	if err != nil {
@@ -147,7 +147,7 @@ func (c *SQL) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRes
 func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
 	arg := db.RedriveMatchingStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
 		TransactionID: Optional(f.TransactionID), Signature: Optional(f.Signature),
-		Since: f.Since, Until: f.Until, MaxRows: int32(o.Step), DryRun: o.DryRun, OnlyGroup: o.OnlyGroup, TenantID: OwnTenant()}
+		Since: f.Since, Until: f.Until, MaxRows: int32(o.Step), DryRun: o.DryRun, OnlyGroup: o.OnlyGroup, AllGroups: o.AllGroups, TenantID: OwnTenant()}
 	for {
 		var rows []db.ReplayRow
 		err := c.write(ctx, RetryUnsent, func() (err error) {
@@ -160,7 +160,7 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions,
 		if len(rows) == 0 {
 			return nil
 		}
-		done, err := c.replayBusy(ctx, rows, o.OnlyGroup)
+		done, err := c.replayBusy(ctx, rows, o.Recipients)
 		if err := errors.Join(err, each(done, 0)); err != nil {
 			return err
 		}
@@ -169,7 +169,7 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions,
 	}
 }
 
-func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, onlyGroup bool) ([]ReplayResult, error) {
+func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, to Recipients) ([]ReplayResult, error) {
 	done := make([]ReplayResult, 0, len(rows))
 	for _, r := range rows {
 		o, err := fromRow[ReplayResult](r)
@@ -177,7 +177,7 @@ func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, onlyGroup boo
 			return done, err
 		}
 		if o.Result == "busy" {
-			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{OnlyGroup: onlyGroup})
+			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{Recipients: to})
 			if err != nil {
 				return done, err
 			}

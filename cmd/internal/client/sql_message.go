@@ -109,14 +109,15 @@ func (c *SQL) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) 
 }
 
 // RetryMessage implements Client.
-func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress, onlyGroup bool) (ReplayResult, error) {
+func (c *SQL) RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error) {
 	partition, err := uuid.Parse(a.PartitionID)
 	if err != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
 	var rows []db.ReplayRow
 	err = c.write(ctx, RetryUnsent, func() (err error) {
-		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID, OnlyGroup: onlyGroup, TenantID: OwnTenant()})
+		rows, err = c.Queries.RetryMessage(ctx, db.RetryMessageParams{PartitionID: partition, TransactionID: a.TransactionID,
+			OnlyGroup: to.OnlyGroup, AllGroups: to.AllGroups, TenantID: OwnTenant()})
 		return err
 	})
 	switch {

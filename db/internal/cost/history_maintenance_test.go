@@ -85,6 +85,7 @@ func storedHistory(size historySize) []string {
 		SELECT queen.configure_queue_v1('expiring', '{"deadLetterRetentionSeconds": 60}'), queen.push_v1('expiring', '1'),
 			queen.push_v1('failing', '1'), queen.push_v1('later', '1'), queen.schedule_v1('later', '1', now(), 'due'),
 			queen.set_schedule_v1('later', 's0', '0 0 1 1 *', '1');
+		SELECT queen.log_subscribe_v1('expiring', 'g', 'all'), queen.log_subscribe_v1('failing', 'g', 'all');
 		INSERT INTO queen.log_dlq (queue_id, partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, failed_at)
 		SELECT p.queue_id, p.id, 'g', i, gen_random_uuid(), i, '1', 'failed', now() - interval '1 hour' - i * interval '1 s'
 		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id,

@@ -53,7 +53,7 @@ func (r *modelRun) replay() modelCall {
 		}
 	}
 	return r.moving(text, m, func(q queries) ([]generated.ReplayRow, error) {
-		row, err := q.ReplayDeadLetter(r.ctx, generated.ReplayDeadLetterParams{ID: id, TenantID: enginetest.Tenant})
+		row, err := q.ReplayDeadLetter(r.ctx, generated.ReplayDeadLetterParams{ID: id, AllGroups: true, TenantID: enginetest.Tenant})
 		return []generated.ReplayRow{row}, err
 	})
 }
@@ -61,7 +61,7 @@ func (r *modelRun) replay() modelCall {
 // redrive is one step of a bulk replay, of a queue or of all.
 func (r *modelRun) redrive() modelCall {
 	m := &moves{letters: r.deadLettersByID()}
-	arg := generated.RedriveMatchingStepParams{MaxRows: int32(2 + r.rng.IntN(5)), TenantID: enginetest.Tenant}
+	arg := generated.RedriveMatchingStepParams{MaxRows: int32(2 + r.rng.IntN(5)), AllGroups: true, TenantID: enginetest.Tenant}
 	if r.chance(50) {
 		queue := r.queue()
 		arg.Queue = &queue

@@ -194,7 +194,7 @@ func (r *jobsRun) deadLetterJob(t *task) modelCall {
 }
 
 func (r *jobsRun) redriveJob() {
-	arg := generated.RedriveMatchingStepParams{MaxRows: 1, OnlyGroup: r.chance(50), TenantID: enginetest.Tenant}
+	arg := generated.RedriveMatchingStepParams{MaxRows: 1, AllGroups: !r.chance(50), TenantID: enginetest.Tenant}
 	rows, err := r.q.RedriveMatchingStep(r.ctx, arg)
 	require.NoError(r.t, err)
 	if len(rows) == 0 || rows[0].Result != "moved" { // retention may have deleted the payload
@@ -202,7 +202,7 @@ func (r *jobsRun) redriveJob() {
 	}
 	t := r.deadLetters[rows[0].DlqID]
 	j := &job{id: "dlq:" + rows[0].DlqID.String(), offset: int64(len(t.reader.jobs)), endsPush: true, pushedAt: r.now}
-	if arg.OnlyGroup {
+	if !arg.AllGroups {
 		j.onlyGroup = t.reader.group
 	}
 	r.note("redrive %s to %d, only for %q", t, j.offset, j.onlyGroup)

@@ -120,7 +120,7 @@ func (r *pairsRun) redriveAll() {
 		if l.key != "" {
 			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, $2, $3)`, partition, moved.id, moved.offset).Scan(&r.holders[l.key].reference))
 		}
-		r.recordRedrive(slices.Index(r.letters, l), moved, false)
+		r.recordRedrive(slices.Index(r.letters, l), moved, true)
 	}
 }
 

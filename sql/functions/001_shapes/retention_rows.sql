@@ -51,14 +51,16 @@ SELECT
     NULL::text[] AS idle_groups,
     NULL::timestamptz AS hold_before,
     ''::text AS hold,
-    'epoch'::timestamptz AS at
+    'epoch'::timestamptz AS at,
+    NULL::timestamptz AS archive_before
 WHERE false;
 COMMENT ON VIEW queen.retention_cutoff_row IS
 'The retention rules of a queue, evaluated at the time in column at; null disables a rule. Messages are deleted if '
-'older than age_before, if consumed and older than completed_before, if older than evict_before regardless of any '
-'hold, or if over max_bytes or max_messages. Deduplication entries older than hashes_before are deleted. Groups in '
+'older than age_before, if consumed and older than completed_before, if older than evict_before, or if over '
+'max_bytes or max_messages. Deduplication entries older than hashes_before are deleted. Groups in '
 'idle_groups with no activity since idle_before do not delay deletion. hold_before is the limit that a sink puts on '
-'the first two cutoffs, and hold its source: empty, pointer or cap.';
+'the first two cutoffs, and hold its source: empty, pointer or cap. archive_before is the limit that the archive '
+'puts on evict_before and on the size limits.';
 
 CREATE OR REPLACE VIEW queen.kv_row AS
 SELECT

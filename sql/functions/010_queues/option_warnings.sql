@@ -20,8 +20,6 @@ LANGUAGE sql IMMUTABLE AS $$
                 'one of ' || array_to_string(l.limits, ', ') || ' is set'),
             ('{groupIdleSeconds}', '{completedRetentionSeconds}', q.completed_retention_seconds > 0,
                 'completedRetentionSeconds is set'),
-            ('{retentionSinkHoldMaxSeconds}', '{retentionSinkHold}', coalesce(q.retention_sink_hold, '') <> '',
-                'retentionSinkHold is set'),
             ('{deleteRetentionSeconds,minCompactionLagSeconds}', '{cleanupPolicy}', q.cleanup_policy <> 'delete',
                 'cleanupPolicy is compact or compact,delete'),
             ('{retryBackoffMaxMs}', '{retryBackoffMs}', q.retry_backoff_ms > 0, 'retryBackoffMs is set')

@@ -3,7 +3,7 @@
  *
  * Locks:     the dead letters, last in the lock order, FOR UPDATE SKIP LOCKED; a locked one is busy.
  */
-CREATE OR REPLACE FUNCTION queen._lock_replays(p_ids uuid[], p_partition_ids uuid[], p_only_group boolean[], p_needs_envelope boolean)
+CREATE OR REPLACE FUNCTION queen._lock_replays(p_ids uuid[], p_partition_ids uuid[], p_only_group boolean, p_needs_envelope boolean)
 RETURNS queen._replay[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -14,9 +14,9 @@ BEGIN
     FOR r IN
         SELECT u.item, u.id, u.partition_id, (SELECT p.name FROM queen.log_partitions p WHERE p.id = u.partition_id),
             d.consumer_group, d.transaction_id, d.failed_at, d.only_group, d.unique_key, d.error, NULL, NULL, NULL, NULL
-        FROM unnest(p_ids, p_partition_ids, p_only_group) WITH ORDINALITY u (id, partition_id, only_group, item)
+        FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, item)
         LEFT JOIN LATERAL (
-            SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, u.only_group) AS only_group,
+            SELECT x.consumer_group, x.transaction_id, x.failed_at, queen._only_group(x, p_only_group) AS only_group,
                 queen._unique_key(x.headers) AS unique_key, queen._letter_error(x, p_needs_envelope) AS error
             FROM queen.log_dlq x WHERE x.id = u.id FOR UPDATE SKIP LOCKED) d ON true
     LOOP

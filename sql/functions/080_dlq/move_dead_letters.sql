@@ -1,6 +1,6 @@
 /*
  * Appends dead letters to partitions of one queue with transaction ids dlq:<id>, and deletes exactly those that were
- * stored. p_partition_ids and p_only_group have an element for each. Keys, headers, trace ids, producers and encryption
+ * stored. p_partition_ids has an element for each. Keys, headers, trace ids, producers and encryption
  * envelopes are preserved. In an encrypted queue, p_sealed_payload replaces a plaintext payload. Results follow the order
  * of p_ids; a row that was moved or deleted concurrently is reported as gone, and one whose unique key is held as a duplicate.
  *
@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen._move_dead_letters(
     r_queue queen.queues,
     p_ids uuid[],
     p_partition_ids uuid[],
-    p_only_group boolean[],
+    p_only_group boolean,
     p_sealed_payload text,
     p_by_id boolean DEFAULT false -- see _keep_outdated
 ) RETURNS SETOF queen.replay_row

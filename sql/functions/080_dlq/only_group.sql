@@ -21,6 +21,21 @@ BEGIN
         FOR UPDATE SKIP LOCKED)) c;
 END $$;
 
+/*
+ * Reports whether a redrive is only for the group that failed. It is by default, except in another queue, whose groups
+ * have not seen the message.
+ *
+ * Raises:    QN400 if both options are true.
+ */
+CREATE OR REPLACE FUNCTION queen._is_for_one_group(p_only_group boolean, p_all_groups boolean, p_same_queue boolean) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF p_only_group AND p_all_groups THEN
+        PERFORM queen._raise('QN400', 'allGroups cannot be combined with onlyGroup', 'allGroups');
+    END IF;
+    RETURN p_only_group IS TRUE OR p_same_queue AND p_all_groups IS NOT TRUE;
+END $$;
+
 -- Returns the group that alone receives a redriven dead letter, or NULL for all groups. No group has seen the message
 -- of a timer that failed to fire.
 CREATE OR REPLACE FUNCTION queen._only_group(r_letter queen.log_dlq, p_only_group boolean) RETURNS text
@@ -31,14 +46,16 @@ $$;
 -- Returns the reason why a message for one group would never be delivered, or NULL.
 CREATE OR REPLACE FUNCTION queen._only_group_error(p_partition_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
+DECLARE
+    c_remedy CONSTANT text := '; to deliver it to every group, redrive it with allGroups (all_groups, --all-groups)';
 BEGIN
     RETURN CASE WHEN NOT EXISTS (
         SELECT FROM queen._owner(p_partition_id) o
         CROSS JOIN LATERAL queen._read_positions(p_partition_id, o.queue_id) g
         WHERE g.consumer_group = p_group
-    ) THEN 'onlyGroup is set, but the group that failed does not consume the destination, so nobody would receive it'
+    ) THEN 'the group that failed has been deleted or does not read the destination' || c_remedy
     WHEN (SELECT queen._kafka_hold_seconds(o.queue_id, p_group) FROM queen._owner(p_partition_id) o) > 0
-        THEN 'onlyGroup is set, but the group has Kafka consumers, which cannot receive a message for one group' END;
+        THEN 'the group that failed has Kafka consumers, which cannot receive a message for one group' || c_remedy END;
 END $$;
 
 -- Returns the headers of a redriven message, in their original order, which Kafka consumers see. One that has been

@@ -7,9 +7,8 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 1000) and 4 MiB of payload, but at least one row; plus the rows that the
  *            filters skip.
- * Raises:    as _check_error_filter;
- *            QN503 while pushes are paused; QN400 for p_max_rows below 1. failed, duplicate, busy and gone are
- *            returned as results.
+ * Raises:    QN503 while pushes are paused; QN400 for p_max_rows below 1; as _check_error_filter and
+ *            _is_for_one_group. failed, duplicate, busy and gone are returned as results.
  */
 CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_queue text DEFAULT NULL,
@@ -25,7 +24,8 @@ CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_signature text DEFAULT NULL,
     p_transaction_id text DEFAULT NULL,
-    p_only_group boolean DEFAULT false
+    p_only_group boolean DEFAULT false,
+    p_all_groups boolean DEFAULT false
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -35,6 +35,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
+    v_only_group boolean := queen._is_for_one_group(p_only_group, p_all_groups, p_same_queue => true);
     v_ids uuid[];
     v_partition_ids uuid[];
     v_times timestamptz[];
@@ -60,7 +61,7 @@ BEGIN
 
     -- Only the selection above benefits from a custom plan. The pushes below are expensive to plan.
     PERFORM set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true);
-    v_rows := ARRAY(SELECT r FROM queen._redrive_dead_letters(v_ids, v_partition_ids, p_dry_run, p_only_group) r);
+    v_rows := ARRAY(SELECT r FROM queen._redrive_dead_letters(v_ids, v_partition_ids, p_dry_run, v_only_group) r);
     -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
     -- it.
     RETURN QUERY
@@ -69,11 +70,12 @@ BEGIN
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
 COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid, text, text, boolean) IS
+    timestamptz, uuid, boolean, uuid, text, text, boolean, boolean) IS
 'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
-'what would move, and cannot predict duplicates. With p_only_group, each message goes only to the group that failed.';
+'what would move, and cannot predict duplicates. Each message goes only to the group that failed, or with p_all_groups '
+'to every group of its queue. p_only_group states the default.';
 
 /*
  * Replays dead letters to the partitions that they come from, or predicts the results in a dry run.
@@ -114,7 +116,7 @@ BEGIN
         FROM unnest(v_ids, v_destinations, v_queue_ids) WITH ORDINALITY u (id, destination, queue_id, ord) GROUP BY u.queue_id
     LOOP
         CONTINUE WHEN (r.queue).id IS NULL OR (r.queue).deleted_at IS NOT NULL;
-        RETURN QUERY SELECT * FROM queen._move_dead_letters(r.queue, r.ids, r.destinations, array_fill(p_only_group, ARRAY[cardinality(r.ids)]), NULL);
+        RETURN QUERY SELECT * FROM queen._move_dead_letters(r.queue, r.ids, r.destinations, p_only_group, NULL);
         v_moved := v_moved || r.ids;
     END LOOP;
     RETURN QUERY

@@ -1,6 +1,6 @@
 /*
  * Redrives the dead letters of runs, up to the first partition that it would have to wait for. A job belongs to one
- * group, so if others read its partition, they do not receive the new message.
+ * group, so no other receives the new message.
  *
  * Locks:     the partitions, of which it waits only for the first; then as _move_dead_letters.
  */
@@ -28,11 +28,9 @@ BEGIN
     END LOOP;
     r.runs := cardinality(v_destinations);
     SELECT * INTO r_queue FROM queen.queues q WHERE q.id = p_runs[1].queue_id;
-    SELECT array_agg(d.id) AS ids, array_agg(v_destinations[u.ordinality]) AS destinations, array_agg(o.has_others) AS only_group
+    SELECT array_agg(d.id) AS ids, array_agg(v_destinations[u.ordinality]) AS destinations
     INTO r_letters
     FROM unnest(p_runs[:r.runs]) WITH ORDINALITY u
-    CROSS JOIN LATERAL (
-        SELECT EXISTS (SELECT FROM queen._read_positions(u.partition_id, u.queue_id) g WHERE g.consumer_group <> u.consumer_group) OFFSET 0) o (has_others)
     CROSS JOIN LATERAL (
         -- After a seek, a message can have several dead letters, but it is one job.
         SELECT DISTINCT ON (x."offset") x.id
@@ -46,6 +44,6 @@ BEGIN
     SELECT count(*) FILTER (WHERE x.result = 'moved'), count(*) FILTER (WHERE x.result NOT IN ('moved', 'gone')),
         (array_remove(array_agg(x.error), NULL))[1]
     INTO r.changed, r.kept, r.reason
-    FROM queen._move_dead_letters(r_queue, r_letters.ids, r_letters.destinations, r_letters.only_group, NULL) x;
+    FROM queen._move_dead_letters(r_queue, r_letters.ids, r_letters.destinations, p_only_group => true, p_sealed_payload => NULL) x;
     RETURN r;
 END $$;

@@ -4,7 +4,7 @@
  * back to retentionSinkHoldMaxSeconds. completedRetentionSeconds waits for _returning_groups.
  *
  * Isolation: READ COMMITTED.
- * Bounds:    one row per queue and one index lookup per queue with a sink. With groupIdleSeconds, also the queue's
+ * Bounds:    one row per queue and as _sink_hold. With groupIdleSeconds, also the queue's
  *            groups, and its cursors if an idle group may hold a long lease.
  * Raises:    QN400 if p_queue_ids is not a one-dimensional array starting at 1.
  */
@@ -28,7 +28,8 @@ BEGIN
         CASE WHEN w.deletes AND q.completed_retention_seconds > 0
                   AND (SELECT true FROM queen._returning_groups(q.id, v_now) LIMIT 1) IS NULL
              THEN least(v_now - make_interval(secs => q.completed_retention_seconds), h.hold_before) END,
-        CASE WHEN q.max_wait_time_seconds > 0 THEN v_now - make_interval(secs => q.max_wait_time_seconds) END,
+        CASE WHEN q.max_wait_time_seconds > 0
+             THEN least(v_now - make_interval(secs => q.max_wait_time_seconds), h.archive_before) END,
         v_now - make_interval(secs => greatest(q.dedup_window_seconds, q.completed_retention_seconds, 900)),
         CASE WHEN w.deletes AND q.retention_bytes > 0 THEN q.retention_bytes END,
         CASE WHEN w.deletes AND q.retention_messages > 0 THEN q.retention_messages END,
@@ -37,7 +38,7 @@ BEGIN
              THEN queen._idle_groups(q.id, i.idle_before, v_now) END,
         h.hold_before,
         CASE WHEN h.hold_before IS NULL THEN '' WHEN h.hold_before = h.pointer_before THEN 'pointer' ELSE 'cap' END,
-        v_now
+        v_now, h.archive_before
     FROM (
         -- With two branches, even a generic plan reads only the given queues.
         SELECT * FROM queen.queues x WHERE p_queue_ids IS NULL

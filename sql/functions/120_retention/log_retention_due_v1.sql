@@ -83,7 +83,7 @@ BEGIN
             -- last_write_at is truncated to seconds and can lag by another second.
             CROSS JOIN LATERAL queen._over_size(r.queue_id, r.max_bytes, r.max_messages,
                 coalesce(p_written_since - interval '3 seconds', '-infinity'), 'infinity') o
-            WHERE NOT v_resume AND (r.max_bytes > 0 OR r.max_messages > 0)
+            WHERE NOT v_resume AND (r.max_bytes > 0 OR r.max_messages > 0) AND (o.oldest_live_at >= r.archive_before) IS NOT TRUE
             UNION ALL
             SELECT c.*, false FROM queen._scan_consumed(r_rules, v_max, v_horizon) c WHERE v_resume
             UNION ALL

@@ -1,7 +1,7 @@
 /*
  * Computes the ranges of whole segments that retention may delete from the start of partitions of one queue, for both
  * the steps and the preview. The age rules yield a partition's first row, named completed_retention if that rule reaches
- * further. A size limit yields a row of further segments, never including the newest.
+ * further. A size limit yields a row of further segments, never including the newest or one that the archive still needs.
  *
  * A task's jobs each have an outcome, which must be read while pushes wait. Its completed_retention therefore stops
  * after p_max_jobs offsets, or after the first segment if that has more. NULL is no limit.
@@ -64,8 +64,10 @@ BEGIN
         OFFSET 0
     ) b
     LEFT JOIN LATERAL (
-        SELECT * FROM queen._size_boundary(h.id, h.log_start, h.head_offset - h.log_start + 1 - h.removed_frames,
-            h.head_cum - h.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows)
+        SELECT z.rule, least(z.boundary, CASE WHEN r_rules.archive_before IS NOT NULL THEN (
+            SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.archive_before, p_max_rows) a) END) AS boundary
+        FROM queen._size_boundary(h.id, h.log_start, h.head_offset - h.log_start + 1 - h.removed_frames,
+            h.head_cum - h.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows) z
         WHERE v_limited
         OFFSET 0
     ) by_size ON true

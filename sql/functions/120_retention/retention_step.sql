@@ -5,7 +5,7 @@
  *
  * A NULL cutoff or limit disables its rule. p_age_before applies to all messages. p_completed_before applies to those that
  * every group has consumed, ignoring the groups in p_idle_groups that have been inactive since p_idle_before. p_max_bytes
- * and p_max_messages delete segments until the rest fits, but never the newest.
+ * and p_max_messages delete segments until the rest fits, but never the newest, and none from p_archive_before on.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the hidden segment
  *            rows; then the partition row. After deleting rows it uses SKIP LOCKED, because a session that deletes
@@ -23,7 +23,8 @@ CREATE OR REPLACE FUNCTION queen._retention_step(
     p_idle_groups text[] DEFAULT NULL,
     p_idle_before timestamptz DEFAULT NULL,
     p_max_rows integer DEFAULT 1000,
-    p_age_rule text DEFAULT 'retention'
+    p_age_rule text DEFAULT 'retention',
+    p_archive_before timestamptz DEFAULT NULL
 ) RETURNS queen.retention_step_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -48,9 +49,10 @@ BEGIN
         r_out.done := r_out.reclaimed = 0;
         RETURN r_out;
     END IF;
-    SELECT r_part.queue_id, p_age_before, p_completed_before, p_max_bytes, p_max_messages, p_idle_groups, p_idle_before
+    SELECT r_part.queue_id, p_age_before, p_completed_before, p_max_bytes, p_max_messages, p_idle_groups, p_idle_before,
+        p_archive_before
     INTO r_rules.queue_id, r_rules.age_before, r_rules.completed_before, r_rules.max_bytes, r_rules.max_messages,
-        r_rules.idle_groups, r_rules.idle_before;
+        r_rules.idle_groups, r_rules.idle_before, r_rules.archive_before;
     r_cuts := ARRAY(SELECT c.cut FROM queen._retention_cuts(ARRAY[p_partition_id], r_rules, p_age_rule, v_rows, c_max_jobs, false) c);
     r_out.log_start := r_part.log_start;
     IF r_cuts <> '{}' AND queen._keep_passed_positions(p_partition_id, r_part.queue_id, r_cuts[cardinality(r_cuts)].boundary) THEN

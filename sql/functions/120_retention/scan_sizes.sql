@@ -2,7 +2,7 @@
  * Returns partitions that exceed a size limit, and continues where the previous call stopped. Only a push or a new
  * limit can put a partition over its limit, so each queue is scanned in the order of the last write, and from the
  * beginning only when its limits change. At the end, the scan returns to the first partition that it found, whose step
- * may have failed.
+ * may have failed or which waits for the archive.
  *
  * Locks:     the positions of the scanned queues.
  * Isolation: READ COMMITTED.
@@ -21,7 +21,7 @@ DECLARE
     v_before timestamptz;
 BEGIN
     FOR r_queue IN
-        SELECT u.queue_id, u.max_bytes, u.max_messages, l.settings, s.scanned_to, s.return_to
+        SELECT u.queue_id, u.max_bytes, u.max_messages, u.archive_before, l.settings, s.scanned_to, s.return_to
         FROM unnest(r_rules) u
         CROSS JOIN LATERAL (SELECT concat(u.max_bytes, ' ', u.max_messages) AS settings) l
         CROSS JOIN LATERAL (SELECT * FROM queen._task_position('retention_size', u.queue_id, l.settings) OFFSET 0) s
@@ -35,7 +35,7 @@ BEGIN
                 r_queue.scanned_to, v_before)
         LOOP
             r_queue.return_to := least(r_queue.return_to, r.last_write_at);
-            RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at;
+            RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at WHERE (r.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
         END LOOP;
         IF v_before = 'infinity' THEN
             PERFORM queen._store_task_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);

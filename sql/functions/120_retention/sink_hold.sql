@@ -43,27 +43,76 @@ EXCEPTION WHEN data_exception THEN
     RETURN NULL;
 END $$;
 
+-- Returns the key of the row of system_state that says that a sink archives all queues. The sink renews it every minute.
+CREATE OR REPLACE FUNCTION queen._all_queues_key(p_sink text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT 'sink_of_all_queues/' || p_sink
+$$;
+
+-- Reports whether any queue is archived, so that a database without an archive need not look for one for each queue.
+CREATE OR REPLACE FUNCTION queen._has_archive() RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM queen.sink_queues)
+        OR EXISTS (SELECT FROM queen.system_state s WHERE starts_with(s.key, queen._all_queues_key('')));
+END $$;
+
 /*
- * Returns the time from which a queue's messages are kept for its sink, or no row without retentionSinkHold. That is
- * a minute before the pointer, but at most retentionSinkHoldMaxSeconds ago. A missing, expired or invalid pointer
- * leaves only that limit, so a bad value cannot affect other queues.
+ * Returns Regent's own sinks for which a queue's retention waits, each with the time from which it has not copied the
+ * messages. A sink of all queues counts even before it has found a new queue. One that has been stopped for longer than
+ * retentionSinkHoldMaxSeconds counts as switched off, unless it is paused. As in sink_status, a sink has stopped when it
+ * is five minutes overdue.
  *
- * Bounds:    one index lookup.
+ * Bounds:    a few index lookups per sink.
+ */
+CREATE OR REPLACE FUNCTION queen._holding_archives(r_queue queen.queues, p_now timestamptz)
+RETURNS TABLE (sink text, archived_until timestamptz)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_off_before timestamptz := p_now - make_interval(secs => greatest(r_queue.retention_sink_hold_max_seconds, 60)) - interval '5 minutes';
+BEGIN
+    IF r_queue.tenant_id <> queen._sink_tenant() THEN
+        RETURN;
+    END IF;
+    RETURN QUERY
+    SELECT a.sink::text, a.archived_until FROM queen.sink_queues a
+    WHERE a.queue = r_queue.name AND (
+        SELECT NOT l.enabled OR greatest(l.next_due_at, l.lease_until, r_queue.created_at) >= v_off_before
+        FROM queen.maintenance_leases l WHERE l.task = queen._sink_task(a.sink, a.queue))
+    UNION ALL
+    SELECT s.value ->> 'sink', 'epoch' FROM queen.system_state s
+    WHERE starts_with(s.key, queen._all_queues_key('')) AND s.updated_at >= v_off_before
+      AND (SELECT true FROM queen.sink_queues a WHERE a.queue = r_queue.name AND a.sink = s.value ->> 'sink') IS NULL;
+END $$;
+
+/*
+ * Returns the time from which a queue's messages are kept for its sinks, or no row if it has none. pointer_before is what
+ * the slowest sink needs, and hold_before is the same but at most retentionSinkHoldMaxSeconds ago. archive_before is
+ * hold_before for Regent's own archive alone, or NULL.
+ *
+ * The sink in retentionSinkHold needs a minute before its pointer. A missing, expired or invalid pointer leaves only the
+ * limit, so a bad value cannot affect other queues. The archive's position is exact, but compaction includes its cutoff.
+ *
+ * Bounds:    one index lookup, and as _holding_archives.
  */
 CREATE OR REPLACE FUNCTION queen._sink_hold(
     r_queue queen.queues,
     p_now timestamptz
-) RETURNS TABLE (pointer_before timestamptz, hold_before timestamptz)
+) RETURNS TABLE (pointer_before timestamptz, hold_before timestamptz, archive_before timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT p.before,
-           greatest(p.before, p_now - make_interval(secs => greatest(r_queue.retention_sink_hold_max_seconds, 60)))
+    SELECT least(p.named, p.archived), greatest(least(p.named, p.archived), p.cap),
+        CASE WHEN p.archived IS NOT NULL THEN greatest(p.archived, p.cap) END
     FROM (
-        SELECT (
-            SELECT queen._sink_time(k.value -> 'tEnd') - interval '60 seconds' FROM queen.kv k
-            WHERE k.tenant_id = r_queue.tenant_id AND k.namespace = 'queen-s3'
-              AND k.key = (SELECT queen._sink_key(r_queue.retention_sink_hold, r_queue.name, 'committed'))
-              AND (k.expires_at IS NULL OR k.expires_at > p_now))
-        WHERE r_queue.retention_sink_hold <> ''
+        SELECT
+            CASE WHEN r_queue.retention_sink_hold <> '' THEN coalesce((
+                SELECT queen._sink_time(k.value -> 'tEnd') - interval '60 seconds' FROM queen.kv k
+                WHERE k.tenant_id = r_queue.tenant_id AND k.namespace = 'queen-s3'
+                  AND k.key = (SELECT queen._sink_key(r_queue.retention_sink_hold, r_queue.name, 'committed'))
+                  AND (k.expires_at IS NULL OR k.expires_at > p_now)), '-infinity') END,
+            CASE WHEN (SELECT queen._has_archive()) THEN (
+                SELECT min(a.archived_until) - interval '1 microsecond' FROM queen._holding_archives(r_queue, p_now) a) END,
+            p_now - make_interval(secs => greatest(r_queue.retention_sink_hold_max_seconds, 60))
         OFFSET 0
-    ) p (before)
+    ) p (named, archived, cap)
+    WHERE p.named IS NOT NULL OR p.archived IS NOT NULL
 $$;

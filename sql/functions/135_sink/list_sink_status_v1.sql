@@ -35,7 +35,9 @@ BEGIN
         a.records_lost + (
             SELECT coalesce(sum(x.records), 0)::bigint FROM queen.sink_losses x
             WHERE x.queue = a.queue AND x.sink = a.sink),
-        coalesce(q.retention_sink_hold = a.sink, false), a.last_commit_at,
+        q.created_at IS NOT NULL AND (q.retention_sink_hold = a.sink
+            OR a.sink IN (SELECT h.sink FROM queen._holding_archives(q.whole, clock_timestamp()) h)),
+        a.last_commit_at,
         CASE WHEN c.ahead THEN format('the database clock stepped back, and the sink waits until %s; if the clock is '
             'right now, call queen.repair_clock_v1()', queen._utc(c.until)) ELSE a.last_error END,
         CASE WHEN c.ahead THEN coalesce(v_stalled_at, clock_timestamp()) ELSE a.last_error_at END,
@@ -45,7 +47,7 @@ BEGIN
         SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_task(a.sink, a.queue) OFFSET 0
     ) l
     LEFT JOIN LATERAL (
-        SELECT u.created_at, u.retention_sink_hold FROM queen.queues u
+        SELECT u.created_at, u.retention_sink_hold, u AS whole FROM queen.queues u
         WHERE u.tenant_id = queen._sink_tenant() AND u.name = a.queue AND u.deleted_at IS NULL
         OFFSET 0
     ) q ON true

@@ -7,7 +7,7 @@
  * A run on a queue without new messages only moves its pointer. A sink with more than 20 queues postpones such runs by
  * a tenth of a second per further queue, and by at most four minutes, because after five the queue counts as stopped.
  *
- * Locks:     the new rows, in name order.
+ * Locks:     the sink's row of system_state, then the new rows, in name order.
  * Bounds:    the queues of the sink.
  * Raises:    QN400 for an invalid name; QN403 unless the session may act for the default tenant.
  */
@@ -22,6 +22,7 @@ SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     v_queues text[] := p_queues;
+    v_key text := queen._all_queues_key(p_sink);
     v_postponed_to timestamptz;
 BEGIN
     PERFORM queen._require_whole_server();
@@ -34,6 +35,13 @@ BEGIN
     IF p_queues IS NULL THEN
         v_queues := ARRAY(
             SELECT q.name FROM queen.queues q WHERE q.tenant_id = queen._sink_tenant() AND q.deleted_at IS NULL);
+        -- Retention must also wait in the queues that are created before the next call.
+        INSERT INTO queen.system_state (key, value)
+        SELECT v_key, jsonb_build_object('sink', p_sink)
+        WHERE NOT EXISTS (SELECT FROM queen.system_state s WHERE s.key = v_key AND s.updated_at > clock_timestamp() - interval '1 minute')
+        ON CONFLICT (key) DO UPDATE SET updated_at = EXCLUDED.updated_at;
+    ELSIF EXISTS (SELECT FROM queen.system_state s WHERE s.key = v_key) THEN
+        DELETE FROM queen.system_state s WHERE s.key = v_key;
     END IF;
     WITH added AS (
         INSERT INTO queen.sink_queues (queue, sink, archived_until)

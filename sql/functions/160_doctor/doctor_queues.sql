@@ -94,7 +94,7 @@ LANGUAGE sql VOLATILE AS $$
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       -- A sink hold delays deletion intentionally.
       AND q.retention_enabled AND q.retention_seconds > 0 AND q.cleanup_policy <> 'compact'
-      AND q.retention_sink_hold = ''
+      AND (SELECT true FROM queen._sink_hold(q, statement_timestamp())) IS NULL
       AND p.oldest_live_at < (SELECT clock_timestamp()) - q.retention_seconds * interval '1 s' - p_late
     GROUP BY q.id, q.name
     UNION ALL

@@ -1,6 +1,5 @@
 /*
- * Reports sinks that fail, have stopped, have lost messages or are close to the limit of their hold, and options that
- * can delete messages before they are archived.
+ * Reports sinks that fail, have stopped, have lost messages or are close to the limit of their hold.
  *
  * Bounds:    as list_sink_status_v1.
  */
@@ -10,7 +9,7 @@ LANGUAGE sql VOLATILE AS $$
         'SELECT queen.configure_queue_v1(' || quote_literal(s.queue) || ', ' || quote_literal(f.options) || ');')
     FROM queen.list_sink_status_v1() s
     LEFT JOIN LATERAL (
-        SELECT u.*, u.retention_enabled AND u.cleanup_policy LIKE '%delete%' AS deletes FROM queen.queues u
+        SELECT u.retention_sink_hold_max_seconds FROM queen.queues u
         WHERE u.tenant_id = queen._sink_tenant() AND u.name = s.queue AND u.deleted_at IS NULL
         OFFSET 0
     ) q ON true
@@ -20,18 +19,12 @@ LANGUAGE sql VOLATILE AS $$
             format('UPDATE queen.maintenance_leases SET enabled = true WHERE task = %L;',
                 queen._sink_task(s.sink, s.queue))),
         (s.state = 'stopped', 'warning',
-            'no server archives it: check QUEEN_S3_QUEUES, or call queen.delete_sink_v1 to end the archive',
+            'no server archives it: check QUEEN_S3_QUEUES, or call queen.delete_sink_v1 to end the archive'
+                || CASE WHEN s.hold THEN ', for which retention still waits' ELSE '' END,
             NULL, NULL),
         (s.records_lost > 0, 'note',
             format('the archive may lack %s deleted too early', queen._pluralize(s.records_lost, 'message')),
             NULL, NULL),
-        (NOT s.hold AND (q.cleanup_policy <> 'delete'
-                OR q.deletes AND greatest(q.retention_seconds, q.completed_retention_seconds) > 0), 'warning',
-            'retention or compaction does not wait for the sink',
-            jsonb_build_object('retentionSinkHold', s.sink), NULL),
-        (q.max_wait_time_seconds > 0 OR q.deletes AND greatest(q.retention_bytes, q.retention_messages) > 0, 'warning',
-            'size limits and maxWaitTimeSeconds delete messages even if they are not archived',
-            '{"retentionBytes": 0, "retentionMessages": 0, "maxWaitTimeSeconds": 0}', NULL),
         (s.hold AND s.lag_seconds > q.retention_sink_hold_max_seconds / 2, 'warning',
             format('the sink is %s s behind, and the hold ends at %s s%s', s.lag_seconds,
                 q.retention_sink_hold_max_seconds, '; it waits for ' || s.safe_time_held_by),

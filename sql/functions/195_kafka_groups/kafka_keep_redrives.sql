@@ -25,7 +25,7 @@ BEGIN
     LOOP
         CONTINUE WHEN r.first_offset > r.last_offset;
         PERFORM queen._file_dead_letter(r.id, p_group, o.at, '',
-            'redriven with onlyGroup, which the Kafka consumers of the group cannot receive', 0)
+            'the Kafka consumers of the group cannot receive a message for one group; redrive it with allGroups', 0)
         FROM queen.log_segments s
         CROSS JOIN LATERAL generate_series(greatest(s.base_offset, r.first_offset),
             least(s.end_offset, r.last_offset)) o (at)

@@ -14,7 +14,7 @@ COMMENT ON COLUMN queen.sink_status.windows IS 'Number of the last committed win
 COMMENT ON COLUMN queen.sink_status.records IS 'Messages archived.';
 COMMENT ON COLUMN queen.sink_status.bytes IS 'Size of the objects written.';
 COMMENT ON COLUMN queen.sink_status.records_lost IS 'Messages deleted before they were archived.';
-COMMENT ON COLUMN queen.sink_status.hold IS 'Whether the queue''s retentionSinkHold names this sink.';
+COMMENT ON COLUMN queen.sink_status.hold IS 'Whether the queue''s retention waits for this sink.';
 COMMENT ON COLUMN queen.sink_status.last_commit_at IS 'When the last window was committed.';
 COMMENT ON COLUMN queen.sink_status.last_error IS 'The latest failure. It remains after the sink has recovered.';
 COMMENT ON COLUMN queen.sink_status.last_error_at IS 'Time of the latest failure.';

@@ -204,7 +204,7 @@ BEGIN
             'completedRetentionSeconds % cleanupPolicy %'),
         ('{"retentionEnabled": true, "retentionSeconds": 9}', '{"cleanupPolicy": "compact,delete"}', NULL),
         ('{}', '{"groupIdleSeconds": 600}', 'groupIdleSeconds % completedRetentionSeconds %'),
-        ('{}', '{"retentionSinkHoldMaxSeconds": 600}', 'retentionSinkHoldMaxSeconds % retentionSinkHold %'),
+        ('{}', '{"retentionSinkHoldMaxSeconds": 600}', NULL),
         ('{}', '{"deleteRetentionSeconds": 0}', 'deleteRetentionSeconds % cleanupPolicy %'),
         ('{}', '{"minCompactionLagSeconds": 9}', 'minCompactionLagSeconds % cleanupPolicy %'),
         ('{}', '{"minCompactionLagSeconds": 9, "cleanupPolicy": "compact"}', NULL),

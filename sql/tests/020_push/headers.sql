@@ -28,7 +28,7 @@ BEGIN
     ASSERT (SELECT queen.get_dead_letter_headers_v1(d.id) FROM queen.list_dead_letters_v1('q') d) = r.headers;
     PERFORM queen.redrive_dead_letters_step_v1('q');
     ASSERT (SELECT m.headers FROM queen.read_v2('q', 'p', 5, 1) m)
-        = r.headers || '{"regent-original-transaction-id": "a"}';
+        = r.headers || '{"regent-only-group": "g", "regent-original-transaction-id": "a"}';
 
     PERFORM queen.schedule_v2('timed', '1', now(), 'k', 'p', p_headers => '{"h": "old"}');
     PERFORM queen.schedule_v2('timed', '1', now(), 'k', 'p', p_headers => '{"h": "new"}');

@@ -66,7 +66,7 @@ BEGIN
     ASSERT pg_temp.drain('r', 'done') = '1 2' AND pg_temp.drain('r', 'latest') = '2';
     PERFORM pg_temp.fail('r', 'g', 'dlq', 'no'), pg_temp.fail('r', 'g', 'dlq', 'no');
     PERFORM pg_temp.fail('r', 'h', 'completed', NULL), pg_temp.fail('r', 'h', 'dlq', 'no');
-    PERFORM queen.redrive_dead_letters_step_v1('r', p_only_group => true);
+    PERFORM queen.redrive_dead_letters_step_v1('r');
     ASSERT pg_temp.pending('r', 'done') = 0, 'a group that was up to date has no backlog, even before it pops';
     ASSERT (SELECT m.headers FROM queen.read_v2('r', p_from_offset => 2, p_max_rows => 1) m)
         = '{"regent-only-group": "g", "regent-original-transaction-id": "a"}';
@@ -93,18 +93,18 @@ BEGIN
     PERFORM pg_temp.fail('s', 'gone', 'dlq', 'no');
     SELECT x.* INTO r FROM queen.list_dead_letters_v1('s') d,
         queen.replay_dead_letter_v1(d.id, 'elsewhere', p_only_group => true) x;
-    ASSERT r.result = 'failed' AND r.error LIKE 'onlyGroup%', r::text;
+    ASSERT r.result = 'failed' AND r.error LIKE '%does not read the destination%', r::text;
     PERFORM queen.delete_consumer_group_v1('gone');
-    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_only_group => true, p_dry_run => true) x) = 'failed';
-    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_only_group => true) x) = 'failed';
-    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s') x) = 'moved';
+    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_dry_run => true) x) = 'failed';
+    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s') x) = 'failed';
+    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_all_groups => true) x) = 'moved';
 
     -- An old value that is redriven to one group does not supersede the newer one for the others.
     PERFORM queen.configure_queue_v1('t', '{"cleanupPolicy": "compact"}');
     PERFORM queen.push_v1('t', '1', p_key => 'k');
     PERFORM pg_temp.fail('t', 'g', 'dlq', 'no');
     PERFORM queen.push_v1('t', '2', p_key => 'k');
-    PERFORM queen.redrive_dead_letters_step_v1('t', p_only_group => true);
+    PERFORM queen.redrive_dead_letters_step_v1('t');
     PERFORM queen.push_v1('t', '3', p_key => 'other');
     ASSERT (SELECT l.payload::text FROM queen.get_latest_v1('t', 'k') l) = '2';
     PERFORM queen.log_compact_step_v1(p.id) FROM queen.log_partitions p, generate_series(1, 4)

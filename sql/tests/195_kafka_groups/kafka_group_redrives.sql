@@ -2,7 +2,7 @@
 BEGIN;
 \ir ../lib/kafka_groups.sql
 CREATE FUNCTION pg_temp.redrive() RETURNS text LANGUAGE sql AS $$
-    SELECT r.result FROM queen.replay_dead_letter_v1((SELECT id FROM queen.log_dlq), p_only_group => true) r
+    SELECT r.result FROM queen.replay_dead_letter_v1((SELECT id FROM queen.log_dlq)) r
 $$;
 CREATE FUNCTION pg_temp.letters() RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(consumer_group || ':' || payload, ' ') FROM queen.log_dlq
@@ -13,6 +13,7 @@ DO $$ BEGIN
     PERFORM queen.dead_letter_message_v1('t', 'g', 'Default-0', 2);
     PERFORM pg_temp.pass('2 min'), pg_temp.join('a'), pg_temp.sync('a', 1);
     PERFORM pg_temp.is(pg_temp.redrive(), 'failed', 'the group has Kafka members');
+    ASSERT (SELECT r.error LIKE '%Kafka consumers%allGroups%' FROM queen.redrive_dead_letters_step_v1('t') r);
     PERFORM pg_temp.is(pg_temp.letters(), 'g:3');
 
     -- The redrive comes first, and Kafka consumers take over before a worker has received the message.

@@ -26,7 +26,7 @@ func TestDeadLettersOfAnEncryptedQueueAreShownDecrypted(t *testing.T) {
 	var list wire.DeadLetterList
 	r.Decode(t, &list)
 	require.Equal(t, http.StatusOK, ts.Post("/api/v1/dlq/"+list.Messages[0].ID+"/replay", "").Status)
-	require.Equal(t, []string{`{"card": "4111"}`}, ts.PopPayloads("q", "again")[1:])
+	require.Equal(t, []string{`{"card": "4111"}`}, ts.PopPayloads("q", ""))
 }
 
 // If encryption was enabled after messages were dead-lettered, a replay encrypts them or fails. SQL cannot replay them.

@@ -1807,6 +1807,9 @@ type DeadLetterBatchRequest struct {
 	// All Must be true if no queue is given.
 	All *bool `json:"all,omitempty"`
 
+	// AllGroups Deliver a redriven message to every group, including those that have already handled it.
+	AllGroups *bool `json:"allGroups,omitempty"`
+
 	// ConsumerGroup Only this group.
 	//
 	// Example: billing
@@ -1826,7 +1829,7 @@ type DeadLetterBatchRequest struct {
 	// Example: 500
 	Limit *int32 `json:"limit,omitempty"`
 
-	// OnlyGroup Redrive only: deliver each message only to the group that failed. By default every group receives it.
+	// OnlyGroup Deliver a redriven message only to the group that failed. That is the default, except in another queue.
 	OnlyGroup *bool `json:"onlyGroup,omitempty"`
 
 	// Partition Only this partition.
@@ -5282,12 +5285,12 @@ type QueueOptions struct {
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
 
-	// RetentionSinkHold Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+	// RetentionSinkHold Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
 	//
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
 
-	// RetentionSinkHoldMaxSeconds Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+	// RetentionSinkHoldMaxSeconds Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
@@ -5489,12 +5492,12 @@ type QueueSettings struct {
 	// Example: 0
 	RetentionSeconds int32 `json:"retentionSeconds"`
 
-	// RetentionSinkHold Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+	// RetentionSinkHold Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
 	//
 	// Example:
 	RetentionSinkHold string `json:"retentionSinkHold"`
 
-	// RetentionSinkHoldMaxSeconds Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+	// RetentionSinkHoldMaxSeconds Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
 	//
 	// Example: 604800
 	RetentionSinkHoldMaxSeconds int32 `json:"retentionSinkHoldMaxSeconds"`
@@ -5971,7 +5974,10 @@ type ReplayFailureResult string
 
 // ReplayRequest defines model for ReplayRequest.
 type ReplayRequest struct {
-	// OnlyGroup Deliver the message only to the group that failed. By default every group receives it.
+	// AllGroups Deliver a redriven message to every group, including those that have already handled it.
+	AllGroups *bool `json:"allGroups,omitempty"`
+
+	// OnlyGroup Deliver a redriven message only to the group that failed. That is the default, except in another queue.
 	OnlyGroup *bool `json:"onlyGroup,omitempty"`
 
 	// Partition Another partition, created when it is missing. Trimmed; blank is rejected.
@@ -6388,7 +6394,7 @@ type RetentionRules struct {
 	// CompletedBefore Cutoff of completedRetentionSeconds: older messages are deleted if every group has consumed them.
 	CompletedBefore *time.Time `json:"completedBefore"`
 
-	// EvictBefore Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally.
+	// EvictBefore Cutoff of maxWaitTimeSeconds: older messages are deleted, even leased ones.
 	EvictBefore *time.Time `json:"evictBefore"`
 
 	// HashesBefore Cutoff for deduplication entries.
@@ -6397,7 +6403,7 @@ type RetentionRules struct {
 	// Hold Source of that cutoff: pointer or cap.
 	Hold *string `json:"hold"`
 
-	// HoldBefore The latest cutoff that the sink hold allows for the two retention ages.
+	// HoldBefore The latest cutoff that the archive and the sink in retentionSinkHold allow for the two retention ages.
 	HoldBefore *time.Time `json:"holdBefore"`
 
 	// MaxBytes retentionBytes.
@@ -6716,7 +6722,7 @@ type SinkStatus struct {
 	// Destination Example: s3://archive/queen
 	Destination *string `json:"destination"`
 
-	// Hold Whether the queue's retentionSinkHold names this sink.
+	// Hold Whether the queue's retention waits for this sink.
 	Hold bool `json:"hold"`
 
 	// LagSeconds Age of the pointer. Up to the maximum window age is normal.
@@ -10611,7 +10617,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLettersWithBody Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10620,7 +10626,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLetters Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -10657,7 +10663,7 @@ type ClientInterface interface {
 
 	// ReplayDeadLetterWithBody Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10666,7 +10672,7 @@ type ClientInterface interface {
 
 	// ReplayDeadLetter Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -12808,7 +12814,7 @@ func (c *Client) PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSON
 
 // RedriveDeadLettersWithBody Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -12827,7 +12833,7 @@ func (c *Client) RedriveDeadLettersWithBody(ctx context.Context, contentType str
 
 // RedriveDeadLetters Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -12914,7 +12920,7 @@ func (c *Client) GetDeadLetter(ctx context.Context, id string, reqEditors ...Req
 
 // ReplayDeadLetterWithBody Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type.
 //
@@ -12933,7 +12939,7 @@ func (c *Client) ReplayDeadLetterWithBody(ctx context.Context, id string, conten
 
 // ReplayDeadLetter Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -26152,7 +26158,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26161,7 +26167,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26206,7 +26212,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26215,7 +26221,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReplayDeadLetterWithResponse Move a dead letter back to its queue
 	//
-	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+	// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -45437,7 +45443,7 @@ func (c *ClientWithResponses) PurgeDeadLettersWithResponse(ctx context.Context, 
 
 // RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -45452,7 +45458,7 @@ func (c *ClientWithResponses) RedriveDeadLettersWithBodyWithResponse(ctx context
 
 // RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -45527,7 +45533,7 @@ func (c *ClientWithResponses) GetDeadLetterWithResponse(ctx context.Context, id 
 
 // ReplayDeadLetterWithBodyWithResponse Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -45542,7 +45548,7 @@ func (c *ClientWithResponses) ReplayDeadLetterWithBodyWithResponse(ctx context.C
 
 // ReplayDeadLetterWithResponse Move a dead letter back to its queue
 //
-// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+// In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

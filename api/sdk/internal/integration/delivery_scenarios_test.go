@@ -32,9 +32,9 @@ var deliveryScenarios = []scenario{
 		}
 		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'p' || i, 0, 'blocked')::text FROM generate_series(2, 121) i`)
 		f.update(`UPDATE queen.log_consumers SET lease_expires_at = now() WHERE worker_id IS NOT NULL`)
-		require.Equal(f, []string{"ok", "409", "ok 121"}, f.runProgram("redrive"))
-		for _, group := range []string{"g", "other"} { // only the first has finished the originals
-			require.Len(f, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1000, $1, p_max_partitions => 200)`, group), 121)
+		require.Equal(f, []string{"ok", "409", "400 0", "ok 1", "ok 120"}, f.runProgram("redrive"))
+		for group, want := range map[string]int{"g": 121, "other": 122} { // the other has the originals, and the redrive to all
+			require.Len(f, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1000, $1, p_max_partitions => 200)`, group), want)
 		}
 	}},
 	{name: "a worker waits in its pop while the group is paused or out of tokens", run: func(f *fixture) {

@@ -119,6 +119,8 @@ func (p program) redrive() {
 	for range 2 {
 		say(outcome(queue.Group("g").DeadLetter(p, "a", 0, "blocked")))
 	}
-	total, err := queue.Redrive(p, regent.RedriveOptions{Group: "g", OnlyGroup: true})
-	say(outcome(err), total.Moved)
+	for _, options := range []regent.RedriveOptions{{OnlyGroup: true, AllGroups: true}, {Partition: "a", AllGroups: true}, {Group: "g"}} {
+		total, err := queue.Redrive(p, options)
+		say(outcome(err), total.Moved)
+	}
 }

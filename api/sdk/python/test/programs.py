@@ -100,10 +100,11 @@ async def redrive(client: Any, _: Config) -> None:
     queue = client.queue("q")
     for _attempt in range(2):
         say(await outcome(queue.group("g").dead_letter, "a", 0, "blocked"))
-    try:
-        say("ok", (await done(queue.redrive(group="g", only_group=True))).moved)
-    except RegentError as error:
-        say(error.status, 0)
+    for options in {"only_group": True, "all_groups": True}, {"partition": "a", "all_groups": True}, {"group": "g"}:
+        try:
+            say("ok", (await done(queue.redrive(**options))).moved)
+        except RegentError as error:
+            say(error.status, 0)
 
 
 async def shared_pushes(client: Any, _: Config) -> None:

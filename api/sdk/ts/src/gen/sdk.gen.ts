@@ -428,7 +428,7 @@ export const purgeDeadLetters = <ThrowOnError extends boolean = false>(options: 
 /**
  * Move matching dead letters back to their queues
  *
- * Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ * Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
  */
 export const redriveDeadLetters = <ThrowOnError extends boolean = false>(options: Options<RedriveDeadLettersData, ThrowOnError>): RequestResult<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -487,7 +487,7 @@ export const getDeadLetter = <ThrowOnError extends boolean = false>(options: Opt
 /**
  * Move a dead letter back to its queue
  *
- * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
+ * In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes the dead letter. Only the group that failed receives the new message, unless allGroups is true or it goes to another queue. Its header regent-original-transaction-id has the former transactionId. If the partition already has that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination requires it; an encrypted one stays encrypted.
  */
 export const replayDeadLetter = <ThrowOnError extends boolean = false>(options: Options<ReplayDeadLetterData, ThrowOnError>): RequestResult<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError> => (options.client ?? client).post<ReplayDeadLetterResponses, ReplayDeadLetterErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -918,6 +918,10 @@ export type DeadLetterBatchRequest = {
      */
     all?: boolean;
     /**
+     * Deliver a redriven message to every group, including those that have already handled it.
+     */
+    allGroups?: boolean;
+    /**
      * Only this group.
      */
     consumerGroup?: string;
@@ -938,7 +942,7 @@ export type DeadLetterBatchRequest = {
      */
     limit?: number;
     /**
-     * Redrive only: deliver each message only to the group that failed. By default every group receives it.
+     * Deliver a redriven message only to the group that failed. That is the default, except in another queue.
      */
     onlyGroup?: boolean;
     /**
@@ -4411,11 +4415,11 @@ export type QueueOptions = {
      */
     retentionSeconds: number;
     /**
-     * Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+     * Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
      */
     retentionSinkHold: string;
     /**
-     * Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+     * Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
      */
     retentionSinkHoldMaxSeconds: number;
     /**
@@ -4586,11 +4590,11 @@ export type QueueSettings = {
      */
     retentionSeconds: number;
     /**
-     * Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
+     * Name of a sink, besides the built-in archive, for which retentionSeconds, completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or hyphens.
      */
     retentionSinkHold: string;
     /**
-     * Longest time for which the sink may delay retention, from one minute to 365 days. In seconds.
+     * Longest time for which the archive or that sink may delay retention, from one minute to 365 days. In seconds.
      */
     retentionSinkHoldMaxSeconds: number;
     /**
@@ -4999,7 +5003,11 @@ export type ReplayFailure = {
 
 export type ReplayRequest = {
     /**
-     * Deliver the message only to the group that failed. By default every group receives it.
+     * Deliver a redriven message to every group, including those that have already handled it.
+     */
+    allGroups?: boolean;
+    /**
+     * Deliver a redriven message only to the group that failed. That is the default, except in another queue.
      */
     onlyGroup?: boolean;
     /**
@@ -5342,7 +5350,7 @@ export type RetentionRules = {
      */
     completedBefore: string | null;
     /**
-     * Cutoff of maxWaitTimeSeconds: older messages are deleted unconditionally.
+     * Cutoff of maxWaitTimeSeconds: older messages are deleted, even leased ones.
      */
     evictBefore: string | null;
     /**
@@ -5354,7 +5362,7 @@ export type RetentionRules = {
      */
     hold: string | null;
     /**
-     * The latest cutoff that the sink hold allows for the two retention ages.
+     * The latest cutoff that the archive and the sink in retentionSinkHold allow for the two retention ages.
      */
     holdBefore: string | null;
     /**
@@ -5653,7 +5661,7 @@ export type SinkStatus = {
     bytes: number;
     destination: string | null;
     /**
-     * Whether the queue's retentionSinkHold names this sink.
+     * Whether the queue's retention waits for this sink.
      */
     hold: boolean;
     /**
@@ -12309,9 +12317,13 @@ export type RetryMessageData = {
     };
     query?: {
         /**
-         * Whether to deliver the message only to the group that failed: true or false (the default).
+         * true states the default, which is that only the group that failed receives the message.
          */
         onlyGroup?: string;
+        /**
+         * Whether to deliver the message to every group: true or false (the default).
+         */
+        allGroups?: string;
     };
     url: '/api/v1/messages/{partitionId}/{transactionId}/retry';
 };

@@ -16,8 +16,10 @@ export interface RedriveOptions {
   id?: string;
   /** Text that the dead letter's error must contain. */
   error?: string;
-  /** Delivers each message only to the group that failed. By default every group receives it. */
+  /** States the default, which is that each message is delivered only to the group that failed. */
   onlyGroup?: boolean;
+  /** Delivers each message to every group, including those that have already handled it. */
+  allGroups?: boolean;
 }
 
 /** Administers one queue; see Regent.queue. */
@@ -53,11 +55,11 @@ export class Queue {
   }
 
   /** Pushes again the selected dead letters that exist now, and returns the totals. */
-  async redrive({ group, partition, id, error, onlyGroup }: RedriveOptions = {}): Promise<RedriveResponse> {
+  async redrive({ group, partition, id, error, onlyGroup, allGroups }: RedriveOptions = {}): Promise<RedriveResponse> {
     const { caller, queue } = this;
     // The database's time is the upper bound, so that a message that fails again is not redriven again.
     const { at } = await caller.read((client) => summarizeDeadLetters({ client, query: { queue } }));
-    const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, onlyGroup: onlyGroup || undefined };
+    const filter = { queue, consumerGroup: group, partition, transactionId: id, error, to: at, onlyGroup, allGroups };
     const total: RedriveResponse = { moved: 0, duplicate: 0, failed: 0, busy: 0, gone: 0, kept: [] };
     let after: string | undefined;
     do {

@@ -26,9 +26,11 @@ class DeadLetterBatchRequest:
         signature (str | Unset): Only errors with this signature, as returned by the summary.
         to (str | Unset): Only failures before this time.
         transaction_id (str | Unset): Only this message.
-        only_group (bool | Unset): Redrive only: deliver each message only to the group that failed. By default every
-            group receives it.
+        only_group (bool | Unset): Deliver a redriven message only to the group that failed. That is the default, except
+            in another queue.
         details (bool | Unset): Redrive only: list the result for each dead letter.
+        all_groups (bool | Unset): Deliver a redriven message to every group, including those that have already handled
+            it.
     """
 
     after: str | Unset = UNSET
@@ -44,6 +46,7 @@ class DeadLetterBatchRequest:
     transaction_id: str | Unset = UNSET
     only_group: bool | Unset = UNSET
     details: bool | Unset = UNSET
+    all_groups: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -72,6 +75,8 @@ class DeadLetterBatchRequest:
         only_group = self.only_group
 
         details = self.details
+
+        all_groups = self.all_groups
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -102,6 +107,8 @@ class DeadLetterBatchRequest:
             field_dict["onlyGroup"] = only_group
         if details is not UNSET:
             field_dict["details"] = details
+        if all_groups is not UNSET:
+            field_dict["allGroups"] = all_groups
 
         return field_dict
 
@@ -134,6 +141,8 @@ class DeadLetterBatchRequest:
 
         details = d.pop("details", UNSET)
 
+        all_groups = d.pop("allGroups", UNSET)
+
         dead_letter_batch_request = cls(
             after=after,
             all_=all_,
@@ -148,6 +157,7 @@ class DeadLetterBatchRequest:
             transaction_id=transaction_id,
             only_group=only_group,
             details=details,
+            all_groups=all_groups,
         )
 
         dead_letter_batch_request.additional_properties = d

@@ -34,11 +34,11 @@ class QueueSettings:
         retention_enabled (bool): Enables the age and size limits.
         retention_seconds (int): Age at which messages are deleted, consumed or not; 0 means never. Needs
             retentionEnabled. In seconds.
-        retention_sink_hold (str): Name of a sink for which retentionSeconds, completedRetentionSeconds and compaction
-            wait. Size limits and maxWaitTimeSeconds do not. The name has at most 64 letters, digits, dots, underscores or
-            hyphens.
-        retention_sink_hold_max_seconds (int): Longest time for which the sink may delay retention, from one minute to
-            365 days. In seconds.
+        retention_sink_hold (str): Name of a sink, besides the built-in archive, for which retentionSeconds,
+            completedRetentionSeconds and compaction wait. Size limits and maxWaitTimeSeconds do not. The name has at most
+            64 letters, digits, dots, underscores or hyphens.
+        retention_sink_hold_max_seconds (int): Longest time for which the archive or that sink may delay retention, from
+            one minute to 365 days. In seconds.
         retry_delay (int): Stored but not enforced. In milliseconds.
         retry_limit (int): Redeliveries after a failed ack before the message is set aside.
         ttl (int): Stored but not enforced. In seconds.

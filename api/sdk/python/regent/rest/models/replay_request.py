@@ -17,13 +17,16 @@ class ReplayRequest:
     Attributes:
         partition (None | str | Unset): Another partition, created when it is missing. Trimmed; blank is rejected.
         queue (None | str | Unset): Another queue, created when it is missing. Trimmed; blank is rejected.
-        only_group (bool | Unset): Deliver the message only to the group that failed. By default every group receives
+        only_group (bool | Unset): Deliver a redriven message only to the group that failed. That is the default, except
+            in another queue.
+        all_groups (bool | Unset): Deliver a redriven message to every group, including those that have already handled
             it.
     """
 
     partition: None | str | Unset = UNSET
     queue: None | str | Unset = UNSET
     only_group: bool | Unset = UNSET
+    all_groups: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -41,6 +44,8 @@ class ReplayRequest:
 
         only_group = self.only_group
 
+        all_groups = self.all_groups
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -50,6 +55,8 @@ class ReplayRequest:
             field_dict["queue"] = queue
         if only_group is not UNSET:
             field_dict["onlyGroup"] = only_group
+        if all_groups is not UNSET:
+            field_dict["allGroups"] = all_groups
 
         return field_dict
 
@@ -77,10 +84,13 @@ class ReplayRequest:
 
         only_group = d.pop("onlyGroup", UNSET)
 
+        all_groups = d.pop("allGroups", UNSET)
+
         replay_request = cls(
             partition=partition,
             queue=queue,
             only_group=only_group,
+            all_groups=all_groups,
         )
 
         replay_request.additional_properties = d

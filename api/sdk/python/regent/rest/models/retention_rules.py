@@ -17,11 +17,12 @@ class RetentionRules:
         age_before (datetime.datetime | None): Cutoff of retentionSeconds: older messages are deleted, consumed or not.
         completed_before (datetime.datetime | None): Cutoff of completedRetentionSeconds: older messages are deleted if
             every group has consumed them.
-        evict_before (datetime.datetime | None): Cutoff of maxWaitTimeSeconds: older messages are deleted
-            unconditionally.
+        evict_before (datetime.datetime | None): Cutoff of maxWaitTimeSeconds: older messages are deleted, even leased
+            ones.
         hashes_before (datetime.datetime | None): Cutoff for deduplication entries.
         hold (None | str): Source of that cutoff: pointer or cap.
-        hold_before (datetime.datetime | None): The latest cutoff that the sink hold allows for the two retention ages.
+        hold_before (datetime.datetime | None): The latest cutoff that the archive and the sink in retentionSinkHold
+            allow for the two retention ages.
         max_bytes (int | None): retentionBytes.
         max_messages (int | None): retentionMessages.
     """

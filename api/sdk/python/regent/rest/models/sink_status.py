@@ -17,7 +17,7 @@ class SinkStatus:
         archived_until (datetime.datetime | None): The pointer: the sink has processed every earlier message.
         bytes_ (int): Size of the objects written.
         destination (None | str):
-        hold (bool): Whether the queue's retentionSinkHold names this sink.
+        hold (bool): Whether the queue's retention waits for this sink.
         lag_seconds (int): Age of the pointer. Up to the maximum window age is normal.
         last_commit_at (datetime.datetime | None):
         last_error (None | str): The latest failure. It remains after the sink has recovered.

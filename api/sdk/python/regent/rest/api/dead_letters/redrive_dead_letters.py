@@ -102,8 +102,8 @@ def sync_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
-    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+     Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
+    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
@@ -135,8 +135,8 @@ def sync(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
-    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+     Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
+    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
@@ -163,8 +163,8 @@ async def asyncio_detailed(
 ) -> Response[Error | RedriveResponse]:
     """Move matching dead letters back to their queues
 
-     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
-    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+     Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
+    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
@@ -194,8 +194,8 @@ async def asyncio(
 ) -> Error | RedriveResponse | None:
     """Move matching dead letters back to their queues
 
-     Redrives one batch, oldest first. Every group receives the new messages, or with onlyGroup the one
-    that failed. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
+     Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
+    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
     after set to next until next is absent. Failures after the first step are left alone.
 
     Args:

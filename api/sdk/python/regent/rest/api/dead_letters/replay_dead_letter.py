@@ -148,10 +148,10 @@ def sync_detailed(
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
-    the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its
-    header regent-original-transaction-id has the former transactionId. If the partition already has
-    that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination
-    requires it; an encrypted one stays encrypted.
+    the dead letter. Only the group that failed receives the new message, unless allGroups is true or it
+    goes to another queue. Its header regent-original-transaction-id has the former transactionId. If
+    the partition already has that transactionId, the dead letter is kept. A plaintext payload is
+    encrypted if the destination requires it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -186,10 +186,10 @@ def sync(
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
-    the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its
-    header regent-original-transaction-id has the former transactionId. If the partition already has
-    that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination
-    requires it; an encrypted one stays encrypted.
+    the dead letter. Only the group that failed receives the new message, unless allGroups is true or it
+    goes to another queue. Its header regent-original-transaction-id has the former transactionId. If
+    the partition already has that transactionId, the dead letter is kept. A plaintext payload is
+    encrypted if the destination requires it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -219,10 +219,10 @@ async def asyncio_detailed(
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
-    the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its
-    header regent-original-transaction-id has the former transactionId. If the partition already has
-    that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination
-    requires it; an encrypted one stays encrypted.
+    the dead letter. Only the group that failed receives the new message, unless allGroups is true or it
+    goes to another queue. Its header regent-original-transaction-id has the former transactionId. If
+    the partition already has that transactionId, the dead letter is kept. A plaintext payload is
+    encrypted if the destination requires it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.
@@ -255,10 +255,10 @@ async def asyncio(
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
-    the dead letter. Every group receives the new message, or with onlyGroup the one that failed. Its
-    header regent-original-transaction-id has the former transactionId. If the partition already has
-    that transactionId, the dead letter is kept. A plaintext payload is encrypted if the destination
-    requires it; an encrypted one stays encrypted.
+    the dead letter. Only the group that failed receives the new message, unless allGroups is true or it
+    goes to another queue. Its header regent-original-transaction-id has the former transactionId. If
+    the partition already has that transactionId, the dead letter is kept. A plaintext payload is
+    encrypted if the destination requires it; an encrypted one stays encrypted.
 
     Args:
         id (str): Id of the dead letter.

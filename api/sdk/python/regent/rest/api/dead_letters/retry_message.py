@@ -18,10 +18,13 @@ def _get_kwargs(
     transaction_id: str,
     *,
     only_group: str | Unset = UNSET,
+    all_groups: str | Unset = UNSET,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
     params["onlyGroup"] = only_group
+
+    params["allGroups"] = all_groups
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -145,6 +148,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
+    all_groups: str | Unset = UNSET,
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
@@ -153,8 +157,10 @@ def sync_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        only_group (str | Unset): Whether to deliver the message only to the group that failed:
-            true or false (the default).
+        only_group (str | Unset): true states the default, which is that only the group that
+            failed receives the message.
+        all_groups (str | Unset): Whether to deliver the message to every group: true or false
+            (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -168,6 +174,7 @@ def sync_detailed(
         partition_id=partition_id,
         transaction_id=transaction_id,
         only_group=only_group,
+        all_groups=all_groups,
     )
 
     response = client.get_httpx_client().request(
@@ -183,6 +190,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
+    all_groups: str | Unset = UNSET,
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
@@ -191,8 +199,10 @@ def sync(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        only_group (str | Unset): Whether to deliver the message only to the group that failed:
-            true or false (the default).
+        only_group (str | Unset): true states the default, which is that only the group that
+            failed receives the message.
+        all_groups (str | Unset): Whether to deliver the message to every group: true or false
+            (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -207,6 +217,7 @@ def sync(
         transaction_id=transaction_id,
         client=client,
         only_group=only_group,
+        all_groups=all_groups,
     ).parsed
 
 
@@ -216,6 +227,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
+    all_groups: str | Unset = UNSET,
 ) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
@@ -224,8 +236,10 @@ async def asyncio_detailed(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        only_group (str | Unset): Whether to deliver the message only to the group that failed:
-            true or false (the default).
+        only_group (str | Unset): true states the default, which is that only the group that
+            failed receives the message.
+        all_groups (str | Unset): Whether to deliver the message to every group: true or false
+            (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -239,6 +253,7 @@ async def asyncio_detailed(
         partition_id=partition_id,
         transaction_id=transaction_id,
         only_group=only_group,
+        all_groups=all_groups,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -252,6 +267,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
+    all_groups: str | Unset = UNSET,
 ) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
@@ -260,8 +276,10 @@ async def asyncio(
     Args:
         partition_id (str): The value from the popped message.
         transaction_id (str): As delivered, percent-encoded.
-        only_group (str | Unset): Whether to deliver the message only to the group that failed:
-            true or false (the default).
+        only_group (str | Unset): true states the default, which is that only the group that
+            failed receives the message.
+        all_groups (str | Unset): Whether to deliver the message to every group: true or false
+            (the default).
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -277,5 +295,6 @@ async def asyncio(
             transaction_id=transaction_id,
             client=client,
             only_group=only_group,
+            all_groups=all_groups,
         )
     ).parsed
