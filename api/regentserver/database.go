@@ -60,7 +60,7 @@ func openDatabase(ctx context.Context, cfg api.Config, apply bool, log *slog.Log
 		return nil, err
 	}
 	if err = migrate.Check(ctx, conns); err == nil {
-		err = checkSettings(ctx, conns, log)
+		err = cmp.Or(checkSettings(ctx, conns, log), checkTenant(ctx, cfg, conns))
 	} else if errors.Is(err, migrate.ErrBehind) && !cfg.ReadOnly {
 		err = fmt.Errorf("%w; or let the server migrate, with the option migrate or the flag --migrate", err)
 	}

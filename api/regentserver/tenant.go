@@ -4,25 +4,37 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"regent.local/regent/api"
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/db"
 )
 
-// chooseTenant applies Config.RoleTenant. Without it, a role that is mapped to a tenant gets a warning, because what an
-// application enqueues with that role in its own transactions would never reach its workers.
-func (s *Server) chooseTenant(ctx context.Context) error {
-	if !s.cfg.RoleTenant && (s.cfg.Guarded() || s.cfg.TenancyHeader) {
+// chooseTenant applies Config.RoleTenant.
+func (s *Server) chooseTenant(ctx context.Context) (err error) {
+	if !s.cfg.RoleTenant {
 		return nil
 	}
-	tenant, err := db.New(s.pool).GetTenant(ctx)
-	switch {
-	case s.cfg.RoleTenant && err != nil:
+	if s.cfg.Tenant, err = db.New(s.pool).GetTenant(ctx); err != nil {
 		return fmt.Errorf("read the tenant of the database role: %w", err)
-	case s.cfg.RoleTenant:
-		s.cfg.Tenant = tenant
-	case err == nil && tenant != ident.DefaultTenant:
-		s.log.WarnContext(ctx, "the database role is mapped to a tenant, but this server works for the default tenant and does "+
-			"not see what that role pushes in SQL; set REGENT_ROLE_TENANT=true to work for the role's tenant", "tenant", tenant)
+	}
+	return nil
+}
+
+// checkTenant fails if a server without authentication would work for another tenant than its database role. Applications
+// with different roles would share their queues, and what each enqueues in its own transactions would never reach its workers.
+func checkTenant(ctx context.Context, cfg api.Config, conns *pgxpool.Pool) error {
+	if cfg.RoleTenant || cfg.Guarded() || cfg.TenancyHeader {
+		return nil
+	}
+	tenant, err := db.New(conns).GetTenant(ctx)
+	if err != nil {
+		return fmt.Errorf("read the tenant of the database role: %w", err)
+	}
+	if tenant != ident.DefaultTenant && tenant != cfg.Tenant {
+		return configError{fmt.Errorf("the database role is mapped to tenant %s, but this server would work for another: "+
+			"set REGENT_ROLE_TENANT=true, or connect with a role that is not mapped", tenant)}
 	}
 	return nil
 }

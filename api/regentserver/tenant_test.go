@@ -1,8 +1,6 @@
 package regentserver
 
 import (
-	"bytes"
-	"log/slog"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -26,9 +24,11 @@ func TestRoleThatIsMappedToATenant(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, application.Close(t.Context()))
 
-	var log bytes.Buffer
-	require.NoError(t, start(t, Options{DSN: dsn, Logger: slog.New(slog.NewTextHandler(&log, nil))}).Close())
-	require.Contains(t, log.String(), "set REGENT_ROLE_TENANT=true")
+	refused, err := Start(t.Context(), Options{DSN: dsn, Logger: apitest.Log()})
+	if err == nil {
+		require.NoError(t, refused.Close())
+	}
+	require.ErrorContains(t, err, "set REGENT_ROLE_TENANT=true")
 
 	s := start(t, Options{DSN: dsn, Configure: func(c *api.Config) { c.RoleTenant = true }})
 	consume(t, s, "q").expect("from SQL")
