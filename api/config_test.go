@@ -138,6 +138,7 @@ func TestInvalidAuthSettingsAreRejected(t *testing.T) {
 	edPublic, _, err := ed25519.GenerateKey(rand.Reader)
 	require.NoError(t, err)
 	for name, env := range map[string]map[string]string{
+		"a short secret":       {"JWT_SECRET": strings.Repeat("x", 31)},
 		"no secret":            {},
 		"unknown algorithm":    {"JWT_ALGORITHM": "ES256", "JWT_SECRET": "x"},
 		"none":                 {"JWT_ALGORITHM": "none", "JWT_SECRET": "x"},
@@ -159,7 +160,7 @@ func TestInvalidAuthSettingsAreRejected(t *testing.T) {
 	}
 	for name, env := range map[string]map[string]string{
 		"RS by URL": {"JWT_ALGORITHM": "RS256", "JWT_JWKS_URL": "https://x/keys"}, "Ed": {"JWT_ALGORITHM": "EdDSA", "JWT_PUBLIC_KEY": pemOf(t, edPublic)},
-		"auto by secret": {"JWT_ALGORITHM": "auto", "JWT_SECRET": "x"},
+		"auto by secret": {"JWT_ALGORITHM": "auto", "JWT_SECRET": strings.Repeat("x", 32)},
 	} {
 		env["JWT_ENABLED"] = "yes"
 		_, err := api.ConfigFromEnv(func(name string) (string, bool) { value, ok := env[name]; return value, ok })

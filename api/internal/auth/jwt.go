@@ -75,9 +75,6 @@ func newVerifier(cfg JWTConfig, log *slog.Logger) (*verifier, error) {
 		rules = append(rules, jwt.WithAudience(cfg.Audience))
 	}
 	t.claims = jwt.NewValidator(rules...)
-	if len(cfg.Secret) < 32 && cfg.Secret != "" {
-		log.Warn("JWT_SECRET is shorter than 32 bytes and may be guessed")
-	}
 	if cfg.KeySetURL != "" && key == nil {
 		t.set, t.stop = watchKeys(cfg, log)
 	}

@@ -88,6 +88,9 @@ func (c JWTConfig) Check() error {
 	if algorithms == nil {
 		return fmt.Errorf("JWT_ALGORITHM must be one of %s, auto, got %q", strings.Join(supportedAlgorithms, ", "), c.Algorithm)
 	}
+	if c.Secret != "" && len(c.Secret) < 32 && slices.ContainsFunc(algorithms, isHMAC) {
+		return errors.New("JWT_SECRET must have at least 32 bytes, because anyone who has a token can guess a short secret and make others")
+	}
 	key, err := c.publicKey()
 	if err != nil {
 		return err
