@@ -55,12 +55,15 @@ func (d Destination) String() string {
 
 var sinkName = regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 
-// ConfigFromEnv reads the sink's settings. It returns nil if QUEEN_S3_QUEUES is not set. An error names every invalid
-// variable.
+// ConfigFromEnv reads the sink's settings. It returns nil if neither queues nor a destination are set. An error names
+// every invalid variable.
 func ConfigFromEnv(getenv func(string) string) (*Config, error) {
 	e := &environment{getenv: getenv}
 	if e.text("QUEEN_S3_QUEUES") == "" {
-		return nil, nil
+		for _, name := range []string{"REGENT_SINK_DIR", "QUEEN_S3_BUCKET"} {
+			e.require(e.text(name) == "", "%s archives nothing without QUEEN_S3_QUEUES: set that to the queues, or to * for all", name)
+		}
+		return nil, e.err()
 	}
 	c := &Config{
 		Destination: e.destination(e.text("REGENT_SINK_DIR")),

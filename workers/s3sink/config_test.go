@@ -14,7 +14,11 @@ import (
 )
 
 func TestDefaultSettings(t *testing.T) {
-	cfg, err := ConfigFromEnv(s3test.Getenv(nil, "REGENT_SINK_DIR=archive"))
+	for _, destination := range []string{"REGENT_SINK_DIR=archive", "QUEEN_S3_BUCKET=archive"} {
+		_, err := ConfigFromEnv(s3test.Getenv(nil, destination))
+		require.ErrorContains(t, err, "QUEEN_S3_QUEUES")
+	}
+	cfg, err := ConfigFromEnv(s3test.Getenv(nil))
 	require.NoError(t, err)
 	require.Nil(t, cfg)
 	cfg, err = ConfigFromEnv(s3test.Getenv(nil, "REGENT_SINK_DIR=archive", "QUEEN_S3_QUEUES=a, b c,"))

@@ -16,6 +16,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/regentserver"
 	"regent.local/regent/db/connect"
+	"regent.local/regent/workers/s3sink"
 )
 
 // childPoolSize is below the default of Go, because these applications usually run a process for each processor.
@@ -94,6 +95,6 @@ func (s childSettings) options(logTo io.Writer, identify func(*api.Config)) (o r
 	if o.Logger, err = newLogger(logTo, cfg.Ignored); err != nil {
 		return o, err
 	}
-	o.Archive, err = archiveFromEnv(o.Logger)
+	o.Archive, err = s3sink.ConfigFromEnv(os.Getenv)
 	return o, err
 }

@@ -64,7 +64,7 @@ func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready
 	defer runtime.KeepAlive(make([]byte, heapBallast))
 	o.Configure = func(c *api.Config) { *c = cfg }
 	if !cfg.ReadOnly {
-		if o.Archive, err = archiveFromEnv(o.Logger); err != nil {
+		if o.Archive, err = s3sink.ConfigFromEnv(os.Getenv); err != nil {
 			return err
 		}
 	}
@@ -91,15 +91,6 @@ func ServeAPI(ctx context.Context, cfg api.Config, o regentserver.Options, ready
 		return MigrationError(fmt.Errorf("serve: %w", err))
 	}
 	return nil
-}
-
-// archiveFromEnv returns the settings of the archive, or nil if there is none.
-func archiveFromEnv(log *slog.Logger) (*s3sink.Config, error) {
-	cfg, err := s3sink.ConfigFromEnv(os.Getenv)
-	if cfg == nil && (os.Getenv("REGENT_SINK_DIR") != "" || os.Getenv("QUEEN_S3_BUCKET") != "") {
-		log.Warn("an archive destination is set, but nothing is archived without QUEEN_S3_QUEUES")
-	}
-	return cfg, err
 }
 
 func listenOn(ctx context.Context, cfg api.Config) (net.Listener, error) {
