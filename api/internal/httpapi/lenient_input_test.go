@@ -22,6 +22,9 @@ func TestTimesAndParametersAreAcceptedInSeveralForms(t *testing.T) {
 	require.Equal(t, 4, ts.QueryInt(`SELECT count(*) FROM queen.log_consumers WHERE length(consumer_group) = 1`))
 	require.Contains(t, ts.Get("/api/v1/pop/queue/q?consumerGroup=e&subscriptonMode=all").Failure(t).Text, "did you mean subscriptionMode?")
 	require.Equal(t, `unknown parameter "limt"; did you mean limit?`, ts.Get("/api/v1/dlq?limt=1").Header.Get("Regent-Warning"))
+	for _, path := range []string{"/pop/queue/q?consumerGroup=a&consumerGroup=b", "/messages?queue=other&queue=q"} {
+		require.Equal(t, 400, ts.Get("/api/v1"+path).Status, path)
+	}
 	require.Equal(t, 200, ts.Get("/api/v1/messages?from=2020-01-01T00:00:00+02:00&status=Dead-Letter").Status)
 	require.Equal(t, 200, ts.Post("/api/v1/partitions/changed", `{"entries":[{"queue":"q","since":"2020-01-01"}]}`).Status)
 

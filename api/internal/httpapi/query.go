@@ -58,10 +58,7 @@ func (c *inputCheck) normalizeQuery() *wire.Error {
 			normal[name] = append(normal[name], given[key]...)
 		}
 		if values := normal[name]; slices.Min(values) != slices.Max(values) && !slices.Contains(c.lists, name) {
-			if c.effect >= removes {
-				return wire.BadField(name, "is given more than once")
-			}
-			c.warn(name + " is given more than once, and only the first counts")
+			return wire.BadField(name, "is given more than once")
 		}
 	}
 	r.URL.RawQuery = normal.Encode()

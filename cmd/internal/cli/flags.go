@@ -63,24 +63,17 @@ var (
 	// emptyIsMeant are flags for which it is a value like any other. An empty --bind is every address, which needs
 	// authentication or --insecure.
 	emptyIsMeant = []string{"prefix", "after", "bind"}
-	// emptyIsIgnored are flags that scripts have always been able to leave empty, in a command without --dry-run.
-	emptyIsIgnored = []string{"group", "partition", "error", "since", "until", "from", "to", "status", "to-queue", "to-partition",
-		"partition-key", "id-key", "key", "headers-key", "payload-key", "state", "ripe-at-or-before", "pg-bin"}
 	// emptyIsHarmless are flags that do not decide what a command changes.
-	emptyIsHarmless = []string{"token", "reason"}
+	emptyIsHarmless = []string{"token", "reason", "pg-bin"}
 )
 
-// checkEmptyFlags fails for an empty flag whose default would skip messages, change others, or change when and
-// how safely something is done. It warns about the rest.
+// checkEmptyFlags fails for an empty flag, or warns if it is harmless.
 func checkEmptyFlags(cmd *cobra.Command) (err error) {
-	path := strings.TrimPrefix(cmd.CommandPath(), "regent ")
-	destructive := cmd.Flags().Lookup("dry-run") != nil || path == "job cancel" || path == "job retry" || path == "job signal"
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		switch _, isOption := f.Value.(optionValue); {
 		case f.Value.Type() != "string" || f.Value.String() != "" || slices.Contains(emptyIsMeant, f.Name):
-		case isOption, path == "context set": // it removes the setting
-		case slices.Contains(emptyIsHarmless, f.Name),
-			slices.Contains(emptyIsIgnored, f.Name) && !destructive && (path != "pop" || f.Name != "from"):
+		case isOption, cmd.CommandPath() == "regent context set": // it removes the setting
+		case slices.Contains(emptyIsHarmless, f.Name):
 			fmt.Fprintf(cmd.ErrOrStderr(), "regent: warning: --%s is empty and is ignored\n", f.Name)
 		default:
 			err = cmp.Or(err, fmt.Errorf("--%s is empty; give a value or omit it", f.Name))

@@ -9,11 +9,9 @@ import (
 )
 
 // Of a repeated flag, only the last value counts. That is an error unless the command or the flag is listed here, because
-// a filter that is dropped lets a command delete, cancel or move something other than was asked.
+// a value that is dropped lets a command show, store or delete something other than was asked.
 var (
-	harmlessCommands = []string{"apply", "bench", "configure", "create", "dev", "doctor", "enqueue", "history", "incr", "limit", "list",
-		"migrate", "openapi", "partitions", "pop", "preview", "print", "push", "put", "schedule", "serve", "set", "show", "status",
-		"summary", "tail", "top", "up", "verify"}
+	harmlessCommands = []string{"bench", "dev", "serve"}
 	// Scripts override these after giving them a default.
 	overridableFlags = []string{"context", "dsn", "output", "rate", "reason", "retry-for", "token", "url"}
 )

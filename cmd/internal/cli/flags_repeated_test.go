@@ -36,7 +36,7 @@ func parseLine(t *testing.T, line string) (accepted *cobra.Command, stderr strin
 
 func TestNoCommandDropsAFlagSilently(t *testing.T) {
 	t.Parallel()
-	removes := regexp.MustCompile(`cancel|delete|redrive|replay|retry|seek|dead-letter|revoke|restore`)
+	configures := regexp.MustCompile(`^(bench|dev|serve)`)
 	settings := regexp.MustCompile(`^(url|dsn|token|context|output|retry-for|rate|reason)$`)
 	tried := 0
 	for _, cmd := range leafCommands(newRootCmd()) {
@@ -61,7 +61,7 @@ func TestNoCommandDropsAFlagSilently(t *testing.T) {
 					return
 				}
 				assert.Contains(t, stderr, "--"+f.Name, once)
-				if removes.MatchString(path) && !settings.MatchString(f.Name) && f.Value.Type() != "bool" {
+				if !configures.MatchString(path) && !settings.MatchString(f.Name) && f.Value.Type() != "bool" {
 					assert.True(t, accepted == nil, "%s must be refused if it is repeated", once)
 				}
 				return

@@ -36,7 +36,6 @@ func TestFlagSpellings(t *testing.T) {
 			got := clitest.Call(t, "", clitest.With(backend, "pop", queue, "--group", "g", "--batch", "99", "--auto-ack")...)
 			require.Equal(t, want, strings.Count(got.Out, "\n"), to)
 		}
-		require.Contains(t, succeed(t, backend, "", "dlq", "list", queue, "--group=").Err, "--group is empty and is ignored")
 	}
 }
 
@@ -49,6 +48,9 @@ func TestEmptyFlagDoesNotSelectAHarmfulDefault(t *testing.T) {
 		"schedule set q s @daily 1" + remote:  "timezone catch-up message-key",
 		"ack" + remote:                        "lease transaction-id partition-id",
 		"job cancel r" + remote:               "group queue partition id",
+		"push q --retry-for 0s" + remote:      "partition partition-key id-key key headers-key payload-key",
+		"pop q --retry-for 0s" + remote:       "group partition",
+		"dlq list q --retry-for 0s" + remote:  "group",
 		"job retry r" + remote:                "group",
 		"dlq delete q --yes" + remote:         "transaction-id",
 		"sink restore q --to c" + database:    "dir",
