@@ -35,5 +35,6 @@ func TestSchedules(t *testing.T) {
 	require.Nil(t, must(schedules.Get(ctx, "a/1")))
 	_, err := schedules.Set(ctx, regent.Schedule{Name: "never", Cron: "0 0 30 2 *"})
 	require.ErrorContains(t, err, "never fires")
-	require.Contains(t, (*must(schedules.Set(ctx, regent.Schedule{Name: "odd", Cron: "0 0 */2 * 1-5"})).Warnings)[0], "crontab")
+	_, err = schedules.Set(ctx, regent.Schedule{Name: "odd", Cron: "0 0 */2 * 1-5"})
+	require.ErrorContains(t, err, "crontab")
 }

@@ -46,7 +46,7 @@ func TestScheduleCommands(t *testing.T) {
 		require.Contains(t, runner(t, backend)(0, "", "pop", queue, "--wait", "1m").Out, `{"n":  1.50}`)
 		require.Contains(t, runner(t, backend)(0, "", "schedule", "preview", "0 0 29 2 *").Out, "-02-29T00:00:00Z")
 
-		require.Regexp(t, "warning: schedule .*crontab", run(0, "set", "0 0 */2 * 1-5", "1").Err)
+		require.Contains(t, run(term.ExitUser, "set", "0 0 */2 * 1-5", "1").Err, "crontab")
 		require.Contains(t, run(term.ExitUser, "set", "0 25 * * *", "1").Err, `invalid hour "25"`)
 		require.Contains(t, run(term.ExitUser, "set", "@daily", "text").Err, "not JSON")
 		require.Contains(t, run(term.ExitUser, "set", "@daily", "1", "--header", "a").Err, "NAME=VALUE")
@@ -98,7 +98,7 @@ func TestManifestSchedules(t *testing.T) {
 		require.Contains(t, apply(term.ExitUser, first).Err, `schedule "b"`)
 		apply(0, first, "--yes")
 		run(term.ExitUser, "", "schedule", "show", queue, "b")
-		require.Regexp(t, `warning: schedule "c".*crontab`, apply(0, first+"  c: {cron: '0 0 */2 * 1-5', payload: 1}").Err)
+		require.Regexp(t, `"c" at line .*crontab`, apply(term.ExitUser, first+"  c: {cron: '0 0 */2 * 1-5', payload: 1}").Err)
 		require.Regexp(t, "^regent: warning: .*dlqAfterMaxRetries.*\n$", run(0, "", "queue", "configure", queue, "--dead-letter-queue=false").Err)
 	}
 }

@@ -53,17 +53,13 @@ BEGIN
     ELSIF p_apply_definition THEN
         r := queen._with_task_rules(r, p_payload_key);
     END IF;
+    PERFORM queen._check_unambiguous(r.tenant_id, r.queue, r.name, r.cron, r.timezone);
     r_out := queen._store_schedule(r, p_paused);
     PERFORM queen._await_task(r.tenant_id, r.queue) WHERE p_apply_definition;
     r_out.warnings := r_out.warnings || ARRAY(
         SELECT format('queue %s belongs to a task, but the schedule lacks its %s; set it through the task, or apply the definition',
             to_json(r.queue), string_agg(s.member, ', '))
-        FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0
-        UNION ALL
-        -- These are the defaults of set_schedule_v1 and of the command line, so the caller may not have chosen them.
-        SELECT format('%1$s has changed from %2$s to %3$s; in SQL, pass p_%1$s => NULL to keep it', v.name, v.before, v.after)
-        FROM (VALUES ('timezone', r_declared.timezone, r.timezone), ('catch_up', r_declared.catch_up, r.catch_up)) v (name, before, after)
-        WHERE v.after IN ('UTC', 'latest') AND v.before <> v.after);
+        FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0);
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -117,7 +117,7 @@ BEGIN
 END $$;
 
 -- Returns a warning for each part of a valid expression and zone that their author has probably meant
--- differently. r is its rule.
+-- differently. Each begins with the name of its field. r is the rule.
 CREATE OR REPLACE FUNCTION queen._time_warnings(p_cron text, p_timezone text, r queen.schedule_rule) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
@@ -130,11 +130,11 @@ BEGIN
         CASE WHEN r.every_seconds IS NOT NULL AND p_cron COLLATE "C" ~ '[[:blank:]][0-9]+M[[:blank:]]*$' THEN
             'cron reads M after @every as minutes; write m for minutes, or use @monthly or five fields for months' END,
         CASE WHEN r.every_seconds IS NULL AND lower(p_timezone COLLATE "C") IN ('est', 'mst') THEN format(
-            'cron ignores daylight saving time in the zone %s; to follow it, name a zone such as America/New_York',
+            'timezone %s ignores daylight saving time; name a zone with an area, such as America/New_York or America/Phoenix',
             to_json(p_timezone)) END,
         CASE WHEN r.days <> 0 AND (v_fields[4] LIKE '*%' OR v_fields[6] LIKE '*%') THEN format(
-            'cron fires on each day that matches either the day of month %s or the day of week %s; '
-            'crontab requires both if one begins with *', to_json(v_fields[4]), to_json(v_fields[6])) END,
+            'cron fires on each day that matches either the day of month %s or the day of week %s, but crontab requires '
+            'both if one begins with *; if you mean either, write a range such as 1-31/2', to_json(v_fields[4]), to_json(v_fields[6])) END,
         CASE WHEN strpos(p_cron, '?') > 0 AND v_fields[6] COLLATE "C" ~ '(^|[,-])[0-9]' THEN format(
             'cron reads the day of week %s with 1 as Monday, but Quartz with 1 as Sunday; use names such as mon',
             to_json(v_fields[6])) END

@@ -10,10 +10,10 @@ CREATE OR REPLACE FUNCTION queen.set_schedule_v1(
     p_name text,
     p_cron text,
     p_payload json,
-    p_timezone text DEFAULT 'UTC',
+    p_timezone text DEFAULT NULL,
     p_partition text DEFAULT 'Default',
     p_headers jsonb DEFAULT NULL,
-    p_catch_up text DEFAULT 'latest',
+    p_catch_up text DEFAULT NULL,
     p_paused boolean DEFAULT NULL,
     p_message_key text DEFAULT NULL,
     p_unique boolean DEFAULT false,
@@ -41,8 +41,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint, boolean) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
-'again changes nothing. p_catch_up is latest, all or none. If p_paused is NULL, a paused schedule stays paused. '
+'again changes nothing. p_timezone is UTC by default, and p_catch_up is latest (the default), all or none. If p_paused is NULL, a paused schedule stays paused. '
 'p_message_key is the key of each message. With p_unique or p_unique_key, a time is skipped while an unfinished job has '
 'that key. A job expires unless it starts within p_expires_ms of its time. With p_apply_definition, the queue''s task supplies '
-'the uniqueness, priority and expiry that are not given. A schedule that a task declares keeps its headers, partition and '
-'payload unless others are given, and its zone if p_timezone is NULL.';
+'the uniqueness, priority and expiry that are not given. A schedule that a task declares keeps the values that are not given, and '
+'its payload if that is the JSON null.';

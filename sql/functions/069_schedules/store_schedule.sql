@@ -10,6 +10,24 @@ BEGIN
     END IF;
 END $$;
 
+-- Raises QN400 for an expression or zone that is probably meant differently, unless the schedule or its task has them already.
+CREATE OR REPLACE FUNCTION queen._check_unambiguous(p_tenant_id uuid, p_queue text, p_name text, p_cron text, p_timezone text)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timezone text := coalesce(p_timezone, 'UTC');
+    v_problem text := (queen._time_warnings(p_cron, v_timezone, queen._parse_rule(p_cron, v_timezone, now())))[1];
+BEGIN
+    IF v_problem IS NOT NULL THEN
+        PERFORM queen._raise('QN400', v_problem, split_part(v_problem, ' ', 1))
+        WHERE NOT EXISTS (
+            SELECT FROM queen.schedules s
+            WHERE s.tenant_id = p_tenant_id AND s.queue = p_queue AND s.name = p_name
+              AND (s.cron = p_cron AND s.timezone = v_timezone
+                OR s.definition ->> 'cron' = p_cron AND coalesce(s.definition ->> 'timezone', 'UTC') = v_timezone));
+    END IF;
+END $$;
+
 -- Returns a schedule as the public functions show it. One whose times cannot be computed has none, and an error.
 CREATE OR REPLACE FUNCTION queen._schedule_row(r queen.schedules, p_status text DEFAULT NULL)
 RETURNS queen.schedule_row

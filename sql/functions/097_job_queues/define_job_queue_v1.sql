@@ -38,6 +38,8 @@ BEGIN
         PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));
     END IF;
     PERFORM queen._check_plain_schedules(r_queue, v_wanted -> 'schedules');
+    PERFORM queen._check_unambiguous(r_queue.tenant_id, r_queue.name, s.name, s.cron, s.timezone)
+    FROM jsonb_to_recordset(v_wanted -> 'schedules') s (name text, cron text, timezone text);
     SELECT d.definition INTO v_applied
     FROM queen.queue_definitions d
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id;
@@ -68,7 +70,6 @@ BEGIN
     INTO v_reason FROM queen._definition_in_force(r_queue.tenant_id, r_queue.name) f;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('created', v_created, 'changed', v_result -> 'changed', 'warnings', v_result -> 'warnings'
-        || queen._task_schedule_warnings(v_wanted -> 'schedules')
         || CASE WHEN v_reason IS NULL THEN '[]' ELSE jsonb_build_array(format('queue %s %s', to_json(r_queue.name), v_reason)) END);
 END $$;
 COMMENT ON FUNCTION queen.define_job_queue_v1(text, jsonb, boolean, uuid, boolean) IS

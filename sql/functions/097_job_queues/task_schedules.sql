@@ -61,14 +61,6 @@ BEGIN
         WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name');
 END $$;
 
--- Returns the warnings about the expressions and zones in a valid list, which may be NULL.
-CREATE OR REPLACE FUNCTION queen._task_schedule_warnings(p_schedules jsonb) RETURNS jsonb
-LANGUAGE sql VOLATILE AS $$
-    SELECT coalesce(jsonb_agg(w), '[]')
-    FROM jsonb_to_recordset(p_schedules) s (cron text, timezone text),
-        unnest(queen._time_warnings(s.cron, s.timezone, queen._parse_rule(s.cron, 'UTC', now()))) w
-$$;
-
 -- Deletes the schedules of a task that has no active definition, and keeps their rows for _restore_task_schedules. The
 -- caller holds the queue row.
 CREATE OR REPLACE FUNCTION queen._end_task_schedules(r_queue queen.queues) RETURNS void

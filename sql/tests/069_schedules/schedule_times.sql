@@ -23,7 +23,7 @@ BEGIN
         ('0 12 * * FRI-Sun', 'UTC', '2027-01-01Z', '01-01 12:00 01-02 12:00 01-03 12:00 01-08 12:00'),
         ('0 12 * * 1/2', 'UTC', '2027-01-01Z', '01-01 12:00 01-04 12:00 01-06 12:00'),
         ('0 0 13 * fri', 'UTC', '2027-01-01Z', '01-08 00:00 01-13 00:00 01-15 00:00'),
-        ('0 0 */10 * mon', 'UTC', '2027-01-01Z', '01-04 00:00 01-11 00:00 01-18 00:00 01-21 00:00'),
+        ('0 0 1-31/10 * mon', 'UTC', '2027-01-01Z', '01-04 00:00 01-11 00:00 01-18 00:00 01-21 00:00'),
         ('0 0 30 2 mon', 'UTC', '2027-01-01Z', '02-01 00:00 02-08 00:00'),
         ('0 0 31 * *', 'UTC', '2027-01-31Z', '03-31 00:00 05-31 00:00'),
         ('0 0 1,16,31 * *', 'UTC', '2027-02-18Z', '03-01 00:00 03-16 00:00 03-31 00:00 04-01 00:00 04-16 00:00 05-01 00:00'),
@@ -124,21 +124,27 @@ BEGIN
     ASSERT queen.cron_times_v1('0 8 1 1,7 *', 'CET', '2026-12-01Z', 2) = '{2027-01-01 07:00Z, 2027-07-01 06:00Z}', 'CET has summer time';
 END $$;
 
--- An expression that another scheduler reads differently is stored with a warning.
+-- An expression that another scheduler reads differently is refused.
 DO $$
 DECLARE
     r record;
-    v_got text[];
+    v_got text;
 BEGIN
     FOR r IN SELECT * FROM (VALUES
-        ('0 0 */2 * 1-5', 'crontab'), ('0 0 1-7 * */7', 'crontab'), ('0 0 0 ? * 6#3', 'Quartz'), ('0 0 0 ? * 2-6 *', 'Quartz'),
+        ('@every 1M', 'months'), ('0 0 */2 * 1-5', 'crontab'), ('0 0 1-7 * */7', 'crontab'), ('0 0 0 ? * 6#3', 'Quartz'), ('0 0 0 ? * 2-6 *', 'Quartz'),
         ('0 0 */2 * *', NULL), ('0 0 */1 * 1-5', NULL), ('0 0 1-31/2 * 1-5', NULL), ('0 0 */2 * ?', NULL),
         ('0 0 0 ? * fri#3', NULL), ('0 0 * * 5#3', NULL), ('@weekly', NULL), ('@every 1d', NULL)) c (cron, differs_from)
     LOOP
-        v_got := (queen.set_schedule_v1('q', 's', r.cron, '1')).warnings;
-        ASSERT cardinality(v_got) = num_nonnulls(r.differs_from) AND strpos(v_got[1], r.differs_from) IS DISTINCT FROM 0,
-            format('%s: %s', r.cron, v_got);
+        BEGIN
+            v_got := (queen.set_schedule_v1('q', 's', r.cron, '1')).warnings[1];
+            ASSERT r.differs_from IS NULL AND v_got IS NULL, r.cron;
+        EXCEPTION WHEN SQLSTATE 'QN400' THEN
+            ASSERT strpos(sqlerrm, r.differs_from) > 0, format('%s: %s', r.cron, sqlerrm);
+        END;
     END LOOP;
+    PERFORM queen.set_schedule_v1('q', 's', '0 0 1-31/2 * 1-5', '1');
+    UPDATE queen.schedules SET cron = '0 0 */2 * 1-5' WHERE queue = 'q' AND name = 's';
+    ASSERT (queen.set_schedule_v1('q', 's', '0 0 */2 * 1-5', '1')).warnings[1] LIKE '%crontab%', 'a stored one can be set again';
 END $$;
 
 -- A rule as earlier releases stored "0 0 */2 * 1-5" keeps its times: odd days, and Monday to Friday.

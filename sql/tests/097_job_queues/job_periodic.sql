@@ -87,17 +87,22 @@ DECLARE
     r_before queen.schedule_row;
     r queen.schedule_row;
 BEGIN
-    ASSERT queen.define_job_queue_v1('o', '{"schedules": [{"name": "cron", "cron": "@every 1M", "timezone": "CET", "payload": {"task": "t"},
-        "unique": true, "expiresMs": 9000, "partition": "k"}]}') #>> '{warnings,0}' LIKE 'cron reads M after @every as minutes%';
+    ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'o', '{"schedules": [{"name": "cron", "cron": "@every 1M"}]}'))
+        LIKE 'QN400 %';
+    PERFORM queen.define_job_queue_v1('o', '{"schedules": [{"name": "cron", "cron": "@every 1m", "timezone": "CET", "payload": {"task": "t"},
+        "unique": true, "expiresMs": 9000, "partition": "k"}]}');
     r_before := queen.get_schedule_v1('o', 'cron');
     PERFORM queen.set_schedule_v1('o', 'cron', '@daily', 'null', NULL, p_catch_up => 'none');
-    r := queen.set_schedule_v1('o', 'cron', '@every 1H30M', 'null', NULL, p_catch_up => NULL);
+    r := queen.set_schedule_v1('o', 'cron', '@every 1H30M', 'null');
     ASSERT (r.cron, r.timezone, r.catch_up, r.payload::text, r.partition, r.headers, r.warnings)
         = ('@every 1H30M', 'CET', 'none', '{"task": "t"}', 'k', r_before.headers, '{}'), r;
     r := queen.set_schedule_v1('o', 'cron', '@daily', '2', p_expires_ms => 5);
     ASSERT (r.payload::text, r.headers) = ('2', r_before.headers || '{"regent-expires-ms": "5"}'), r;
-    ASSERT r.warnings::text LIKE '%from CET to UTC%p_timezone => NULL%from none to latest%', r;
-    ASSERT (queen.set_schedule_v1('o', 'cron', '@daily', 'null', 'EST')).warnings[1] LIKE 'cron ignores daylight saving time%';
+    ASSERT (r.timezone, r.catch_up) = ('CET', 'none'), r;
+    ASSERT pg_temp.refusal($q$SELECT queen.set_schedule_v1('o', 'cron', '@daily', 'null', 'EST')$q$) LIKE 'QN400 %';
+    -- A task whose schedule is stored with such a zone can still be defined, also after an operator's change.
+    UPDATE queen.schedules SET definition = '{"name": "cron", "cron": "@daily", "timezone": "EST"}' WHERE queue = 'o';
+    PERFORM queen.define_job_queue_v1('o', '{"schedules": [{"name": "cron", "cron": "@daily", "timezone": "EST"}]}');
     ASSERT pg_temp.refusal(format('SELECT queen.define_job_queue_v1(%L, %L)', 'o',
         '{"schedules": [{"name": "a", "cron": "@daily", "payload": [' || repeat('1e-16000,', 5000) || '0]}]}')) LIKE 'QN413 %';
 END $$;

@@ -116,6 +116,7 @@ var supervisorScenarios = []scenario{
 			}
 			return refused
 		})
+		f.exec(`SELECT queen.set_schedule_v1('batches', 'tick', '0 0 1-31/2 * 1-5', 'null'); UPDATE queen.schedules SET cron = '0 0 */2 * 1-5'`)
 		f.start(workerConfig{Loop: "several", Cron: "0 0 */2 * 1-5"})
 		f.awaitDone(1)
 		f.intercept.Store(nil)

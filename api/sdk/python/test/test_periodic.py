@@ -29,7 +29,7 @@ class Periodic(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(len({s.name for s in schedules.list()}), 101)
         self.assertEqual([schedules.delete("a/1"), schedules.delete("a/1"), schedules.get("a/1")], [True, False, None])
         self.assertRaisesRegex(RegentError, "never fires", schedules.set, "never", "0 0 30 2 *", 1)
-        self.assertIn("crontab", str(schedules.set("odd", "0 0 */2 * 1-5", 1).warnings))
+        self.assertRaisesRegex(RegentError, "crontab", schedules.set, "odd", "0 0 */2 * 1-5", 1)
 
     async def test_asyncio(self) -> None:
         schedules = AsyncRegent(URL).schedules("async-reports")

@@ -24,5 +24,5 @@ await test('schedules', async () => {
   assert.equal(names.size, 101);
   assert.deepEqual([await schedules.delete('a/1'), await schedules.delete('a/1'), await schedules.get('a/1')], [true, false, undefined]);
   await assert.rejects(schedules.set('never', '0 0 30 2 *', 1), /never fires/);
-  assert.match(String((await schedules.set('odd', '0 0 */2 * 1-5', 1)).warnings), /crontab/);
+  await assert.rejects(schedules.set('odd', '0 0 */2 * 1-5', 1), /crontab/);
 });
