@@ -70,8 +70,10 @@ func TestKVCommands(t *testing.T) {
 func TestKVIncrIsNotRepeatedAfterAnUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	var requests atomic.Int32
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		requests.Add(1)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/livez" { // the client's check of the release
+			requests.Add(1)
+		}
 		http.Error(w, `{"error":"kv_unavailable","code":"kv_unavailable","reason":"kv_outcome_unknown"}`, http.StatusServiceUnavailable)
 	}))
 	defer server.Close()
