@@ -16,6 +16,7 @@ BEGIN
 
     PERFORM queen.retry_job_v1(reference) FROM queen.jobs WHERE task = 'once encrypted';
     ASSERT pg_temp.withhold() = '{0}', 'a queue that was encrypted can still have envelopes';
+    ASSERT (SELECT encryption_enabled FROM queen.queues WHERE name = 'hooked.on_failure'), 'a failure hook follows its task';
 
     ASSERT (SELECT duplicate FROM queen.enqueue_v2('debounced', '1')), 'the unique key is held';
     ASSERT (SELECT success FROM predecessor m, LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id));

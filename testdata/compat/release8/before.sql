@@ -23,6 +23,10 @@ CREATE FUNCTION pg_temp.withhold() RETURNS integer[] LANGUAGE sql AS $$
 $$;
 SELECT pg_temp.withhold();
 
+-- This task is encrypted, and its failure hook is not.
+SELECT queen.define_job_queue_v1('hooked', '{"jobs": {}}'), queen.define_job_queue_v1('hooked.on_failure', '{"jobs": {}}');
+SELECT queen.configure_queue_v1('hooked', '{"encryptionEnabled": true}', 'merge');
+
 -- The second job was debounced while the first was running with the same unique key, and waits for its end.
 SELECT queen.define_job_queue_v1('debounced', '{"jobs": {"unique": true}}');
 CREATE TEMP TABLE debounced AS SELECT 1 AS i, reference FROM queen.enqueue_v2('debounced', '1');

@@ -280,7 +280,7 @@ class Transactions(StepsCase):
                 sent.append(params)
                 return super().execute(query, params, **options)
 
-        connection = self.enterContext(psycopg.connect(dsn, cursor_factory=Recording))  # type: ignore[arg-type]
+        connection = self.enterContext(psycopg.connect(dsn, cursor_factory=Recording))
         job, _ = task.enqueue("a", within=connection), task.enqueue("b", within=connection)
         connection.commit()
         self.assertEqual(len(sent), 3, "the answer is remembered")
