@@ -61,6 +61,46 @@ class Arguments(Case):
                 task.enqueue(7, delay=5)
                 self.assertEqual((jobs[i].payload, jobs[i].options), (7, {"delay": 5}))
 
+    def test_another_producer_can_name_the_arguments_without_a_header(self) -> None:
+        def send(address: str, language: str = "en") -> str:
+            return f"{address} {language}"
+
+        def clean(days: int = 30, *, dry: bool = False) -> str:
+            return f"{days} {dry}"
+
+        def paint(settings: Settings) -> str:
+            return settings.color
+
+        both = {"address": "a", "language": "de"}
+        cases: list[tuple[Any, Any, Any]] = [
+            (send, both, "a de"),
+            (send, {"address": "a"}, "a en"),
+            (lambda address, language="en": [address, language], both, ["a", "de"]),
+            (lambda address, language: [address, language], both, ["a", "de"]),
+            (clean, {"dry": True}, "30 True"),
+            (clean, {}, "30 False"),
+            (clean, None, "30 False"),
+            (paint, {"settings": {"color": "blue"}}, "blue"),
+            (paint, {"color": "blue", "newer": 1}, "blue"),
+            (lambda address, language="en": address, {"address": "a"}, {"address": "a"}),
+            (lambda address, language="en": address, both | {"other": 1}, both | {"other": 1}),
+            (lambda address, **others: address, both, both),
+        ]
+        for i, (function, payload, expected) in enumerate(cases):
+            with self.subTest(i=i, payload=payload):
+                job = self.from_sql(task := self.regent.task(f"{self.name} {i}")(function), payload)
+                self.assertEqual((drain(self.regent, task), job.wait(0)), (1, expected))
+        job = self.from_sql(self.regent.task(self.name, rollout=0)(send), {"address": "a", "lang": "de"})
+        with self.assertLogs("regent"), self.working():
+            self.assertRaisesRegex(JobFailed, "no parameter 'lang'", job.wait, PATIENCE)
+
+    def test_a_dict_with_the_names_of_the_parameters_stays_one_argument(self) -> None:
+        task = self.regent.task(self.name, unique=True)(lambda event, level=0: [event, level])
+        value = {"event": "login", "level": 3}
+        job = task.enqueue(value)
+        self.assertTrue(task.enqueue(event=value).duplicate and task.enqueue(value, 0).duplicate)
+        self.assertEqual((drain(self.regent, task), job.wait(0)), (1, [value, 0]))
+
     def test_a_task_that_gains_a_parameter_reads_its_queued_jobs(self) -> None:
         ambiguous = "either the arguments by name or a bare value"
         cases: list[tuple[Any, Any, Any]] = [

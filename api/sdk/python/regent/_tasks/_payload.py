@@ -9,7 +9,7 @@ from inspect import Parameter
 from typing import Any
 
 from .._core._annotations import alternatives
-from .._core._decoders import MISMATCH, Decoder
+from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
@@ -44,9 +44,10 @@ class PayloadFunction(ArgumentFunction):
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
         if len(args) == 1 and not (kwargs or self._parameters.required[1:] or self._wrappers):
-            return Bound(args[0], *self.encode(args[0]), {})
+            call = Bound(args[0], *self.encode(args[0]), {})
+            return super().bind(args, kwargs) if self._named_in(call.data) else call
         call = super().bind(args, kwargs)
-        if not self._first or call.value.keys() != {name := self._first.name}:
+        if not self._first or call.value.keys() != {name := self._first.name} or self._named_in(call.data[name]):
             return call
         del call.headers[ARGUMENTS_HEADER]
         return call._replace(value=call.value[name], data=call.data[name])
@@ -79,19 +80,40 @@ class PayloadFunction(ArgumentFunction):
         if ARGUMENTS_HEADER not in headers:
             if headers.get(POSITIONAL_HEADER) == "0" and self._is_shifted:  # the keyword is the function's first one
                 raise ValueError(DOUBTFUL_NAMES)
-            return self._read_unmarked(data) if prefer_names and isinstance(data, dict) else self._payload_type[1](data)
-        values = super()._read(data, headers, prefer_names)
+            return self._read_unmarked(data)
+        return self._value_of(super()._read(data, headers, prefer_names))
+
+    def _value_of(self, values: Named) -> Any:
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
 
-    def _read_unmarked(self, data: dict[str, Any]) -> Any:
-        """Read an object for on_failure, which does not learn whether the job had the header."""
-        if self._first and self._first.name in data and len(data) > 1:
-            with contextlib.suppress(*MISMATCH):
-                return self._read_names(data)
+    def _read_unmarked(self, data: Any) -> Any:
+        """Read a bare value, or the arguments by name from a producer that does not know the function."""
+        if values := self._named_in(data):
+            return self._value_of(values)
         try:
             return self._payload_type[1](data)
-        except MISMATCH:
-            return self._read(data, {ARGUMENTS_HEADER: "true"}, prefer_names=True)
+        except MISMATCH as error:
+            if data in (None, {}) and not self._parameters.required:
+                return _ByName()
+            if not isinstance(data, dict) or data.keys().isdisjoint(self._parameters.named):
+                raise
+            try:
+                return self._value_of(self._read_names(data))
+            except MISMATCH as by_name:
+                raise ValueError(f"{error}, or as arguments by name: {by_name}") from error
+
+    def _named_in(self, data: Any) -> Named | None:
+        """Return the arguments in an object that is read by name even if the first parameter's type accepts it.
+
+        It fits the function, and either names a later parameter or has members that this type would drop. bind
+        therefore never stores such an object as a bare value.
+        """
+        if self._first and isinstance(data, dict) and (names := data.keys() & self._parameters.named):
+            with contextlib.suppress(*MISMATCH):
+                values: Named = self._read_names(data)
+                if names != {self._first.name} or not keeps_members(self._payload_type[1](data), data):
+                    return values
+        return None
 
     def arguments(self, value: Any) -> dict[str, Any]:
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
