@@ -152,7 +152,7 @@ func DefaultConfig() Config {
 		ExecMode:    "cache_statement", StatementTimeout: 30 * time.Second, LockTimeout: 5 * time.Second,
 		IdleTxTimeout: time.Minute, AcquireTimeout: 5 * time.Second, StopTimeout: 20 * time.Second,
 		HeaderTimeout: 10 * time.Second, BodyTimeout: 2 * time.Minute, MaxReplicaLag: time.Minute,
-		JWT: auth.DefaultJWT(), SkipPaths: []string{"/health", "/metrics/prometheus", "/metrics", "/"},
+		JWT: auth.DefaultJWT(), SkipPaths: []string{"/health", "/metrics", "/"},
 		BufferMaxBytes: 1 << 30, BufferFlush: 100 * time.Millisecond, BufferBatch: 100, BufferEvents: 10_000,
 		RetentionEvery: 5 * time.Second, RetentionBatch: 1000, RetentionParallelism: 1, RetentionWalk: 24 * time.Hour,
 		PartitionCleanup: true, PartitionCleanupDays: 30, MetricsRetentionDays: 90,

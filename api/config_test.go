@@ -147,6 +147,7 @@ func TestInvalidAuthSettingsAreRejected(t *testing.T) {
 		"RS with Ed25519":      {"JWT_ALGORITHM": "RS256", "JWT_PUBLIC_KEY": pemOf(t, edPublic)},
 		"no PEM":               {"JWT_ALGORITHM": "EdDSA", "JWT_PUBLIC_KEY": "hello", "JWT_JWKS_URL": "https://x/keys"},
 		"broken PEM":           {"JWT_ALGORITHM": "EdDSA", "JWT_PUBLIC_KEY": "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----"},
+		"no audience":          {"JWT_ALGORITHM": "RS256", "JWT_JWKS_URL": "https://x/keys"},
 		"auto without any":     {"JWT_ALGORITHM": "auto"},
 		"a file as key set":    {"JWT_ALGORITHM": "RS256", "JWT_JWKS_URL": "file:///etc/passwd"},
 	} {
@@ -159,7 +160,8 @@ func TestInvalidAuthSettingsAreRejected(t *testing.T) {
 		require.NoError(t, err, name)
 	}
 	for name, env := range map[string]map[string]string{
-		"RS by URL": {"JWT_ALGORITHM": "RS256", "JWT_JWKS_URL": "https://x/keys"}, "Ed": {"JWT_ALGORITHM": "EdDSA", "JWT_PUBLIC_KEY": pemOf(t, edPublic)},
+		"RS by URL":      {"JWT_ALGORITHM": "RS256", "JWT_JWKS_URL": "https://x/keys", "JWT_AUDIENCE": "none"},
+		"Ed":             {"JWT_ALGORITHM": "EdDSA", "JWT_PUBLIC_KEY": pemOf(t, edPublic)},
 		"auto by secret": {"JWT_ALGORITHM": "auto", "JWT_SECRET": strings.Repeat("x", 32)},
 	} {
 		env["JWT_ENABLED"] = "yes"

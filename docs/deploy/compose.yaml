@@ -12,6 +12,8 @@ services:
       PG_USER: regent
       PG_PASSWORD: ${POSTGRES_PASSWORD:?set POSTGRES_PASSWORD in .env}
       PG_DATABASE: regent
+      # Prometheus needs a key too, from "regent key create prometheus --role read-only". It sends that as
+      # "Authorization: Bearer KEY" to /metrics/prometheus; see docs/operate/monitoring.md#prometheus.
       REGENT_API_KEYS: "true"
       REGENT_KAFKA_PORT: "9092"
       # For Kafka clients on the host. Those in this project need regent:9092.

@@ -49,6 +49,7 @@ spec:
             - secretRef:
                 name: regent
           env:
+            # Prometheus needs a key too; see kubernetes-monitor.yaml.
             - name: REGENT_API_KEYS
               value: "true"
             - name: FILE_BUFFER_DIR

@@ -39,6 +39,7 @@ spec:
             - secretRef:
                 name: regent
           env:
+            # Prometheus needs a key too; see kubernetes-monitor.yaml.
             - name: REGENT_API_KEYS
               value: "true"
             - name: REGENT_KAFKA_PORT

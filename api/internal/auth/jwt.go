@@ -71,7 +71,7 @@ func newVerifier(cfg JWTConfig, log *slog.Logger) (*verifier, error) {
 	if cfg.Issuer != "" {
 		rules = append(rules, jwt.WithIssuer(cfg.Issuer))
 	}
-	if cfg.Audience != "" {
+	if cfg.Audience != "" && cfg.Audience != noAudience {
 		rules = append(rules, jwt.WithAudience(cfg.Audience))
 	}
 	t.claims = jwt.NewValidator(rules...)
@@ -116,6 +116,9 @@ func (t *verifier) verify(ctx context.Context, raw string) (*Caller, error) {
 		case t.cfg.Issuer != "" && claims["iss"] == nil:
 			return nil, errIssuer
 		}
+		return nil, errAudience
+	}
+	if audience, err := claims.GetAudience(); t.cfg.audience() == noAudience && (err != nil || strings.Join(audience, "") != "") {
 		return nil, errAudience
 	}
 	return t.callerOf(claims)

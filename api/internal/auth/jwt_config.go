@@ -27,7 +27,7 @@ type JWTConfig struct {
 	KeySetFresh time.Duration // JWT_JWKS_REFRESH_INTERVAL, in seconds
 	KeySetWait  time.Duration // JWT_JWKS_TIMEOUT_MS
 	Issuer      string        // JWT_ISSUER: empty is not checked
-	Audience    string        // JWT_AUDIENCE: empty is not checked
+	Audience    string        // JWT_AUDIENCE: the required audience, or noAudience
 	ClockSkew   time.Duration // JWT_CLOCK_SKEW, in seconds
 	RoleClaim   string        // JWT_ROLES_CLAIM: name or dotted path of a string or an array of strings
 	RolesClaim  string        // JWT_ROLES_ARRAY_CLAIM: a second such claim
@@ -35,6 +35,18 @@ type JWTConfig struct {
 	ReadWrite   string        // JWT_ROLE_READ_WRITE
 	ReadOnly    string        // JWT_ROLE_READ_ONLY
 	WriteOnly   string        // JWT_ROLE_WRITE_ONLY
+}
+
+// noAudience is the value of JWT_AUDIENCE that accepts only tokens without an audience.
+const noAudience = "none"
+
+// audience returns the audience that tokens must have, or "" if it is not checked. The owner of a key pair may sign
+// tokens for other services too, so only a shared secret goes without the check.
+func (c JWTConfig) audience() string {
+	if c.Audience == "" && c.PublicKey != "" {
+		return noAudience
+	}
+	return c.Audience
 }
 
 // DefaultJWT returns the default settings.
@@ -97,6 +109,10 @@ func (c JWTConfig) Check() error {
 	}
 	if target, err := url.Parse(c.KeySetURL); c.KeySetURL != "" && (err != nil || target.Host == "" || target.Scheme != "https" && target.Scheme != "http") {
 		return errors.New("JWT_JWKS_URL must be an http or https address")
+	}
+	if c.KeySetURL != "" && c.audience() == "" {
+		return errors.New("JWT_JWKS_URL needs JWT_AUDIENCE, or else the issuer's tokens for other services would be accepted: " +
+			"set it to the claim aud of Regent's tokens, or to none if they have no such claim")
 	}
 	for _, name := range algorithms {
 		if isHMAC(name) && c.Secret != "" || supports(key, name) || !isHMAC(name) && key == nil && c.KeySetURL != "" {

@@ -73,6 +73,9 @@ func testVerifier(t *testing.T, change func(*JWTConfig)) *verifier {
 	cfg := DefaultJWT()
 	cfg.Enabled = true
 	change(&cfg)
+	if cfg.KeySetURL != "" && cfg.Audience == "" {
+		cfg.Audience = "none"
+	}
 	v, err := newVerifier(cfg, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	t.Cleanup(v.stop)

@@ -76,3 +76,23 @@ func TestKeySetUsesOnlySuitableKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestTokenForAnotherServiceIsRejected(t *testing.T) {
+	t.Parallel()
+	key, member := newECKey(t, map[string]string{"kid": "k"})
+	url, public := newKeySet(t, member).web.URL, pemOf(t, key.Public())
+	for _, change := range []func(*JWTConfig){
+		func(cfg *JWTConfig) { cfg.Algorithm, cfg.KeySetURL, cfg.Audience = "ES256", url, "none" },
+		func(cfg *JWTConfig) { cfg.Algorithm, cfg.PublicKey = "ES256", public },
+	} {
+		v := testVerifier(t, change)
+		for _, claims := range []jwt.MapClaims{{}, {"aud": nil}, {"aud": ""}, {"aud": []string{}}} {
+			_, err := v.verify(t.Context(), signed(t, jwt.SigningMethodES256, key, nil, claims))
+			require.NoError(t, err, claims)
+		}
+		for _, audience := range []any{"billing", []string{"billing"}, "none"} {
+			_, err := v.verify(t.Context(), signed(t, jwt.SigningMethodES256, key, nil, jwt.MapClaims{"aud": audience}))
+			require.ErrorIs(t, err, errAudience)
+		}
+	}
+}

@@ -25,7 +25,7 @@ func (h *metricsHandler) register(api *router) {
 		Description: "Does not query the database. get-worker-metrics covers all servers.",
 		Errors:      []int{http.StatusInternalServerError},
 	}, h.getMetrics)
-	route(api, auth.Public, huma.Operation{
+	route(api, auth.ReadOnly.ServerWide(), huma.Operation{
 		OperationID: "get-prometheus-metrics", Method: http.MethodGet, Path: "/metrics/prometheus", Tags: []string{"operations"},
 		Summary: "Get Prometheus metrics",
 		Description: "queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. " +

@@ -80,7 +80,8 @@ keys ("regent key create"), JSON Web Tokens or --insecure:
 
   REGENT_API_KEYS       true: every request needs a key or a token
   JWT_ENABLED           true: the same, with JWT_ALGORITHM (HS256) and
-                        JWT_SECRET, JWT_PUBLIC_KEY or JWT_JWKS_URL
+                        JWT_SECRET, JWT_PUBLIC_KEY, or JWT_JWKS_URL with
+                        JWT_AUDIENCE
   QUEEN_TENANCY_HEADER  true: a trusted proxy sends the tenant in
                         x-queen-tenant; needs QUEEN_KV_TRUSTED_PROXY=true`
 

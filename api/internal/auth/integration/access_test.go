@@ -90,7 +90,16 @@ func TestSkipPathsNeedNoToken(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, cfg.SkipPaths, want)
 	}
-	require.Equal(t, []string{"/health", "/metrics/prometheus", "/metrics", "/"}, api.DefaultConfig().SkipPaths)
+}
+
+// The series have the names of all tenants' queues.
+func TestScrapeNeedsAReaderOfTheWholeServer(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithJWT)
+	require.Equal(t, 401, ts.Get("/metrics/prometheus").Status)
+	require.Equal(t, 403, ts.WithToken(token(t, "write-only")).Get("/metrics/prometheus").Status)
+	require.Equal(t, 200, ts.WithToken(token(t, "read-only")).Get("/metrics/prometheus").Status)
+	require.True(t, httpapi.RuleOf(ts.OpenAPI.Paths["/metrics/prometheus"].Get).IsServerWide())
 }
 
 // A console calls these routes.

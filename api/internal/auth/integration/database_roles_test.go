@@ -38,7 +38,7 @@ func TestServerNeedsOnlyTheQueenServerRole(t *testing.T) {
 	got := ts.Pop("q", "subscriptionMode=all&consumerGroup=g&batch=1")
 	require.Equal(t, 200, ts.Post("/api/v1/lease/"+got.LeaseID+"/extend", "").Status)
 	ts.AckAll(got, "dlq")
-	letters := ts.DeadLetters("?queue=q")
+	letters := ts.DeadLetters("queue=q")
 	require.Len(t, letters.Messages, 1)
 	require.Equal(t, 200, ts.Post("/api/v1/dlq/"+letters.Messages[0].ID+"/replay", "").Status)
 	require.Equal(t, 200, ts.Get("/api/v1/pop?namespace=r&task=ns&autoAck=true&subscriptionMode=all").Status)

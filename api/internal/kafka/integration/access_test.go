@@ -238,7 +238,7 @@ func TestAnUnreachableKeySetIsNotAWrongPassword(t *testing.T) {
 		}))
 		t.Cleanup(provider.Close)
 		b := newBroker(t, apitest.WithJWT, func(c *api.Config) {
-			c.JWT.Algorithm, c.JWT.KeySetURL, c.JWT.KeySetWait = "auto", provider.URL, time.Minute
+			c.JWT.Algorithm, c.JWT.KeySetURL, c.JWT.KeySetWait, c.JWT.Audience = "auto", provider.URL, time.Minute, "none"
 		})
 		s, login := b.dial(), &kmsg.SASLAuthenticateRequest{Version: 2, SASLAuthBytes: []byte("\x00any\x00" + token)}
 		require.Zero(t, ask[*kmsg.SASLHandshakeResponse](s, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: "PLAIN"}).ErrorCode)
