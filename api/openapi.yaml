@@ -14819,7 +14819,7 @@ paths:
       x-access-level: read-write
   /api/v1/configure:
     post:
-      description: Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+      description: Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
       operationId: configure-queue
       requestBody:
         content:
@@ -32485,6 +32485,47 @@ paths:
               schema:
                 type: string
           description: The text format 0.0.4.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
         "500":
           content:
             application/json:
@@ -32494,11 +32535,26 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: Internal Server Error
-      security: []
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
       summary: Get Prometheus metrics
       tags:
         - operations
-      x-access-level: public
+      x-access-level: read-only
   /readyz:
     get:
       description: Returns 503 when /health does, while a synchronous standby is missing, and during shutdown. A read-only server needs no synchronous standby, and returns 503 while its own lags too far.

@@ -7,7 +7,9 @@ package input
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/agnivade/levenshtein"
 )
@@ -26,6 +28,20 @@ func Match(s string, known ...string) (name string, ok bool) {
 		}
 	}
 	return "", false
+}
+
+// Member is Match for the name of a JSON member, in which decoders do not ignore spaces.
+func Member(s string, known ...string) (name string, ok bool) {
+	if strings.ContainsFunc(s, unicode.IsSpace) {
+		return "", false
+	}
+	return Match(s, known...)
+}
+
+// IsLookalike reports whether s is not a known name, but differs from one only in case, spaces or punctuation.
+func IsLookalike(s string, known ...string) bool {
+	_, ok := Match(strings.Join(strings.FieldsFunc(s, unicode.IsPunct), ""), known...)
+	return ok && !slices.Contains(known, s)
 }
 
 // Near returns the known names that s is probably a misspelling of: those with the

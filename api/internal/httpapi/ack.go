@@ -55,7 +55,9 @@ func (h *ackHandler) ackOne(ctx context.Context, in *ackInput) (*rawReply, error
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown, codec.RequestMembers)
+	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+		return nil, err
+	}
 	return h.ack(ctx, request)
 }
 
@@ -64,7 +66,9 @@ func (h *ackHandler) ackBatch(ctx context.Context, in *ackInput) (*rawReply, err
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown, codec.RequestMembers)
+	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+		return nil, err
+	}
 	return h.ack(ctx, request)
 }
 
@@ -73,7 +77,9 @@ func (h *ackHandler) ackWithOutputs(ctx context.Context, in *ackInput) (*rawRepl
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown, codec.RequestMembers)
+	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+		return nil, err
+	}
 	return h.ack(ctx, request)
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db/input"
 )
 
 const byteOrderMark = "\xef\xbb\xbf"
@@ -80,6 +81,27 @@ func (m *memberWarnings) Resolve(ctx huma.Context) []error {
 		ctx.AppendHeader(warningHeader, "the HTTP header Regent-Priority is ignored; "+priorityHint)
 	}
 	return nil
+}
+
+// conditions are the members without which a write would be applied unconditionally.
+var conditions = []string{"leaseId", "requiredLeases"}
+
+// checkUnknown refuses an unknown member that is plainly meant as a known one or as a condition, and warns of the others.
+func (m *memberWarnings) checkUnknown(unknown, known []string) error {
+	for _, name := range unknown {
+		if input.IsLookalike(name, known...) || !slices.Contains(known, name) && isMisspelled(name, conditions) {
+			return refuseName(name, unknownName("member", name, known))
+		}
+	}
+	m.warnOf(unknown, known)
+	return nil
+}
+
+// refuseName returns the error for a parameter, member or option that must not be ignored.
+func refuseName(name, text string) *wire.Error {
+	refusal := wire.BadRequest(text)
+	refusal.Invalid = wire.Clip(strings.ToValidUTF8(name, "?"), 64)
+	return refusal
 }
 
 func (m *memberWarnings) warnOf(unknown, known []string) {

@@ -184,10 +184,8 @@ func (c *inputCheck) ignore(kind, name, value string, known []string) *wire.Erro
 	} else if _, ok := input.Match(name, c.params...); ok && kind == "member" {
 		text = fmt.Sprintf("%+.64q belongs in the query string, not in the body", name)
 	}
-	if c.isHarmful(kind, name, value) && !c.isApplied(name, value) {
-		refusal := wire.BadRequest(text)
-		refusal.Invalid = wire.Clip(strings.ToValidUTF8(name, "?"), 64)
-		return refusal
+	if input.IsLookalike(name, known...) || c.isHarmful(kind, name, value) && !c.isApplied(name, value) {
+		return refuseName(name, text)
 	}
 	c.warn(text)
 	return nil

@@ -61,7 +61,7 @@ func otherMembers(body []byte, known ...string) (others []string) {
 		if name.Kind() != '"' {
 			break
 		}
-		if _, ok := input.Match(name.String(), known...); !ok {
+		if _, ok := input.Member(name.String(), known...); !ok {
 			others = append(others, name.String())
 		}
 		_ = decoder.SkipValue() // an error also ends the next ReadToken
@@ -149,7 +149,7 @@ func (w *bodyWalk) member(schema *huma.Schema) (string, error) {
 	spelled := token.String()
 	name, known := spelled, schema.Properties[spelled] != nil
 	if !known && !w.examined[spelled] {
-		name, known = input.Match(spelled, memberNames(schema)...)
+		name, known = input.Member(spelled, memberNames(schema)...)
 	}
 	if known {
 		return name, w.value(w.resolve(schema.Properties[name]))

@@ -23,8 +23,8 @@ type kvHandler struct {
 }
 
 type kvBodyInput struct {
-	RawBody []byte
-	memberWarnings
+	RawBody        []byte
+	memberWarnings // the handler checks the members itself
 }
 
 type kvListInput struct {
@@ -39,8 +39,8 @@ type KVPath struct {
 
 type kvKeyInput struct {
 	KVPath
-	RawBody []byte
-	memberWarnings
+	RawBody        []byte
+	memberWarnings // the handler checks the members itself
 }
 
 type kvValueReply struct {
@@ -111,7 +111,9 @@ func (h *kvHandler) apply(ctx context.Context, in *kvBodyInput) (*rawReply, erro
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(append(batch.Unknown, otherMembers(in.RawBody, "operations")...), kv.Members)
+	if others := otherMembers(in.RawBody, "operations"); others != nil {
+		return nil, kv.BadRequest("kv_bad_body", unknownName("member", others[0], nil)+"; a condition belongs in its operation")
+	}
 	return h.execute(ctx, batch, func(results []byte) []byte { return slices.Concat([]byte(`{"results":`), results, []byte("}")) })
 }
 
@@ -132,7 +134,6 @@ func (h *kvHandler) execute(ctx context.Context, batch *kv.Batch, render func([]
 func (h *kvHandler) executeOne(ctx context.Context, op string, in *kvKeyInput) (reply *rawReply, err error) {
 	batch, err := h.store.DecodeOne(op, in.Namespace, in.Key, in.RawBody)
 	if err == nil {
-		in.warnOf(batch.Unknown, kv.Members)
 		reply, err = h.execute(ctx, batch, func(results []byte) []byte { return results[1 : len(results)-1] })
 	}
 	var e *wire.Error

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
@@ -74,4 +75,28 @@ func TestEveryNameIsAddressableInAPath(t *testing.T) {
 		}
 	}
 	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.queues WHERE deleted_at IS NULL`))
+}
+
+func TestLookalikesOfKnownMembersAreRefused(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	ts.Push(`{"items":[{"queue":"q","transactionId":"a","payload":1}]}`)
+	ack := `"transactionId":"a","partitionId":"` + ts.Pop("q", "").PartitionID + `","status":"completed"`
+	for _, c := range [][3]string{
+		{"configure", `{"queue":"new","options":{"encryption_enabled":true}}`, "encryptionEnabled"},
+		{"configure", `{"queue":"new","EncryptionEnabled":true}`, "encryptionEnabled"},
+		{"configure", `{"queue":"new","options":{"retention.seconds":5}}`, "retentionSeconds"},
+		{"push", `{"items":[{"queue":"new","transaction.id":"a","payload":1}]}`, "transactionId"},
+		{"transaction", `{"operations":[{"type":"push","items":[{"queue":"new","payload":1}]}],"requiredLease":["x"]}`, "requiredLeases"},
+		{"ack", `{` + ack + `,"lease":"x"}`, "leaseId"},
+		{"ack/batch", `{"consumer.group":"g","acknowledgments":[{` + ack + `}]}`, "consumerGroup"},
+		{"timers", `{"operations":[{"op":"schedule","queue":"new","timerKey":"k","txn":"t","payload":"MQ==","delayMs":1,"payload zstd":true}]}`, "payloadZstd"},
+		{"resources/kv/list", `{"namespace":"n","keys only":true}`, "keysOnly"},
+	} {
+		r := ts.Post("/api/v1/"+c[0], c[1])
+		assert.Equal(t, 400, r.Status, c[1])
+		assert.Contains(t, string(r.Body), c[2])
+	}
+	require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.queues`))
+	require.Equal(t, -1, ts.QueryInt(`SELECT committed FROM queen.log_consumers`))
 }

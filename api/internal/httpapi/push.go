@@ -48,7 +48,9 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 	if err != nil {
 		return nil, err
 	}
-	in.warnOf(request.Unknown, codec.RequestMembers)
+	if err := in.checkUnknown(request.Unknown, codec.RequestMembers); err != nil {
+		return nil, err
+	}
 	request.MayChangeLimits = auth.Allows(ctx, auth.Admin)
 	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
 		return nil, err

@@ -55,7 +55,8 @@ func (h *queueHandler) register(api *router) {
 		OperationID: "configure-queue", Method: http.MethodPost, Path: "/api/v1/configure", Tags: []string{"queues"},
 		Summary: "Create a queue or edit its options",
 		Description: "Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be " +
-			"given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, " +
+			"given at the top level. An option that differs from a known one only in case or punctuation is rejected, and " +
+			"other unknown ones are ignored and listed in warnings. An invalid value is rejected, " +
 			"with its name in invalid, and nothing changes.",
 		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
 		MaxBodyBytes: h.cfg.MaxBodyBytes,
@@ -99,6 +100,10 @@ func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (
 	if invalid != nil {
 		return nil, invalid
 	}
+	unknown, err := takeUnknownOptions(&args)
+	if err != nil {
+		return nil, err
+	}
 	args.TenantID = auth.Tenant(ctx)
 	sent := false
 	if h.keyring.Queues.Tracking() && mayEncrypt(args) {
@@ -115,7 +120,7 @@ func (h *queueHandler) configureQueue(ctx context.Context, in *configureInput) (
 		if err != nil {
 			return nil, err
 		}
-		return warnOfUnknownOptions(document, args.Options)
+		return warnOfUnknownOptions(document, unknown)
 	})
 }
 

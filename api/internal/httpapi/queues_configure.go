@@ -25,16 +25,14 @@ var (
 )
 
 // warnOfUnknownOptions adds a warning for each unknown option to the result of a configure call.
-func warnOfUnknownOptions(result, options []byte) ([]byte, error) {
-	var given map[string]jsontext.Value
+func warnOfUnknownOptions(result []byte, unknown []string) ([]byte, error) {
 	var document struct {
 		Warnings []string `json:"warnings,omitempty"`
 	}
 	var members map[string]jsontext.Value
-	err := errors.Join(jsonv2.Unmarshal(options, &given), jsonv2.Unmarshal(result, &document), jsonv2.Unmarshal(result, &members))
-	for _, name := range slices.Sorted(maps.Keys(given)) {
-		// Queen MQ clients send replace among the options.
-		if name != "replace" && !slices.Contains(optionNames, name) && len(document.Warnings) < maxWarnings {
+	err := errors.Join(jsonv2.Unmarshal(result, &document), jsonv2.Unmarshal(result, &members))
+	for _, name := range unknown {
+		if len(document.Warnings) < maxWarnings {
 			document.Warnings = append(document.Warnings, unknownName("option", name, optionNames))
 		}
 	}
@@ -45,6 +43,26 @@ func warnOfUnknownOptions(result, options []byte) ([]byte, error) {
 		return nil, err
 	}
 	return jsonv2.Marshal(members, jsonv2.Deterministic(true))
+}
+
+// takeUnknownOptions removes the options that the stored function would refuse as unknown, because Queen MQ ignores them,
+// and returns their names. It refuses one that is plainly meant as a known option.
+func takeUnknownOptions(args *db.ConfigureQueueParams) (unknown []string, err error) {
+	var given map[string]jsontext.Value
+	if err := jsonv2.Unmarshal(args.Options, &given); err != nil {
+		return nil, err
+	}
+	delete(given, "replace") // Queen MQ clients send it among the options
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if input.IsLookalike(name, optionNames...) {
+			return nil, refuseName(name, unknownName("option", name, optionNames))
+		} else if !slices.Contains(optionNames, name) {
+			unknown = append(unknown, name)
+			delete(given, name)
+		}
+	}
+	args.Options, err = jsonv2.Marshal(given, jsonv2.Deterministic(true))
+	return unknown, err
 }
 
 // readConfigure parses the body of a configure call. The stored function validates the options and

@@ -111,7 +111,7 @@ func TestConfigureIgnoresUnknownOptions(t *testing.T) {
 	deep := strings.Repeat("[", 9000) + strings.Repeat("]", 9000)
 
 	for _, bag := range []string{
-		`{"leasetime":1}`, `{"LEASETIME":1}`, `{"retentionSecond":1}`, `{"unknown":{"leaseTime":1}}`,
+		`{"retentionSecond":1}`, `{"unknown":{"leaseTime":1}}`,
 		`{"deep":` + deep + `}`, `{"nested nul":["\u0000"]}`, `{"huge":1e300}`, `{"beyond numeric":1e999999}`, `{"too fine":1e-999999}`,
 	} {
 		ts.Configure(`{"queue":"q","options":` + bag + `}`)

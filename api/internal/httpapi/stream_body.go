@@ -33,9 +33,10 @@ func (in *streamCycleInput) read() (r wire.StreamCycleRequest, err error) {
 		return r, bodyError(err)
 	}
 	check := memberCheck{decoder: jsontext.NewDecoder(bytes.NewBuffer(in.RawBody), options)}
-	err = check.value("")
-	in.warnOf(check.unknown, cycleMembers)
-	return r, err
+	if err := check.value(""); err != nil {
+		return r, err
+	}
+	return r, in.checkUnknown(check.unknown, cycleMembers)
 }
 
 // memberCheck finds unknown, repeated and missing members in a cycle that is known to be valid JSON.
@@ -86,7 +87,7 @@ func (c *memberCheck) members(parent string) error {
 		if err != nil {
 			return err
 		}
-		switch name, known := input.Match(token.String(), cycleMembers...); {
+		switch name, known := input.Member(token.String(), cycleMembers...); {
 		case !known, parent == "" && !slices.Contains(cycleTopMembers, name):
 			if len(c.unknown) < maxWarnings && !slices.Contains(c.unknown, token.String()) {
 				c.unknown = append(c.unknown, token.String())

@@ -11,7 +11,6 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/kv"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/transact"
 	"regent.local/regent/api/wire"
@@ -54,12 +53,13 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 		return nil, h.fail(ctx, "transaction", err)
 	}
 	t, err := transact.ParseTransaction(in.RawBody, h.cfg.MaxItems)
+	if err == nil {
+		err = in.checkUnknown(t.Unknown, codec.RequestMembers)
+	}
 	if err != nil {
 		return nil, newTransactionError(id, h.fail(ctx, "transaction", err))
 	}
 	err = h.committer.Transact(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
-	in.warnOf(t.Unknown, codec.RequestMembers)
-	in.warnOf(t.UnknownInKV, kv.Members)
 	in.warnOf(t.UnknownInTimers, transact.TimerMembers)
 	if failed := t.Precondition(err); failed != nil {
 		return preconditionFailed(id, failed)

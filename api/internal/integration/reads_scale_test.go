@@ -25,7 +25,7 @@ func TestReadRoutesRespondAtScale(t *testing.T) {
 			ts := apitest.NewServer(t)
 			ts.Exec(fmt.Sprintf("%s SELECT pg_temp.fill(%d, %d)", script, queues, partitions))
 			ts.RefreshStats()
-			letter := ts.DeadLetters("?limit=1").Messages[0]
+			letter := ts.DeadLetters("limit=1").Messages[0]
 			names := tenantObjects{"queue": "q1", "partition": "p1", "group": "g", "id": letter.ID,
 				"partitionId": letter.PartitionID, "transactionId": letter.TransactionID}
 			for path, item := range ts.OpenAPI.Paths {

@@ -122,7 +122,7 @@ func populate(ts *apitest.Server, tenant string) tenantObjects {
 	stream := apitest.Stream{Server: ts, QueryID: ts.RegisterStream(`"name":"kka6","config_hash":"v1"`).QueryID, PartitionID: dead.PartitionID}
 	stream.Commit(`"state_ops":[{"type":"upsert","key":"kk7"}]`)
 	ts.AckAll(dead, "dlq")
-	letter := ts.DeadLetters("?queue=kka1.nn").Messages[0]
+	letter := ts.DeadLetters("queue=kka1.nn").Messages[0]
 	require.Equal(ts.T, 201, ts.Post("/api/v1/traces", `{"partitionId":"`+dead.PartitionID+`","transactionId":"kka4","data":{"a":1},"traceNames":["kka5"]}`).Status)
 	leased := ts.Pop("kka1.nn", "consumerGroup=kka2&batch=1")
 	ts.Exec(`SELECT queen.log_apply_timers_v1('[{"queue":"kka1.nn","timer_key":"kka8","partition":"p","payload":"1","headers":"{\"h\":\"v\"}","delay_ms":1e9}]', p_tenant_id => $1)`, tenant)

@@ -13,11 +13,8 @@ import (
 	"regent.local/regent/db/input"
 )
 
-// Members are the member names of an operation. namespace is a synonym of ns.
-var Members = append(codec.MemberNames(wire.KVOperation{}), "namespace")
-
-// maxUnknown limits the unknown member names that a Batch remembers.
-const maxUnknown = 64
+// memberNames are the member names of an operation. namespace is a synonym of ns.
+var memberNames = append(codec.MemberNames(wire.KVOperation{}), "namespace")
 
 // nulReasons has the reason for a NUL character in the members that have a reason of their own.
 var nulReasons = map[string]string{
@@ -27,24 +24,22 @@ var nulReasons = map[string]string{
 // operation holds the members of one operation.
 type operation map[string]jsontext.Value
 
-// checkMembers gives the members of op their documented spelling, which the stored functions require, and records
-// the unknown ones. It rejects NUL characters here, because PostgreSQL's error would not name the field.
-func (b *Batch) checkMembers(op operation, where string) (renamed bool, err error) {
+// checkMembers gives the members of op their documented spelling, which the stored functions require. It rejects NUL
+// characters here, because PostgreSQL's error would not name the field.
+func checkMembers(op operation, where string) (renamed bool, err error) {
 	for _, name := range slices.Sorted(maps.Keys(op)) {
 		if hasNul(op[name]) {
 			return false, badMember(cmp.Or(nulReasons[name], "kv_bad_body"), where, name, `must not contain \u0000`)
 		}
-		if slices.Contains(Members, name) {
+		if slices.Contains(memberNames, name) {
 			continue
 		}
-		switch documented, known := input.Match(name, Members...); {
+		switch documented, known := input.Match(name, memberNames...); {
 		case known && op[documented] != nil:
 			return false, badMember("kv_bad_body", where, documented, "is given twice")
 		case known:
 			op[documented], renamed = op[name], true
 			delete(op, name)
-		case len(b.Unknown) < maxUnknown && !slices.Contains(b.Unknown, name):
-			b.Unknown = append(b.Unknown, name)
 		}
 	}
 	return renamed, nil

@@ -26,7 +26,6 @@ type Batch struct {
 	Operations json.RawMessage // a JSON array
 	Limits     json.RawMessage // the p_limits argument of the stored functions
 	Cost       quota.Call
-	Unknown    []string // member names that are ignored
 
 	kinds []string // the op member of each operation
 	wrote bool     // its last execution changed a key
@@ -112,7 +111,7 @@ func (b *Batch) read(cfg Config, field string, maxOps int) (err error) {
 		if err := jsonv2.UnmarshalDecode(decoder, &op); err != nil {
 			return BadBody(err)
 		}
-		renamed, err := b.checkMembers(op, where)
+		renamed, err := checkMembers(op, where)
 		if err != nil {
 			return err
 		}

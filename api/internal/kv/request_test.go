@@ -76,18 +76,23 @@ func TestMembersMatchInAnySpelling(t *testing.T) {
 	assert.Contains(t, string(ts.Post("/api/v1/kv", `{"Operations":[{"Op":"get","Namespace":"n","Key":"k"}]}`).Body), `"found": true`)
 }
 
-func TestUnknownMembersCauseAWarning(t *testing.T) {
+func TestUnknownMembersAreRefused(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	const members = `"value":{"other":1},"forever":true,"expct":7`
-	const operations = `[{"op":"put","ns":"n","key":"a",` + members + `},{"op":"put","ns":"n","key":"b",` + members + `}]`
+	ts.Do("PUT", "/api/v1/kv/n/lock", `{"value":"holder","forever":true}`)
+	const put, members = `{"op":"put","ns":"n","key":"lock",`, `"value":"thief","forever":true`
+	const operations = `[` + put + members + `,"expected":0}]`
 	for _, r := range []apitest.Response{
-		ts.Post("/api/v1/kv", operations), ts.Send("PUT", "/api/v1/kv/n/k", "{"+members+"}"),
+		ts.Post("/api/v1/kv", operations), ts.Send("PUT", "/api/v1/kv/n/lock", "{"+members+`,"expected":0}`),
+		ts.Post("/api/v1/kv", `{"operations":[`+put+members+`}],"expected":0}`),
 		ts.Post("/api/v1/transaction", `{"kv":`+operations+`}`),
 	} {
-		require.Equal(t, 200, r.Status)
-		assert.Equal(t, []string{`unknown member "expct"; did you mean expect?`}, r.Header.Values("Regent-Warning"))
+		assert.Equal(t, 400, r.Status)
+		assert.Contains(t, string(r.Body), "expected")
 	}
+	_, err := ts.DB.Pool.Exec(t.Context(), `SELECT queen.kv_apply_v1($1)`, operations)
+	assert.ErrorContains(t, err, "operations[0].expected")
+	require.Contains(t, string(ts.Get("/api/v1/kv/n/lock").Body), "holder")
 }
 
 func TestNulIsRejectedWithItsField(t *testing.T) {

@@ -38,7 +38,7 @@ func (c Config) checkSize(text []byte, where string) error {
 			tokens++
 		}
 	}
-	switch name, _ := input.Match(member, Members...); {
+	switch name, _ := input.Match(member, memberNames...); {
 	case name == "value" && limit-memberStart > valueTokens:
 		return tooLarge("kv_value_too_large", where+".value", fmt.Sprintf("is larger than %d bytes", c.MaxValueBytes))
 	case name == "keys" && limit-memberStart > c.MaxKeys:

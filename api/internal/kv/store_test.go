@@ -25,7 +25,7 @@ func TestKeysAreWrittenReadListedAndDeleted(t *testing.T) {
 	require.JSONEq(t, `{"namespaces":[{"namespace":"n","keys":1}]}`, string(ts.Get("/api/v1/resources/kv/namespaces").Body))
 
 	var batch wire.KVResponse
-	ts.Post("/api/v1/kv", ` {"operations":[{"op":"incr","ns":"n","key":"l","delta":2,"forever":true,"other":1},
+	ts.Post("/api/v1/kv", ` {"operations":[{"op":"incr","ns":"n","key":"l","delta":2,"forever":true},
 		{"op":"getPrefix","ns":"n","prefix":"l"},{"op":"getMany","ns":"n","keys":["x"]}]}`).Decode(t, &batch)
 	require.Equal(t, "2", string(batch.Results[1].Rows[0].Value))
 	var page wire.KVPage

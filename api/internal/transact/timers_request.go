@@ -149,7 +149,9 @@ func (t *Timers) decodeOperation(decoder *jsontext.Decoder, where string) (sent 
 		if _, reserved := input.Match(name, reservedTimerMembers...); reserved || strings.HasPrefix(name, "_") {
 			return sent, BadTimer(where+"."+wire.Clip(name, 64), "cannot be set; the members are "+strings.Join(TimerMembers, ", "))
 		}
-		switch member, known := input.Match(name, TimerMembers...); {
+		switch member, known := input.Member(name, TimerMembers...); {
+		case !known && input.IsLookalike(name, TimerMembers...):
+			return sent, BadTimer(where+"."+wire.Clip(name, 64), "is misspelled; the members are "+strings.Join(TimerMembers, ", "))
 		case !known:
 			t.Unknown = append(t.Unknown, name)
 		case member == "headers" && !codec.AreStrings(members[name]):

@@ -15,7 +15,7 @@ import (
 
 // stateOperations holds the key-value and timer operations of a transaction.
 type stateOperations struct {
-	UnknownInKV, UnknownInTimers []string // member names that were ignored
+	UnknownInTimers []string // member names that were ignored
 
 	rawKV, rawTimers []byte // the arrays as sent; nil if absent or empty
 
@@ -57,7 +57,7 @@ func (c *Committer) admitTransaction(ctx context.Context, t *Transaction) (refun
 		if t.kv, err = c.kv.DecodeRider(t.rawKV); err != nil {
 			return nil, err
 		}
-		call, t.UnknownInKV = t.kv.Cost, t.kv.Unknown
+		call = t.kv.Cost
 	}
 	if t.rawTimers != nil {
 		timers, err := parseTimers("timers", t.rawTimers, c.cfg.Timers)

@@ -56,8 +56,8 @@ END $$;
 COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) IS
 'Creates a queue or changes its options, and returns the full configuration. Omitted options are kept, or reset to '
 'their defaults if p_mode is replace. A null value resets that option. The defaults of a task''s queue are those of '
-'the task. With p_dry_run, changes nothing and returns the resulting configuration and, as retention, the result of '
-'get_retention_preview_v1 under it.';
+'the task. An unknown option is an error. With p_dry_run, changes nothing and returns the resulting configuration '
+'and, as retention, the result of get_retention_preview_v1 under it.';
 
 /*
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, and is NULL if

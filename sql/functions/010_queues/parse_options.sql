@@ -38,7 +38,7 @@ END $$;
 
 /*
  * Converts an options object to column values. Omitted options are left out, or set to their defaults if p_fill is
- * true. VOLATILE because it sends a NOTICE for unknown keys.
+ * true. The member replace, which the clients of Queen MQ send, has no effect.
  *
  * Raises:    QN400; the detail is the option name, or options if the argument is not an object.
  */
@@ -49,25 +49,16 @@ CREATE OR REPLACE FUNCTION queen._parse_options(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_options jsonb := coalesce(nullif(p_options, 'null'), '{}');
-    v_unknown text;
-    v_columns jsonb;
 BEGIN
     IF jsonb_typeof(v_options) <> 'object' THEN
         PERFORM queen._raise('QN400', 'options must be a JSON object', 'options');
     END IF;
-    SELECT jsonb_object_agg(
-        o.column_name,
-        CASE WHEN v_options ? o.key THEN queen._parse_option(o, v_options -> o.key) ELSE o.default_value END)
-    INTO v_columns
-    FROM queen._option_catalog() o
-    WHERE p_fill OR v_options ? o.key;
-
-    SELECT string_agg(k.key, ', ') INTO v_unknown
-    FROM jsonb_object_keys(v_options) AS k (key)
-    WHERE k.key <> 'replace'
-      AND k.key NOT IN (SELECT o.key FROM queen._option_catalog() o);
-    IF v_unknown IS NOT NULL THEN
-        RAISE NOTICE 'unknown options are ignored: %', left(v_unknown, 500);
-    END IF;
-    RETURN coalesce(v_columns, '{}');
+    PERFORM queen._check_members(v_options, 'options', '', ARRAY(SELECT o.key FROM queen._option_catalog() o), '{replace}')
+    WHERE v_options <> '{}';
+    RETURN (
+        SELECT coalesce(jsonb_object_agg(
+            o.column_name,
+            CASE WHEN v_options ? o.key THEN queen._parse_option(o, v_options -> o.key) ELSE o.default_value END), '{}')
+        FROM queen._option_catalog() o
+        WHERE p_fill OR v_options ? o.key);
 END $$;

@@ -85,7 +85,7 @@ BEGIN
     RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', (p_limits -> 'keyBytes')::integer);
 END $$;
 
--- Validates an operation, and returns the number of keys it may touch. Unknown members are ignored.
+-- Validates an operation, and returns the number of keys it may touch.
 CREATE OR REPLACE FUNCTION queen._check_kv_operation(
     p_op jsonb,
     p_path text,
@@ -93,6 +93,7 @@ CREATE OR REPLACE FUNCTION queen._check_kv_operation(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    c_members CONSTANT text[] := '{op,ns,key,value,ttlSeconds,forever,expect,required,delta,min,max,keys,prefix,after,limit,keysOnly}';
     v_kind text := CASE WHEN jsonb_typeof(p_op -> 'op') = 'string' THEN p_op ->> 'op' END;
     v_namespace jsonb := coalesce(p_op -> 'ns', p_op -> 'namespace');
     v_name text := CASE WHEN jsonb_typeof(v_namespace) = 'string' THEN v_namespace #>> '{}' END;
@@ -103,6 +104,10 @@ BEGIN
             'kv_unknown_op');
     ELSIF p_op ?| '{tenant,tenantId,_tenant}' THEN
         PERFORM queen._kv_reject(p_path, 'must not name a tenant', 'kv_tenant_not_an_input');
+    ELSIF p_op - c_members - 'namespace' <> '{}' THEN -- a misspelled condition would make the write unconditional
+        PERFORM queen._kv_reject(p_path || '.' || left(min(k), 64),
+            'is unknown; the members are ' || array_to_string(c_members, ', '), 'kv_bad_body')
+        FROM jsonb_object_keys(p_op - c_members - 'namespace') k;
     ELSIF queen._kv_namespace_error(v_name) IS NOT NULL THEN
         PERFORM queen._kv_reject(p_path || '.ns', queen._kv_namespace_error(v_name), 'kv_bad_namespace');
     ELSIF v_kind = 'get' THEN

@@ -76,8 +76,12 @@ BEGIN
     PERFORM queen.configure_queue_v1('q', NULL);
     PERFORM queen.configure_queue_v1('q', 'null', 'merge');
     ASSERT pg_temp.options_of('q') = v_full, 'missing options equal empty options';
-    PERFORM queen.configure_queue_v1('q', '{"leasetime": 1, "LEASETIME": 1, "retentionSecond": 1, "replace": true, "mode": "replace", "x": "\u0001"}');
-    ASSERT pg_temp.options_of('q') = v_full, 'unknown and wrong-case keys change nothing';
+    FOREACH v_key IN ARRAY '{encryption_enabled,leasetime,retentionSecond,mode}'::text[] LOOP
+        ASSERT pg_temp.error_of(format('SELECT queen.configure_queue_v1(''q'', %L)', jsonb_build_object(v_key, 1, 'ttl', 5)))
+            LIKE format('QN400 %s %%unknown%%', v_key), v_key;
+    END LOOP;
+    PERFORM queen.configure_queue_v1('q', '{"replace": true}');
+    ASSERT pg_temp.options_of('q') = v_full, 'replace is not an option';
     PERFORM queen.configure_queue_v1('q', '{"leaseTime": 0, "deadLetterQueue": false, "namespace": ""}');
     ASSERT pg_temp.options_of('q') = v_full || '{"leaseTime": 0, "namespace": ""}', 'zero, false and the empty text are values';
 END $$;

@@ -202,7 +202,7 @@ func TestTimersOfAnEncryptedQueueAreEncrypted(t *testing.T) {
 	// The plaintext timer becomes a dead letter, which a replay encrypts.
 	ts.Exec(`UPDATE queen.log_timers SET attempts = 4`)
 	ts.FireTimers()
-	letters := ts.DeadLetters("?queue=q").Messages
+	letters := ts.DeadLetters("queue=q").Messages
 	require.Len(t, letters, 1)
 	require.Equal(t, "__timer__", letters[0].ConsumerGroup)
 	require.Equal(t, 200, ts.Post("/api/v1/dlq/"+letters[0].ID+"/replay", "").Status)

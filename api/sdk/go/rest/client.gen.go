@@ -10407,7 +10407,7 @@ type ClientInterface interface {
 
 	// ConfigureQueueWithBody Create a queue or edit its options
 	//
-	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10416,7 +10416,7 @@ type ClientInterface interface {
 
 	// ConfigureQueue Create a queue or edit its options
 	//
-	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -12344,7 +12344,7 @@ func (c *Client) ListCancellations(ctx context.Context, body ListCancellationsJS
 
 // ConfigureQueueWithBody Create a queue or edit its options
 //
-// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -12363,7 +12363,7 @@ func (c *Client) ConfigureQueueWithBody(ctx context.Context, contentType string,
 
 // ConfigureQueue Create a queue or edit its options
 //
-// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -25924,7 +25924,7 @@ type ClientWithResponsesInterface interface {
 
 	// ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 	//
-	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -25933,7 +25933,7 @@ type ClientWithResponsesInterface interface {
 
 	// ConfigureQueueWithResponse Create a queue or edit its options
 	//
-	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+	// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -43784,16 +43784,65 @@ func (r GetMetricsReply) ContentType() string {
 	return ""
 }
 
+// GetPrometheusMetricsReply429Headers the declared response headers of an HTTP 429 response for GetPrometheusMetrics
+type GetPrometheusMetricsReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetPrometheusMetricsReply503Headers the declared response headers of an HTTP 503 response for GetPrometheusMetrics
+type GetPrometheusMetricsReply503Headers struct {
+	RetryAfter *int
+}
+
 type GetPrometheusMetricsReply struct {
 	Body         []byte
 	HTTPResponse *http.Response
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
 	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetPrometheusMetricsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetPrometheusMetricsReply503Headers
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetPrometheusMetricsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetPrometheusMetricsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetPrometheusMetricsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetPrometheusMetricsReply) GetJSON429() *Error {
+	return r.JSON429
 }
 
 // GetJSON500 returns the response for an HTTP 500 `application/json` response
 func (r GetPrometheusMetricsReply) GetJSON500() *Error {
 	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetPrometheusMetricsReply) GetJSON503() *Error {
+	return r.JSON503
 }
 
 // GetBody returns the raw response body bytes
@@ -45053,7 +45102,7 @@ func (c *ClientWithResponses) ListCancellationsWithResponse(ctx context.Context,
 
 // ConfigureQueueWithBodyWithResponse Create a queue or edit its options
 //
-// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -45068,7 +45117,7 @@ func (c *ClientWithResponses) ConfigureQueueWithBodyWithResponse(ctx context.Con
 
 // ConfigureQueueWithResponse Create a queue or edit its options
 //
-// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+// Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -63181,6 +63230,34 @@ func ParseGetPrometheusMetricsReply(rsp *http.Response) (*GetPrometheusMetricsRe
 	}
 
 	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
 		var dest Error
 		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
@@ -63188,6 +63265,36 @@ func ParseGetPrometheusMetricsReply(rsp *http.Response) (*GetPrometheusMetricsRe
 		}
 		response.JSON500 = &dest
 
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetPrometheusMetricsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetPrometheusMetricsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
 	}
 
 	return response, nil

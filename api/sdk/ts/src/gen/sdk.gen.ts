@@ -191,7 +191,7 @@ export const listCancellations = <ThrowOnError extends boolean = false>(options:
 /**
  * Create a queue or edit its options
  *
- * Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
+ * Omitted options keep their value, or are reset with mode replace. A null resets an option. Options may also be given at the top level. An option that differs from a known one only in case or punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value is rejected, with its name in invalid, and nothing changes.
  */
 export const configureQueue = <ThrowOnError extends boolean = false>(options: Options<ConfigureQueueData, ThrowOnError>): RequestResult<ConfigureQueueResponses, ConfigureQueueErrors, ThrowOnError> => (options.client ?? client).post<ConfigureQueueResponses, ConfigureQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1908,7 +1908,11 @@ export const getMetrics = <ThrowOnError extends boolean = false>(options?: Optio
  *
  * queen_process_ series describe this server. queen_cluster_ series are lifetime totals, equal on all servers. While the database is unavailable, its series are omitted and the status is still 200.
  */
-export const getPrometheusMetrics = <ThrowOnError extends boolean = false>(options?: Options<GetPrometheusMetricsData, ThrowOnError>): RequestResult<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError> => (options?.client ?? client).get<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError>({ url: '/metrics/prometheus', ...options });
+export const getPrometheusMetrics = <ThrowOnError extends boolean = false>(options?: Options<GetPrometheusMetricsData, ThrowOnError>): RequestResult<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError> => (options?.client ?? client).get<GetPrometheusMetricsResponses, GetPrometheusMetricsErrors, ThrowOnError>({
+    security: [{ scheme: 'bearer', type: 'http' }],
+    url: '/metrics/prometheus',
+    ...options
+});
 
 /**
  * Check readiness

@@ -16967,9 +16967,29 @@ export type GetPrometheusMetricsData = {
 
 export type GetPrometheusMetricsErrors = {
     /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
      * Internal Server Error
      */
     500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
 };
 
 export type GetPrometheusMetricsError = GetPrometheusMetricsErrors[keyof GetPrometheusMetricsErrors];

@@ -98,8 +98,9 @@ def sync_detailed(
     """Create a queue or edit its options
 
      Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
-    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
-    value is rejected, with its name in invalid, and nothing changes.
+    may also be given at the top level. An option that differs from a known one only in case or
+    punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value
+    is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -131,8 +132,9 @@ def sync(
     """Create a queue or edit its options
 
      Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
-    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
-    value is rejected, with its name in invalid, and nothing changes.
+    may also be given at the top level. An option that differs from a known one only in case or
+    punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value
+    is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -159,8 +161,9 @@ async def asyncio_detailed(
     """Create a queue or edit its options
 
      Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
-    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
-    value is rejected, with its name in invalid, and nothing changes.
+    may also be given at the top level. An option that differs from a known one only in case or
+    punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value
+    is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
@@ -190,8 +193,9 @@ async def asyncio(
     """Create a queue or edit its options
 
      Omitted options keep their value, or are reset with mode replace. A null resets an option. Options
-    may also be given at the top level. Unknown options are ignored and listed in warnings. An invalid
-    value is rejected, with its name in invalid, and nothing changes.
+    may also be given at the top level. An option that differs from a known one only in case or
+    punctuation is rejected, and other unknown ones are ignored and listed in warnings. An invalid value
+    is rejected, with its name in invalid, and nothing changes.
 
     Args:
         body (ConfigureRequest):
