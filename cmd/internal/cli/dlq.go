@@ -44,6 +44,7 @@ func newDLQListCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer noteFullPage(cmd, len(letters), limit, offset)
 			return printLetters(cmd, format, letters)
 		},
 	}

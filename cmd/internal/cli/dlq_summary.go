@@ -44,6 +44,13 @@ signature to redrive or delete with --signature.`,
 			if summary.Sampled < summary.Total {
 				fmt.Fprintf(cmd.ErrOrStderr(), "counted the newest %s of %s\n", humanize.Comma(summary.Sampled), term.Count(summary.Total, "dead letter"))
 			}
+			var counted int64
+			for _, cause := range summary.Causes {
+				counted += cause.Count
+			}
+			if counted < summary.Sampled {
+				cmd.PrintErrf("showing the %d most frequent causes, which leave out %s\n", len(summary.Causes), term.Count(summary.Sampled-counted, "dead letter"))
+			}
 			return format.Print(cmd, summary, func() term.Table { return causeTable(summary.Causes) })
 		},
 	}

@@ -335,3 +335,23 @@ func killedRedrive(t *testing.T, args []string, lines int) string {
 	require.Error(t, cmd.Wait(), "it was killed before it was done")
 	return reported.String()
 }
+
+func TestIncompleteListsSaySo(t *testing.T) {
+	eachBackend(t, func(s session) {
+		clitest.DeadLetterAll(s.t, s.backend, s.name, "p", 3)
+		for _, list := range []string{"dlq list Q -o ndjson", "message list Q -o ndjson"} {
+			require.Contains(s.t, s.run(0, list, "--limit", "1", "--offset", "1"), "continue with --offset 2")
+			require.NotContains(s.t, s.run(0, list), "continue with")
+		}
+		require.Contains(s.t, s.run(0, "message list Q -o ndjson"), "--from earliest")
+		require.NotContains(s.t, s.run(0, "dlq summary Q"), "most frequent")
+
+		s.pipe(0, clitest.Numbered(51, 51), "push Q-many --partition-key p")
+		i := 0
+		for message := range strings.Lines(s.run(0, "pop Q-many --batch 51 --partitions 0")) {
+			i++
+			s.pipe(0, message, "ack - --status dlq --error", strings.Repeat("x", i))
+		}
+		require.Contains(s.t, s.run(0, "dlq summary Q-many"), "the 50 most frequent causes")
+	})
+}

@@ -84,7 +84,11 @@ func checkEmptyFlags(cmd *cobra.Command) (err error) {
 
 // flagError suggests the nearest name for an unknown flag and points to the help.
 func flagError(cmd *cobra.Command, err error) error {
-	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok && unknown.GetSpecifiedShortnames() == "" {
+	unknown, ok := errors.AsType[*pflag.NotExistError](err)
+	if ok && strings.IndexAny(unknown.GetSpecifiedShortnames(), "0123456789") == 0 {
+		err = fmt.Errorf(`-%s is read as a flag; to give a negative number, write the flags, then " -- ", and then the arguments`,
+			unknown.GetSpecifiedShortnames())
+	} else if ok && unknown.GetSpecifiedShortnames() == "" {
 		var names []string
 		cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "--"+f.Name) })
 		if near := input.Near(unknown.GetSpecifiedName(), names...); len(near) > 0 {

@@ -176,3 +176,13 @@ func TestTablesShowKafkaRecordsAsTheirBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestPopStartsANewGroupAtTheOldestMessage(t *testing.T) {
+	eachBackend(t, func(s session) {
+		s.pipe(0, "1\n2\n", "push Q")
+		require.Contains(s.t, s.run(0, "pop Q --group G --auto-ack"), `"data":1`)
+		require.Contains(s.t, s.run(0, "pop Q --group G --auto-ack"), `"data":2`)
+		require.Contains(s.t, s.run(0, "pop Q --group G-pinned --partition Default"), `"data":1`)
+		s.run(4, "pop Q --group G-late --from latest")
+	})
+}

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -18,9 +17,12 @@ func newJobEnqueueCmd() *cobra.Command {
 		Use:   "enqueue TASK [PAYLOAD]",
 		Short: "Enqueue a job of a task",
 		Long: `Enqueue stores a job with the uniqueness, priority and expiry of its task. PAYLOAD
-is JSON, and null by default. If the task's code computes a key from the payload,
-give that key with --partition or --unique-key.`,
+is JSON. Without it, or with -, the command reads standard input; if that is a
+terminal or empty, the default is null. For a Python task, PAYLOAD is the first
+argument, or an object of the arguments by name. If the task's code computes a
+key from the payload, give that key with --partition or --unique-key.`,
 		Example: `  regent job enqueue receipts '{"order": 18}'
+  regent job enqueue receipts < order.json
   regent job enqueue reindex '{"page": 7}' --partition 7 --in 30s --debounce page-7`,
 		Args: cobra.RangeArgs(1, 2),
 	}
@@ -58,12 +60,11 @@ give that key with --partition or --unique-key.`,
 		if fl.Changed("expires") {
 			job.ExpiresMs = new(expires.Milliseconds())
 		}
-		job.Payload, job.Headers = json.RawMessage("null"), headers
-		if len(args) > 1 {
-			if err := json.Unmarshal([]byte(args[1]), &job.Payload); err != nil {
-				return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
-			}
+		payload, err := readValue(cmd, "PAYLOAD", args[1:])
+		if err != nil {
+			return err
 		}
+		job.Payload, job.Headers = orNull(payload), headers
 		stored, err := c.Enqueue(cmd.Context(), args[0], job)
 		if err != nil {
 			return fmt.Errorf("enqueue task %q: %w", args[0], err)

@@ -108,7 +108,7 @@ func TestJobSignal(t *testing.T) {
 		s.pipe(0, message, "ack - --status retry --retry-after 1h")
 		require.Regexp(t, `waits for: +signal "approved" until 2100-01-02T03:04:05Z\n`, s.run(0, "job status Q -o table"))
 
-		require.Contains(t, s.run(1, "job signal Q approved yes"), "VALUE is not JSON")
+		require.Contains(t, s.run(1, "job signal Q approved yes"), "VALUE must be one JSON value")
 		require.Contains(t, s.run(1, "job signal Q"), "NAME")
 		require.Contains(t, s.run(1, "job signal Q", ""), "NAME is empty")
 		require.Contains(t, s.run(1, "job signal --queue Q --id Q approved", ""), "VALUE is empty")

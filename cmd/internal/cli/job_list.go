@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -57,12 +56,13 @@ func (f *jobFilterFlags) filter(now time.Time) (wire.JobFilter, error) {
 		filter.To = until.UTC().Format(time.RFC3339Nano)
 	}
 	switch {
-	case f.Match != "" && !json.Valid([]byte(f.Match)):
-		return filter, errors.New(`--match must be JSON, such as '{"user": 7}'`)
+	case f.Match != "" && len(f.fields) > 0:
+		return filter, errors.New("give either --field or --match")
+	case f.Match != "":
+		_, err := parseValue("--match", []byte(f.Match))
+		return filter, err
 	case len(f.fields) == 0:
 		return filter, nil
-	case f.Match != "":
-		return filter, errors.New("give either --field or --match")
 	}
 	var err error
 	filter.Match, err = matchOfFields(f.fields)

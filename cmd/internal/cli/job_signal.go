@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -17,9 +16,10 @@ func newJobSignalCmd() *cobra.Command {
 		Use:   "signal [ID | REFERENCE] NAME [VALUE]",
 		Short: "Send a signal to a job with steps",
 		Long: `Signal stores a signal, which ends the job's present or future wait for NAME.
-VALUE is JSON, and null by default. The job keeps the first signal of each name,
-and later ones are duplicates. It exits with 4 if the job is unknown, and with 1
-if it is completed or canceled.
+VALUE is JSON. Without it, or with -, the command reads standard input; if that
+is a terminal or empty, the default is null. The job keeps the first signal of
+each name, and later ones are duplicates. It exits with 4 if the job is unknown,
+and with 1 if it is completed or canceled.
 
 With --dsn, a job of an encrypted queue accepts only null.`,
 		Example: `  regent job signal order-4711 approved '{"by": "ada"}'`,
@@ -31,15 +31,13 @@ With --dsn, a job of an encrypted queue accepts only null.`,
 		if len(args) < 1 || len(args) > 2 {
 			return errors.New("give the job, the NAME of the signal, and at most one VALUE")
 		}
-		value := json.RawMessage("null")
-		if len(args) > 1 {
-			if err := json.Unmarshal([]byte(args[1]), &value); err != nil {
-				return fmt.Errorf("VALUE is not JSON (a string needs double quotes): %w", err)
-			}
+		value, err := readValue(cmd, "VALUE", args[1:])
+		if err != nil {
+			return err
 		}
 		var sent wire.SignalResponse
-		err := selector.call(cmd.Context(), c, job, func(reference string) (err error) {
-			sent, err = c.Signal(cmd.Context(), reference, args[0], value)
+		err = selector.call(cmd.Context(), c, job, func(reference string) (err error) {
+			sent, err = c.Signal(cmd.Context(), reference, args[0], orNull(value))
 			return err
 		})
 		if err != nil {

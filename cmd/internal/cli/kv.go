@@ -1,11 +1,9 @@
 package cli
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -18,9 +16,6 @@ import (
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
-
-// maxValueInput limits a value on standard input. Servers accept far less by default.
-const maxValueInput = 64 << 20
 
 func newKVCmd() *cobra.Command {
 	return parentCmd("kv", "Read and write the key-value store",
@@ -130,7 +125,7 @@ If --if-absent or --expect fails, it prints the current value and exits with 5.`
 		if ifAbsent {
 			k.op.Op = "putIfAbsent"
 		}
-		k.op.Value, err = readKVValue(args[2], cmd.InOrStdin())
+		k.op.Value, err = readValue(cmd, "VALUE", args[2:])
 		return err
 	})
 	cmd.Flags().Var(&k.ttl, "ttl", "expire after this time (default: never)")
@@ -138,23 +133,6 @@ If --if-absent or --expect fails, it prints the current value and exits with 5.`
 	cmd.Flags().BoolVar(&ifAbsent, "if-absent", false, "store only if the key does not exist")
 	cmd.MarkFlagsMutuallyExclusive("expect", "if-absent")
 	return cmd
-}
-
-func readKVValue(argument string, in io.Reader) (value []byte, err error) {
-	if value = []byte(argument); argument == "-" {
-		if value, err = io.ReadAll(io.LimitReader(in, maxValueInput+1)); err != nil {
-			return nil, fmt.Errorf("read VALUE: %w", err)
-		}
-	}
-	if len(value) > maxValueInput {
-		return nil, fmt.Errorf("VALUE is larger than %s", term.FormatSize(maxValueInput))
-	}
-	text := jsontext.Value(bytes.TrimPrefix(value, []byte("\ufeff")))
-	if err := text.Format(); err != nil {
-		return nil, fmt.Errorf(`VALUE must be one JSON value in UTF-8; write a string as '"text"' (%s)`,
-			strings.TrimPrefix(err.Error(), "jsontext: "))
-	}
-	return text, nil
 }
 
 // decimalFlag is a number that keeps all its digits.

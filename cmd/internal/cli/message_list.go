@@ -78,21 +78,23 @@ func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r cli
 	if err != nil {
 		return err
 	}
-	if len(messages) < r.Limit && r.Queue != "" && r.Partition == "" && r.State+r.Status != "" {
+	if len(messages) < r.Limit && r.Queue != "" && r.Partition == "" && (r.State+r.Status != "" || r.To != nil) {
 		warnOfUnreadPartitions(cmd, c, r.Queue)
 	}
 	items := make([]any, len(messages))
 	for i, m := range messages {
 		items[i] = m
 	}
-	return format.PrintList(cmd, messages, items, func() term.Table {
+	err = format.PrintList(cmd, messages, items, func() term.Table {
 		t := browsedTable(messages, r)
 		addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Data, messages[i].Headers, 60) })
-		if r.From == nil && len(messages) < r.Limit {
-			t.Rows = append(t.Rows, []string{"messages of the last hour; --from earliest lists older ones"})
-		}
 		return t
 	})
+	noteFullPage(cmd, len(messages), r.Limit, r.Offset)
+	if r.From == nil && len(messages) < r.Limit {
+		cmd.PrintErrln("messages of the last hour; --from earliest lists older ones")
+	}
+	return err
 }
 
 // warnOfUnreadPartitions says if a short list may lack messages. It ignores errors, because the list itself has succeeded.

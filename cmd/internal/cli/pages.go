@@ -37,6 +37,13 @@ func readPages[T any](p pageFlags, read func(limit int32, after string) ([]T, st
 	return all, next, nil
 }
 
+// noteFullPage says how to continue a list that is read by offset, if it has reached its limit.
+func noteFullPage(cmd *cobra.Command, listed, limit, offset int) {
+	if listed == limit {
+		cmd.PrintErrln("there may be more; raise --limit or continue with --offset", offset+listed)
+	}
+}
+
 // printPage prints a document with a list of items, and says how to continue that list.
 func printPage[T any](cmd *cobra.Command, format term.Format, doc any, list []T, next string, asTable func([]T) term.Table) error {
 	items := make([]any, len(list))

@@ -67,7 +67,7 @@ error.`,
 	fl.Var(&f.wait, "wait", "how long to wait for a message (default: do not wait)")
 	fl.Var(&f.lease, "lease", "how long the messages stay leased (default: the queue's lease time)")
 	fl.BoolVar(&f.autoAck, "auto-ack", false, "acknowledge on delivery: at most once, no lease")
-	fl.StringVar(&f.from, "from", "", `where a new group starts: earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago" (default: the server's setting, normally latest)`)
+	fl.StringVar(&f.from, "from", "earliest", `where a new group starts: earliest, latest, or a time such as 2026-12-01 (UTC), RFC 3339 or "15m ago"`)
 	return cmd
 }
 
@@ -80,9 +80,6 @@ func (f *popFlags) request(queue string, now time.Time) (client.PopRequest, erro
 	}
 	req := client.PopRequest{Queue: queue, Partition: f.partition, Group: f.group, Batch: f.batch, Partitions: f.parts,
 		Wait: time.Duration(f.wait), Lease: time.Duration(f.lease), AutoAck: f.autoAck}
-	if f.from == "" {
-		return req, nil
-	}
 	from, err := positionOf("from", f.from, now)
 	switch {
 	case from.Start:

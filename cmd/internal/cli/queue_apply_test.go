@@ -217,3 +217,17 @@ func TestQueueApplyThatFailsHalfway(t *testing.T) {
 	require.Contains(t, got.Out, `{"queue":"a","result":"unchanged"`)
 	require.Contains(t, got.Out, `{"queue":"c","result":"created"`)
 }
+
+func TestExportHasTheOptionsThatCannotBeReset(t *testing.T) {
+	eachBackend(t, func(s session) {
+		s.run(0, "queue configure Q-topic --set numberedPartitions=3 --set encryptionEnabled=true --set leaseTime=7")
+		s.run(0, "queue configure Q --set encryptionEnabled=true --set feedQueue="+s.name+"-topic")
+		require.JSONEq(s.t, `{"queue": "`+s.name+`-topic", "options": {"numberedPartitions": 3, "encryptionEnabled": true, "leaseTime": 7}}`,
+			s.run(0, "queue export Q-topic -o ndjson"))
+		manifest := s.run(0, "queue export Q Q-topic -o yaml")
+		s.pipe(4, manifest, "queue apply -f -")
+		copied := strings.ReplaceAll(manifest, s.name, s.name+"-copy")
+		s.pipe(0, copied, "queue apply -f -")
+		require.Equal(s.t, copied, s.run(0, "queue export Q-copy Q-copy-topic -o yaml"))
+	})
+}

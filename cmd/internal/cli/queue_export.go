@@ -48,17 +48,27 @@ that a task declares belongs to its code, and is left out.`,
 
 func exportQueue(cmd *cobra.Command, c client.Client, name string) (exportedQueue, error) {
 	q := exportedQueue{Queue: name, Options: map[string]json.RawMessage{}}
-	// What an empty manifest would reset is what differs from the defaults.
-	reset, err := planQueue(cmd, c, manifestQueue{req: client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}}, nil, true)
+	current, err := tryQueue(cmd, c, client.ConfigureRequest{Queue: name, Mode: "merge", Options: q.Options})
 	if err != nil {
 		return q, err
 	}
-	for _, change := range reset.Changes {
+	// The manifest needs the options that an empty one would reset, and those that refuse to be reset.
+	reset := client.ConfigureRequest{Queue: name, Mode: "replace", Options: q.Options}
+	defaults, err := tryQueue(cmd, c, reset)
+	for err != nil {
+		option := client.InvalidField(err)
+		if current.Options[option] == nil || q.Options[option] != nil {
+			return q, err
+		}
+		q.Options[option] = current.Options[option]
+		defaults, err = tryQueue(cmd, c, reset)
+	}
+	for _, change := range changes(current.Options, defaults.Options) {
 		q.Options[change.Option] = change.From
 	}
 	q.Schedules, err = exportSchedules(cmd.Context(), c, name)
 	// A schedule creates its queue only when it first fires.
-	if err == nil && reset.Result == "created" && len(q.Schedules) == 0 {
+	if err == nil && current.QueueID == noQueueID && len(q.Schedules) == 0 {
 		err = fmt.Errorf("queue %q does not exist", name)
 	}
 	return q, err

@@ -2,8 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"time"
@@ -35,8 +33,9 @@ fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or
 @yearly; or @every with a duration. Setting the same definition again changes
 nothing, and a paused schedule stays paused unless you give --paused=false.
 
-Without PAYLOAD, it changes only the times of an existing schedule, and what the
-flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
+Without PAYLOAD, or with -, it reads standard input. If that is a terminal or
+empty, it changes only the times of an existing schedule, and what the flags
+give. The same holds for a task's own schedule if PAYLOAD is null.`,
 		Example: `  regent schedule set reports daily '0 6 * * mon-fri' '{"report": "sales"}' --timezone Europe/Berlin
   regent schedule set health ping '@every 90s' null --catch-up none
   regent schedule set cleanup cron '0 4 * * *'`,
@@ -56,7 +55,7 @@ flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
 	fl.Var((*term.DurationFlag)(&expires), "expires", "cancel a job unless it starts within this time (default: never)")
 	apply := fl.Bool("apply-definition", false, "take the uniqueness, priority and expiry that are not given from the queue's task")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
-		d, err := scheduleToChange(cmd.Context(), c, args)
+		d, err := scheduleToChange(cmd, c, args)
 		if err != nil {
 			return err
 		}
@@ -91,15 +90,13 @@ flags give. The same holds for a task's own schedule if PAYLOAD is null.`,
 }
 
 // scheduleToChange returns the request for the arguments of set. Without a payload, the stored schedule supplies the rest.
-func scheduleToChange(ctx context.Context, c client.Client, args []string) (wire.ScheduleRequest, error) {
-	d := wire.ScheduleRequest{Cron: args[2], Headers: wire.Headers{}}
-	if len(args) > 3 {
-		if err := json.Unmarshal([]byte(args[3]), &d.Payload); err != nil {
-			return d, fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
-		}
-		return d, nil
+func scheduleToChange(cmd *cobra.Command, c client.Client, args []string) (wire.ScheduleRequest, error) {
+	payload, err := readValue(cmd, "PAYLOAD", args[3:])
+	d := wire.ScheduleRequest{Cron: args[2], Payload: payload, Headers: wire.Headers{}}
+	if err != nil || payload != nil {
+		return d, err
 	}
-	s, err := c.Schedule(ctx, args[0], args[1])
+	s, err := c.Schedule(cmd.Context(), args[0], args[1])
 	if s == nil {
 		return d, cmp.Or(err, fmt.Errorf(noSchedule+"; give a PAYLOAD to create it", args[0], args[1]))
 	}

@@ -48,7 +48,7 @@ func TestScheduleCommands(t *testing.T) {
 
 		require.Contains(t, run(term.ExitUser, "set", "0 0 */2 * 1-5", "1").Err, "crontab")
 		require.Contains(t, run(term.ExitUser, "set", "0 25 * * *", "1").Err, `invalid hour "25"`)
-		require.Contains(t, run(term.ExitUser, "set", "@daily", "text").Err, "not JSON")
+		require.Contains(t, run(term.ExitUser, "set", "@daily", "text").Err, "must be one JSON value")
 		require.Contains(t, run(term.ExitUser, "set", "@daily", "1", "--header", "a").Err, "NAME=VALUE")
 		require.Contains(t, run(term.ExitUser, "delete").Err, "use --yes")
 		run(0, "delete", "--yes", "--dry-run")

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -25,8 +24,8 @@ func newTimerScheduleCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "schedule QUEUE PAYLOAD",
 		Short: "Push a message after a delay or at a time",
-		Long: `Schedule creates a timer that pushes PAYLOAD, which is JSON, to the queue. It
-replaces a pending timer with the same --key.`,
+		Long: `Schedule creates a timer that pushes PAYLOAD to the queue. PAYLOAD is JSON, or -
+for standard input. It replaces a pending timer with the same --key.`,
 		Example: `  regent timer schedule reminders '{"cart": 17}' --in 30m --key cart-17
   regent timer schedule reports '"monthly"' --at 2027-02-01T06:00:00+01:00`,
 		Args: cobra.ExactArgs(2),
@@ -46,8 +45,8 @@ replaces a pending timer with the same --key.`,
 		if t.At, err = timeOf("at", at, time.Now()); err != nil {
 			return err
 		}
-		if err := json.Unmarshal([]byte(args[1]), &t.Payload); err != nil {
-			return fmt.Errorf("PAYLOAD is not JSON (a string needs double quotes): %w", err)
+		if t.Payload, err = readValue(cmd, "PAYLOAD", args[1:]); err != nil {
+			return err
 		}
 		t.Queue, t.Key = args[0], cmp.Or(t.Key, uuid.NewString())
 		result, err := c.ScheduleTimer(cmd.Context(), t)

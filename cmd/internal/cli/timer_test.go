@@ -36,7 +36,7 @@ func TestTimerCommands(t *testing.T) {
 		require.Equal(t, first.Out, run(0, "list", queue, "--prefix", "cart/").Out)
 
 		require.Contains(t, run(term.ExitUser, "schedule", queue, "1").Err, "either --in or --at")
-		require.Contains(t, run(term.ExitUser, "schedule", queue, "text", "--in", "1s").Err, "not JSON")
+		require.Contains(t, run(term.ExitUser, "schedule", queue, "text", "--in", "1s").Err, "must be one JSON value")
 		require.Contains(t, run(term.ExitUser, "schedule", queue, "1", "--in", "1s", "--partition", "a\tb").Err, "control character")
 		require.Contains(t, run(term.ExitUser, "cancel", queue, "other").Err, "use --yes")
 		run(0, "cancel", queue, "other", "--yes", "--dry-run")

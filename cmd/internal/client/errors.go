@@ -11,6 +11,7 @@ import (
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db/connect"
+	"regent.local/regent/db/dberr"
 )
 
 // NotInstalledMessage is the advice for a database without current functions.
@@ -20,6 +21,17 @@ const NotInstalledMessage = "the stored functions are missing or out of date in 
 func IsNotInstalled(err error) bool {
 	var pg *pgconn.PgError
 	return errors.As(err, &pg) && (pg.Code == "42883" || pg.Code == "3F000")
+}
+
+// InvalidField returns the argument or option that a call has refused, or "".
+func InvalidField(err error) string {
+	if status, ok := errors.AsType[*StatusError](err); ok {
+		return status.invalid
+	}
+	if refusal := dberr.From(err); refusal != nil {
+		return refusal.Field
+	}
+	return ""
 }
 
 // cannotConnect describes a failed connection to address, which came from the setting from. It

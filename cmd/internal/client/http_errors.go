@@ -22,7 +22,8 @@ type StatusError struct {
 	text       string
 	result     string // of a replay that was rejected
 	reason     string
-	retryable  bool // as Regent says; false for the response of a proxy
+	invalid    string // the field that was refused
+	retryable  bool   // as Regent says; false for the response of a proxy
 	retryAfter time.Duration
 }
 
@@ -99,11 +100,12 @@ func NewStatusError(status int, retryAfter string, body []byte) *StatusError {
 		Result    string `json:"result"`
 		Reason    string `json:"reason"`
 		Detail    string `json:"detail"`
+		Invalid   string `json:"invalid"`
 		Retryable bool   `json:"retryable"`
 	}
 	if json.Unmarshal(body, &output) == nil && output.Error != "" {
 		e.text, e.code, e.result, e.reason = cmp.Or(output.Detail, output.Error), output.Code, output.Result, output.Reason
-		e.retryable = output.Retryable && output.Code != ""
+		e.invalid, e.retryable = output.Invalid, output.Retryable && output.Code != ""
 	} else if text := term.OneLine(strings.TrimSpace(string(body)), 200); text != "" {
 		e.text = text
 	}

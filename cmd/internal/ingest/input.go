@@ -1,7 +1,6 @@
 package ingest
 
 import (
-	"context"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
@@ -36,7 +35,7 @@ func (r *pushRun) openInput(file string) (io.ReadCloser, error) {
 		r.name = "standard input"
 		r.push.maker.idPrefix = rand.Text()
 		r.notify("a push from standard input cannot be resumed after an interruption")
-		return interruptible(r.cmd.Context(), r.cmd.InOrStdin()), nil
+		return term.Interruptible(r.cmd.Context(), r.cmd.InOrStdin()), nil
 	}
 	f, err := os.Open(file)
 	if err != nil {
@@ -104,16 +103,4 @@ func (r *pushRun) noteSingleArray() {
 	if r.flags.InputFormat == records.Auto && r.state.Format == "" && json.Unmarshal(r.push.seen.only, &elements) == nil && len(elements) > 0 {
 		r.notify("the array in %s was pushed as one message; --format array gives %s", r.name, term.Count(int64(len(elements)), "message"))
 	}
-}
-
-// interruptible returns a reader that fails when ctx ends, even if r is blocked.
-func interruptible(ctx context.Context, r io.Reader) io.ReadCloser {
-	out, in := io.Pipe()
-	stop := context.AfterFunc(ctx, func() { _ = in.CloseWithError(ctx.Err()) })
-	go func() {
-		_, err := io.Copy(in, r)
-		_ = in.CloseWithError(err)
-		stop()
-	}()
-	return out
 }

@@ -191,6 +191,9 @@ func decodeLine(data []byte) (doc any, err error) {
 
 // whyInvalid describes the JSON syntax error in data.
 func whyInvalid(data []byte) string {
+	if advice := records.CurlyQuote(data); advice != "" {
+		return "not JSON: " + advice
+	}
 	var v json.RawMessage
 	if err := json.Unmarshal(data, &v); err != nil {
 		if bytes.Contains(data, []byte("\r")) && strings.Contains(err.Error(), "after top-level") {

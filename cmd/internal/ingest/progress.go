@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"regent.local/regent/cmd/internal/target"
+	"regent.local/regent/cmd/internal/term"
 )
 
 // ProgressSuffix is appended to the input's path to name its progress file.
@@ -35,7 +36,7 @@ func (in fileIdentity) idPrefix() string { return in.SHA256[:32] }
 // sampling would not be safe.
 func identify(ctx context.Context, f *os.File) (fileIdentity, error) {
 	h := sha256.New()
-	size, err := io.Copy(h, interruptible(ctx, io.NewSectionReader(f, 0, math.MaxInt64)))
+	size, err := io.Copy(h, term.Interruptible(ctx, io.NewSectionReader(f, 0, math.MaxInt64)))
 	if err != nil {
 		return fileIdentity{}, fmt.Errorf("read input: %w", err)
 	}

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
 )
@@ -63,4 +66,16 @@ func (j *jsonReader) explain(err error) error {
 		return &Error{Line: j.line(syntax.ByteOffset - j.dec.InputOffset()), Reason: "not JSON: " + syntax.Err.Error(), Fatal: true}
 	}
 	return err
+}
+
+// CurlyQuote returns advice if text stops being JSON at a typographic quote, and otherwise "".
+func CurlyQuote(text []byte) string {
+	invalid, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage)))
+	if !ok || invalid.Offset < 1 {
+		return ""
+	}
+	if quote, _ := utf8.DecodeRune(text[invalid.Offset-1:]); strings.ContainsRune("“”„‘’‚«»", quote) {
+		return fmt.Sprintf("%c is a curly quote, but JSON and shells need straight ones", quote)
+	}
+	return ""
 }
