@@ -18,9 +18,9 @@ func newJobEnqueueCmd() *cobra.Command {
 		Short: "Enqueue a job of a task",
 		Long: `Enqueue stores a job with the uniqueness, priority and expiry of its task. PAYLOAD
 is JSON. Without it, or with -, the command reads standard input; if that is a
-terminal or empty, the default is null. For a Python task, PAYLOAD is the first
-argument, or an object of the arguments by name. If the task's code computes a
-key from the payload, give that key with --partition or --unique-key.`,
+terminal or an empty pipe, the default is null. For a Python task, PAYLOAD is the
+first argument, or an object of the arguments by name. If the task's code computes
+a key from the payload, give that key with --partition or --unique-key.`,
 		Example: `  regent job enqueue receipts '{"order": 18}'
   regent job enqueue receipts < order.json
   regent job enqueue reindex '{"page": 7}' --partition 7 --in 30s --debounce page-7`,

@@ -17,9 +17,9 @@ func newJobSignalCmd() *cobra.Command {
 		Short: "Send a signal to a job with steps",
 		Long: `Signal stores a signal, which ends the job's present or future wait for NAME.
 VALUE is JSON. Without it, or with -, the command reads standard input; if that
-is a terminal or empty, the default is null. The job keeps the first signal of
-each name, and later ones are duplicates. It exits with 4 if the job is unknown,
-and with 1 if it is completed or canceled.
+is a terminal or an empty pipe, the default is null. The job keeps the first
+signal of each name, and later ones are duplicates. It exits with 4 if the job is
+unknown, and with 1 if it is completed or canceled.
 
 With --dsn, a job of an encrypted queue accepts only null.`,
 		Example: `  regent job signal order-4711 approved '{"by": "ada"}'`,

@@ -33,8 +33,8 @@ fields, or six with leading seconds; @hourly, @daily, @weekly, @monthly or
 @yearly; or @every with a duration. Setting the same definition again changes
 nothing, and a paused schedule stays paused unless you give --paused=false.
 
-Without PAYLOAD, or with -, it reads standard input. If that is a terminal or
-empty, it changes only the times of an existing schedule, and what the flags
+Without PAYLOAD, or with -, it reads standard input. If that is a terminal or an
+empty pipe, it changes only the times of an existing schedule, and what the flags
 give. The same holds for a task's own schedule if PAYLOAD is null.`,
 		Example: `  regent schedule set reports daily '0 6 * * mon-fri' '{"report": "sales"}' --timezone Europe/Berlin
   regent schedule set health ping '@every 90s' null --catch-up none

@@ -54,8 +54,8 @@ func readValue(cmd *cobra.Command, name string, args []string) (json.RawMessage,
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	case len(bytes.TrimSpace(text)) > 0:
 		return parseValue(name, text)
-	case len(args) > 0:
-		return nil, fmt.Errorf("%s is -, but standard input is empty", name)
+	case len(args) > 0, term.IsRegularFile(cmd.InOrStdin()): // an empty pipe is what cron gives to every command
+		return nil, fmt.Errorf("%s is missing: standard input is empty", name)
 	}
 	return nil, nil
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"io"
+	"os"
 	"testing"
 	"testing/synctest"
 
@@ -56,4 +57,16 @@ func TestOmittedArgumentDoesNotWaitForAnIdlePipe(t *testing.T) {
 		_, err := readValue(&cmd, "PAYLOAD", nil)
 		require.ErrorContains(t, err, "give PAYLOAD, or - to wait")
 	})
+}
+
+func TestEmptyFileIsNoPayload(t *testing.T) {
+	t.Parallel()
+	empty, err := os.CreateTemp(t.TempDir(), "")
+	require.NoError(t, err)
+	defer empty.Close()
+	var cmd cobra.Command
+	cmd.SetContext(t.Context())
+	cmd.SetIn(empty)
+	_, err = readValue(&cmd, "PAYLOAD", nil)
+	require.ErrorContains(t, err, "standard input is empty")
 }

@@ -144,11 +144,22 @@ func (t Table) Write(out io.Writer) error {
 
 // IsTerminal reports whether stream is a terminal.
 func IsTerminal(stream any) bool {
+	f := fileOf(stream)
+	return f != nil && xterm.IsTerminal(int(f.Fd()))
+}
+
+// IsRegularFile reports whether stream is redirected to or from a file on disk.
+func IsRegularFile(stream any) bool {
+	info, err := fileOf(stream).Stat()
+	return err == nil && info.Mode().IsRegular()
+}
+
+func fileOf(stream any) *os.File {
 	if shared, ok := stream.(*sharedStream); ok {
 		stream = shared.stream
 	}
-	f, ok := stream.(*os.File)
-	return ok && xterm.IsTerminal(int(f.Fd()))
+	f, _ := stream.(*os.File)
+	return f
 }
 
 // OneLine makes text fit for a table cell of at most width characters.
