@@ -77,6 +77,13 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.kept('ended'), '5', 'an archive of all queues has been deleted');
 
     PERFORM queen.log_sink_due_v1('all', 'server');
+    UPDATE queen.system_state SET updated_at = now() - interval '8 days' WHERE key = queen._all_queues_key('all');
+    PERFORM pg_temp.arrange('abandoned', '{"retentionMessages": 1}');
+    PERFORM pg_temp.is(pg_temp.kept('abandoned'), '5', 'an archive of all queues that no server has run for longer than the cap');
+    PERFORM queen.log_sink_due_v1('all', 'server');
+    PERFORM pg_temp.arrange('later', '{"retentionMessages": 1}');
+    PERFORM pg_temp.is(pg_temp.kept('later'), c_all, 'an archive of all queues that has run for longer than the cap');
+
     PERFORM queen.configure_queue_v1('age', '{"retentionEnabled": true, "retentionSeconds": 1}', p_tenant_id => gen_random_uuid());
     ASSERT (SELECT c.hold_before IS NULL FROM queen.log_retention_cutoffs_v1() c WHERE c.tenant_id <> queen._sink_tenant()), 'another tenant';
 END $$;
