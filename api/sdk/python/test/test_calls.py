@@ -265,6 +265,17 @@ class Calls(unittest.TestCase):
         self.assertRaisesRegex(TypeError, r"'id'.*using\(id=.*arguments=True", track.enqueue, "a", id=7)
         self.assertEqual(track.using(id="7").enqueue("a", page=1).wait(), {"page": 1})
 
+    def test_a_transaction_is_no_argument_of_a_function_that_takes_any_keyword(self) -> None:
+        track, connection = self.regent.task("track")(lambda event, **details: details), object()
+        job = track.prepare("a", page=1, within=connection)
+        self.assertIs(job._task._within, connection)
+        self.assertEqual(track.enqueue("a", page=1, within=None).wait(), {"page": 1})
+
+    def test_a_keyword_cannot_name_a_parameter_that_is_only_positional(self) -> None:
+        load = self.regent.task("load")(lambda model, id=None, /: id)
+        self.assertIsNone(load.enqueue("order", id="a").wait())
+        self.assertEqual(self.jobs[0].options["id"], "a")
+
     def test_only_the_type_message_receives_the_message(self) -> None:
         def declared(user: int, message: Message[int] | None = None, language: str = "en") -> Any:
             return message and [message.attempt, language]

@@ -42,7 +42,7 @@ class _Payload(BaseTask[V, R]):
         options: dict[str, Any] = {}
         for name in _OPTIONS.intersection(keywords):
             parameters = self._function._parameters
-            if parameters.others and name not in parameters.named:
+            if parameters.others and name not in (*parameters.named, "within"):  # a transaction is never an argument
                 raise TypeError(
                     f"task {self.name!r} takes any keyword, so {name!r} can be an option or an argument: for the "
                     f"option write using({name}=...), and for the argument define the task with arguments=True"
