@@ -61,7 +61,7 @@ func ConfigFromEnv(getenv func(string) string) (*Config, error) {
 	e := &environment{getenv: getenv}
 	if e.text("QUEEN_S3_QUEUES") == "" {
 		for _, name := range []string{"REGENT_SINK_DIR", "QUEEN_S3_BUCKET"} {
-			e.require(e.text(name) == "", "%s archives nothing without QUEEN_S3_QUEUES: set that to the queues, or to * for all", name)
+			e.require(e.text(name) == "", "%s archives nothing without QUEEN_S3_QUEUES: set that to the queues or to *, or unset both", name)
 		}
 		return nil, e.err()
 	}
