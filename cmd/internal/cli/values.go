@@ -53,7 +53,11 @@ func readValue(cmd *cobra.Command, name string, args []string) (json.RawMessage,
 	case err != nil:
 		return nil, fmt.Errorf("read %s: %w", name, err)
 	case len(bytes.TrimSpace(text)) > 0:
-		return parseValue(name, text)
+		value, err := parseValue(name, text)
+		if err != nil && len(args) == 0 {
+			err = fmt.Errorf("%w; it was read from standard input, so if that is meant for a loop, give %s or add < /dev/null", err, name)
+		}
+		return value, err
 	case len(args) > 0, term.IsRegularFile(cmd.InOrStdin()): // an empty pipe is what cron gives to every command
 		return nil, fmt.Errorf("%s is missing: standard input is empty", name)
 	}

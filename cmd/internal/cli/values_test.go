@@ -3,6 +3,7 @@ package cli
 import (
 	"io"
 	"os"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -57,6 +58,15 @@ func TestOmittedArgumentDoesNotWaitForAnIdlePipe(t *testing.T) {
 		_, err := readValue(&cmd, "PAYLOAD", nil)
 		require.ErrorContains(t, err, "give PAYLOAD, or - to wait")
 	})
+}
+
+func TestInputOfALoopIsNamedAsTheCause(t *testing.T) {
+	t.Parallel()
+	var cmd cobra.Command
+	cmd.SetContext(t.Context())
+	cmd.SetIn(strings.NewReader("order-2\norder-3\n"))
+	_, err := readValue(&cmd, "VALUE", nil)
+	require.ErrorContains(t, err, "give VALUE or add < /dev/null")
 }
 
 func TestEmptyFileIsNoPayload(t *testing.T) {
