@@ -124,11 +124,16 @@ func (h *journalHandler) storeValue(ctx context.Context, kind, name string, valu
 	return err
 }
 
-// openValue decrypts a stored value in place. It clears encrypted unless this server lacks the key.
-func openValue(cipher encryption.Cipher, value *json.RawMessage, encrypted *bool) {
-	if text, ok := cipher.TryDecrypt(string(*value)); ok {
-		*value, *encrypted = json.RawMessage(text), false
+// openResult decrypts a stored value or error in place. It clears encrypted unless this server lacks the key. Without
+// that flag, a text that no key decrypts is the application's own, and stays as it is.
+func openResult(cipher encryption.Cipher, value *json.RawMessage, failure *string, encrypted *bool) {
+	text, hasValue := cipher.TryDecrypt(string(*value))
+	reason := codec.Deref(failure)
+	hasReason := cipher.DecryptErrors(&reason)
+	if failure != nil && (hasReason || *encrypted) {
+		*failure = reason
 	}
+	*value, *encrypted = json.RawMessage(text), *encrypted && (!hasValue || !hasReason)
 }
 
 func (h *journalHandler) signal(ctx context.Context, in *signalInput) (*typedReply[wire.SignalResponse], error) {
@@ -162,8 +167,8 @@ func (h *journalHandler) entries(ctx context.Context, in *journalInput) (*typedR
 		return q.GetJournal(ctx, args)
 	})
 	for i := range page.Entries {
-		openValue(h.keyring.For(auth.Tenant(ctx)), &page.Entries[i].Value, &page.Entries[i].Encrypted)
-		h.keyring.For(auth.Tenant(ctx)).DecryptErrors(page.Entries[i].Error)
+		entry := &page.Entries[i]
+		openResult(h.keyring.For(auth.Tenant(ctx)), &entry.Value, entry.Error, &entry.Encrypted)
 	}
 	return &typedReply[wire.JournalPage]{page}, err
 }
@@ -178,8 +183,8 @@ func (h *journalHandler) children(ctx context.Context, in *childrenInput) (*type
 	})
 	for i := range page.Children {
 		child := &page.Children[i]
-		openValue(h.keyring.For(auth.Tenant(ctx)), &child.Output, &child.Encrypted)
-		if child.Encrypted || !h.keyring.For(auth.Tenant(ctx)).DecryptErrors(child.Error) {
+		openResult(h.keyring.For(auth.Tenant(ctx)), &child.Output, child.Error, &child.Encrypted)
+		if child.Encrypted {
 			return nil, errUnreadableJournal
 		}
 	}

@@ -145,3 +145,32 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	}
 	require.True(t, apitest.DecodeOK[wire.JournalPage](t, keyless.Get("/api/v1/jobs/"+reference+"/journal")).Entries[1].Encrypted)
 }
+
+func TestOnlyErrorsOfEncryptedQueuesNeedAKey(t *testing.T) {
+	t.Parallel()
+	quoted := "no such user: [encrypted:" + strings.Repeat("A", 40) + "]" // anybody can put that into a payload
+	for _, encrypted := range []bool{false, true} {
+		ts := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))
+		reference, m := startJob(ts)
+		ts.SetEncryption("q", encrypted)
+		ts.SetEncryption("child", encrypted)
+		apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","error":`+apitest.Quote(quoted)))
+		apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, `,"name":"parts","queue":"child","position":0,"last":true,"jobs":[{"payload":1}]`))
+		ackJob(ts, ts.Take("child", "").Messages[0], `"status":"dlq","error":`+apitest.Quote(quoted))
+		ts.FireTimers()
+		require.Equal(t, quoted, *apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, `,"step":"a"`)).Entries[0].Error)
+		require.Equal(t, quoted, *childrenOf(ts, reference)[0].Error)
+
+		keyless := apitest.NewServerOn(t, ts.DB)
+		for _, r := range []apitest.Response{postJournal(keyless, "open", m, `,"step":"a"`), keyless.Get("/api/v1/jobs/" + reference + "/children?name=parts")} {
+			require.Equal(t, encrypted, r.Status == http.StatusServiceUnavailable, "%s", r.Body)
+		}
+
+		ts.Do("POST", "/api/v1/dlq/redrive", `{"queue":"child"}`)
+		child := ts.Take("child", "").Messages[0]
+		require.Equal(t, http.StatusNoContent, postOutput(ts, child, `7`).Status)
+		ackJob(ts, child, `"status":"completed"`)
+		ts.FireTimers()
+		require.Equal(t, "7", string(childrenOf(ts, reference)[0].Output))
+	}
+}

@@ -82,8 +82,8 @@ func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.Journa
 	if entry == nil {
 		return nil
 	}
-	openValue(h.keyring.For(auth.Tenant(ctx)), &entry.Value, &entry.Encrypted)
-	if entry.Encrypted || !h.keyring.For(auth.Tenant(ctx)).DecryptErrors(entry.Error) {
+	openResult(h.keyring.For(auth.Tenant(ctx)), &entry.Value, entry.Error, &entry.Encrypted)
+	if entry.Encrypted {
 		return errUnreadableJournal
 	}
 	return nil

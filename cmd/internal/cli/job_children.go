@@ -55,7 +55,7 @@ func childrenTable(children []wire.Child) term.Table {
 		result := cmp.Or(client.Deref(child.Error), string(child.Output))
 		if child.OutputLost {
 			result = "output lost: " + client.Deref(child.Error)
-		} else if child.Encrypted {
+		} else if child.Encrypted && child.Error == nil {
 			result = "(encrypted)"
 		}
 		table.Rows = append(table.Rows, []string{fmt.Sprint(child.Index), child.State, textCell(result, valueWidth), child.Reference})

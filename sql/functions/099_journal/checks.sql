@@ -184,7 +184,7 @@ BEGIN
     END IF;
     j := queen._job_status(v_tenant, c.reference, NULL);
     k.needs_key := NULL;
-    IF j.state = 'completed' AND c.encrypted THEN
+    IF j.state = 'completed' AND c.output IS NOT NULL THEN
         j.output := c.output;
     ELSIF j.state = 'completed' AND j.output::text <> 'null' AND r.is_encrypted THEN
         k.needs_key := NOT queen._are_envelopes(ARRAY[j.output::text]);
@@ -217,7 +217,7 @@ DECLARE
 BEGIN
     IF strpos(v_output, '"authTag"') > 0 THEN
         v_encrypted := queen._are_envelopes(ARRAY[v_output])
-            AND (c.encrypted OR EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled));
+            AND (c.output IS NOT NULL OR EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled));
     END IF;
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed)
     VALUES (c.partition_id, c."offset", c.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted), (p_state = 'completed')::integer,
@@ -228,8 +228,12 @@ BEGIN
     IF v_bytes > 16777216 AND v_output <> 'null' THEN
         v_output := NULL;
         v_error := 'the outputs of the children have more than 16 MiB in all';
+        v_encrypted := false;
+    ELSIF strpos(v_error, '[encrypted:') > 0 THEN -- in another queue, the error quotes a payload, and must not hold up the parent
+        v_encrypted := EXISTS (
+            SELECT FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, j.queue) n) AND queen._may_hold_envelopes(q));
     END IF;
-    UPDATE queen.job_children x SET state = p_state, output = v_output, error = queen._clip_error(v_error, 200), encrypted = v_encrypted AND v_output IS NOT NULL
+    UPDATE queen.job_children x SET state = p_state, output = v_output, error = queen._clip_error(v_error, 200), encrypted = v_encrypted
     WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item;
 END $$;
 

@@ -26,6 +26,7 @@ BEGIN
     IF p_error IS NOT NULL THEN
         r.state := 'failed';
         r.error := queen._clip_error(p_error, 1000);
+        r.encrypted := j.encrypted AND strpos(r.error, '[encrypted:') > 0;
         r.value := NULL;
     END IF;
     IF NOT queen._add_entry(j.journal_id, j.journal_offset, r, queen._value_bytes(r.value, r.encrypted)) THEN
