@@ -42,7 +42,8 @@ SELECT key, value, updated_at FROM queen.get_stream_state_v1(
     p_keys => $3::text[],
     p_key_prefix => $4::text,
     p_ripe_at_or_before => $5::bigint,
-    p_tenant_id => $6::uuid)
+    p_tenant_id => $6::uuid,
+    p_envelopes => true)
 `
 
 type GetStreamStateParams struct {

@@ -25,7 +25,8 @@ SELECT * FROM queen.get_stream_state_v1(
     p_keys => @keys::text[],
     p_key_prefix => @key_prefix::text,
     p_ripe_at_or_before => sqlc.narg('ripe_at_or_before')::bigint,
-    p_tenant_id => @tenant_id::uuid);
+    p_tenant_id => @tenant_id::uuid,
+    p_envelopes => true);
 
 -- name: ListStreamPartitions :many
 -- ListStreamPartitions returns a page of the partitions in which a query has state, ordered by id.

@@ -109,6 +109,8 @@ func TestStreamStateOfAnEncryptedQueueIsEncrypted(t *testing.T) {
 	require.Contains(t, string(s.Get("/streams/v1/queries/s/partitions/"+s.PartitionID+"/state").Body), window)
 	_, err := s.DB.Pool.Exec(t.Context(), `SELECT queen.put_stream_state_v1($1, $2, 'w', '1')`, s.QueryID, s.PartitionID)
 	require.ErrorContains(t, err, "QN409")
+	_, err = s.DB.Pool.Exec(t.Context(), `SELECT queen.get_stream_state_v1($1, $2)`, s.QueryID, s.PartitionID)
+	require.ErrorContains(t, err, "QN409", "a caller without the key would take an envelope for the value")
 
 	keyless := s
 	keyless.Server = apitest.NewServerOn(t, s.DB)
