@@ -39,6 +39,17 @@ def directly(sql: str, connection: Any) -> Any:
     return connection.execute(sql)
 
 
+def recording(dsn: str, sent: list[object]) -> psycopg.Connection[Any]:
+    """Return a connection that appends the parameters of its statements to sent."""
+
+    class Recording(psycopg.Cursor[Any]):
+        def execute(self, query, params=None, **options):  # type: ignore[no-untyped-def]
+            sent.append(params)
+            return super().execute(query, params, **options)
+
+    return psycopg.connect(dsn, cursor_factory=Recording)
+
+
 class Transactions(StepsCase):
     def setUp(self) -> None:
         super().setUp()
@@ -249,7 +260,8 @@ class Transactions(StepsCase):
     def test_an_encrypted_task(self) -> None:
         dsn = self.enterContext(Server()).dsn  # encrypted jobs would make other tests' queries of all tasks fail
         self.enterContext(mock.patch.dict(os.environ, QUEEN_ENCRYPTION_KEY="ab" * 32))
-        self.regent, connect = self.enterContext(Regent.start(dsn)), functools.partial(psycopg.connect, dsn)
+        sent = list[object]()
+        self.regent, connect = self.enterContext(Regent.start(dsn)), functools.partial(recording, dsn, sent)
 
         def body(result: str | None) -> object:
             step("in SQL", lambda _: result, transaction=connect)
@@ -268,19 +280,13 @@ class Transactions(StepsCase):
         self.assertEqual([entry.value for entry in job.journal()[:2]], [None, "secret"])
         with connect() as connection:
             rows = connection.execute("SELECT queen.get_journal_v1(%s)::text", [job.reference]).fetchall()
-        self.assertNotIn("secret", str(rows))
+        self.assertNotIn("secret", str(rows) + str(sent))
 
     def test_a_transaction_sends_no_value_to_an_encrypted_task(self) -> None:
         dsn, sent = self.enterContext(Server()).dsn, list[object]()
         self.regent = self.enterContext(Regent.start(dsn))
         task = self.task(lambda text: text)
-
-        class Recording(psycopg.Cursor[object]):
-            def execute(self, query, params=None, **options):  # type: ignore[no-untyped-def]
-                sent.append(params)
-                return super().execute(query, params, **options)
-
-        connection = self.enterContext(psycopg.connect(dsn, cursor_factory=Recording))
+        connection = self.enterContext(recording(dsn, sent))
         job, _ = task.enqueue("a", within=connection), task.enqueue("b", within=connection)
         connection.commit()
         self.assertEqual(len(sent), 3, "the answer is remembered")
