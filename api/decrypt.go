@@ -7,6 +7,9 @@ import (
 	"regent.local/regent/api/internal/ident"
 )
 
+// IsEnvelope reports whether a payload has the form in which an encrypted queue stores it.
+func IsEnvelope(payload []byte) bool { return encryption.IsEnvelope(string(payload)) }
+
 // DecryptPayload returns a stored payload of the default tenant as it was sent. It fails for an envelope that none of
 // the server's keys decrypts.
 func (s *Server) DecryptPayload(stored string) (string, error) {

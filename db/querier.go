@@ -46,6 +46,8 @@ type Querier interface {
 	CheckJobsStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// CheckPartitions returns the (partition, group) pairs that have pending messages, and when each will be ready.
 	CheckPartitions(ctx context.Context, partitionIds []uuid.UUID, consumerGroups []string) ([]PendingPartitionRow, error)
+	// CheckUnencrypted fails if the queue of a message or signal is encrypted.
+	CheckUnencrypted(ctx context.Context, kind string, target string) error
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
 	Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.

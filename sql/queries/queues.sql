@@ -8,6 +8,10 @@ SELECT * FROM queen.log_find_encrypted_v1(
     p_queues => @queues::text[], p_partition_ids => @partition_ids::uuid[], p_tenant_id => @tenant_id::uuid,
     p_or_formerly => @or_formerly::boolean);
 
+-- name: CheckUnencrypted :exec
+-- CheckUnencrypted fails if the queue of a message or signal is encrypted.
+SELECT queen.check_unencrypted_v1(p_kind => @kind::text, p_target => @target::text);
+
 -- name: ConfigureQueue :one
 -- ConfigureQueue creates a queue or changes its options, and returns the full configuration.
 SELECT queen.configure_queue_v1(

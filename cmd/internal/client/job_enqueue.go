@@ -46,6 +46,9 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 // Enqueue implements Client.
 func (c *SQL) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error) {
 	options, policy, err := jobOptions(job)
+	if err == nil {
+		err = c.checkUnencrypted(ctx, "message", task, job.Payload)
+	}
 	if err != nil {
 		return wire.EnqueuedJob{}, err
 	}

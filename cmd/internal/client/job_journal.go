@@ -99,6 +99,9 @@ func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.Ra
 
 // Signal implements Client.
 func (c *SQL) Signal(ctx context.Context, reference, name string, value json.RawMessage) (response wire.SignalResponse, err error) {
+	if err := c.checkUnencrypted(ctx, "signal", reference, value); err != nil {
+		return response, err
+	}
 	err = c.write(ctx, RetryIdempotent, func() (err error) {
 		response.Duplicate, err = c.Queries.SignalJob(ctx, db.SignalJobParams{Reference: reference, Name: name, Value: value})
 		return err

@@ -150,6 +150,17 @@ func (c *SQL) AwaitReplication(ctx context.Context) error {
 	return session.AwaitReplication(ctx, conn.Conn())
 }
 
+// checkUnencrypted fails if an encrypted queue would refuse one of the values, which PostgreSQL would then log. kind
+// and target are as in queen.check_unencrypted_v1.
+func (c *SQL) checkUnencrypted(ctx context.Context, kind, target string, values ...[]byte) error {
+	for _, value := range values {
+		if len(value) > 0 && string(value) != "null" && !api.IsEnvelope(value) {
+			return c.Run(ctx, RetryIdempotent, func() error { return c.Queries.CheckUnencrypted(ctx, kind, target) })
+		}
+	}
+	return nil
+}
+
 // Push implements Client.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	arg := db.PushManyParams{Queue: items[0].Queue}
@@ -164,6 +175,9 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 		arg.Partitions = append(arg.Partitions, it.Partition)
 		arg.TransactionIds = append(arg.TransactionIds, it.TransactionID)
 		arg.Keys = append(arg.Keys, Optional(it.Key))
+	}
+	if err := c.checkUnencrypted(ctx, "message", arg.Queue, arg.Payloads...); err != nil {
+		return nil, fmt.Errorf("push: %w", err)
 	}
 	var rows []db.PushedMessage
 	err := c.write(ctx, pushRetryPolicy(items), func() (err error) {

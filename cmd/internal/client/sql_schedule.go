@@ -12,6 +12,9 @@ import (
 
 // PutSchedule implements Client.
 func (c *SQL) PutSchedule(ctx context.Context, queue, name string, d wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
+	if err := c.checkUnencrypted(ctx, "message", queue, d.Payload); err != nil {
+		return wire.PeriodicSchedule{}, fmt.Errorf("set schedule: %w", err)
+	}
 	headers, _ := json.Marshal(wire.WithMessageKey(d.Headers, d.MessageKey)) // strings always encode
 	return c.changeSchedule(ctx, "set schedule", func() (db.ScheduleRow, error) {
 		return c.Queries.SetSchedule(ctx, db.SetScheduleParams{

@@ -12,6 +12,9 @@ import (
 
 // ScheduleTimer implements Client.
 func (c *SQL) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
+	if err := c.checkUnencrypted(ctx, "message", t.Queue, t.Payload); err != nil {
+		return TimerResult{}, fmt.Errorf("schedule timer: %w", err)
+	}
 	return c.applyTimer(ctx, "schedule", cmp.Or(t.Partition, "Default"), func() (db.TimerResultRow, error) {
 		return c.Queries.Schedule(ctx, db.ScheduleParams{
 			Queue: t.Queue, TimerKey: &t.Key, Partition: Optional(t.Partition), TransactionID: Optional(t.TransactionID),
