@@ -75,8 +75,8 @@ class Arguments(Case):
         cases: list[tuple[Any, Any, Any]] = [
             (send, both, "a de"),
             (send, {"address": "a"}, "a en"),
-            (lambda address, language="en": [address, language], both, ["a", "de"]),
-            (lambda address, language: [address, language], both, ["a", "de"]),
+            (lambda address, language="en": [address, language], both, [both, "en"]),  # as enqueue stores it
+            (lambda address, *, language: [address, language], both, ["a", "de"]),
             (clean, {"dry": True}, "30 True"),
             (clean, {}, "30 False"),
             (clean, None, "30 False"),

@@ -44,10 +44,9 @@ class PayloadFunction(ArgumentFunction):
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
         if len(args) == 1 and not (kwargs or self._parameters.required[1:] or self._wrappers):
-            call = Bound(args[0], *self.encode(args[0]), {})
-            return super().bind(args, kwargs) if self._named_in(call.data) else call
+            return Bound(args[0], *self.encode(args[0]), {})
         call = super().bind(args, kwargs)
-        if not self._first or call.value.keys() != {name := self._first.name} or self._named_in(call.data[name]):
+        if not self._first or call.value.keys() != {name := self._first.name}:
             return call
         del call.headers[ARGUMENTS_HEADER]
         return call._replace(value=call.value[name], data=call.data[name])
@@ -80,15 +79,15 @@ class PayloadFunction(ArgumentFunction):
         if ARGUMENTS_HEADER not in headers:
             if headers.get(POSITIONAL_HEADER) == "0" and self._is_shifted:  # the keyword is the function's first one
                 raise ValueError(DOUBTFUL_NAMES)
-            return self._read_unmarked(data)
+            return self._read_unmarked(data, prefer_names)
         return self._value_of(super()._read(data, headers, prefer_names))
 
     def _value_of(self, values: Named) -> Any:
         return values[self._first.name] if self._first and values.keys() == {self._first.name} else _ByName(values)
 
-    def _read_unmarked(self, data: Any) -> Any:
+    def _read_unmarked(self, data: Any, prefer_names: bool) -> Any:
         """Read a bare value, or the arguments by name from a producer that does not know the function."""
-        if values := self._named_in(data):
+        if values := self._named_in(data, prefer_names):
             return self._value_of(values)
         try:
             return self._payload_type[1](data)
@@ -102,16 +101,18 @@ class PayloadFunction(ArgumentFunction):
             except MISMATCH as by_name:
                 raise ValueError(f"{error}, or as arguments by name: {by_name}") from error
 
-    def _named_in(self, data: Any) -> Named | None:
+    def _named_in(self, data: Any, prefer_names: bool) -> Named | None:
         """Return the arguments in an object that is read by name even if the first parameter's type accepts it.
 
-        It fits the function, and either names a later parameter or has members that this type would drop. bind
-        therefore never stores such an object as a bare value.
+        bind cannot have stored it as a bare value if the function needs further arguments, or if that type would drop
+        members. on_failure prefers the names anyway, because it does not learn whether the job had the header.
         """
-        if self._first and isinstance(data, dict) and (names := data.keys() & self._parameters.named):
+        if self._first and isinstance(data, dict) and data.keys() & self._parameters.named:
             with contextlib.suppress(*MISMATCH):
                 values: Named = self._read_names(data)
-                if names != {self._first.name} or not keeps_members(self._payload_type[1](data), data):
+                if self._parameters.required[1:] or (prefer_names and self._first.name in data and len(data) > 1):
+                    return values
+                if not keeps_members(self._payload_type[1](data), data):
                     return values
         return None
 
