@@ -50,6 +50,23 @@ DECLARE
 BEGIN
     PERFORM pg_temp.move('plain', 'secret'), queen.configure_queue_v1('secret', '{"encryptionEnabled": true}');
     PERFORM pg_temp.is(left(pg_temp.refusal(format('SELECT queen.signal_job_v1(%L, ''go'', ''1'')', v_ref)), 11), 'QN409 value', 'plaintext');
+    PERFORM pg_temp.is(left(pg_temp.refusal(format('SELECT queen.check_unencrypted_v1(''signal'', %L)', v_ref)), 5), 'QN409', 'the clients'' check');
+END $$;
+
+-- It applies to the outputs of children too. One waits for a server, and outlasts a change of the option.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('open');
+    v_envelope text := '{"encrypted":"a","iv":"b","authTag":"c","kid":"d"}';
+BEGIN
+    PERFORM pg_temp.spawn('open', 'lookup', '{1}'), pg_temp.move('open', 'closed'), queen.configure_queue_v1('closed', '{"encryptionEnabled": true}');
+    PERFORM pg_temp.take('lookup'), pg_temp.return('lookup', 1, '"plain"'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'unfinished', 'before a server has encrypted it');
+    PERFORM queen.log_store_child_output_v1(o.partition_id, o."offset", o.name, o.item, v_envelope::json)
+    FROM queen.log_list_child_outputs_v1() o WHERE o.output = '"plain"';
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'unfinished', 'before its check');
+    PERFORM queen.configure_queue_v1('closed', '{"encryptionEnabled": false}'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'completed=' || v_envelope, 'after its check');
 END $$;
 
 -- After a seek, the first message runs beside its redrive. A signal wakes both.
