@@ -58,7 +58,7 @@ func (c *inputCheck) normalizeQuery() *wire.Error {
 			normal[name] = append(normal[name], given[key]...)
 		}
 		if values := normal[name]; slices.Min(values) != slices.Max(values) && !slices.Contains(c.lists, name) {
-			return wire.BadField(name, "is given more than once")
+			return wire.BadField(name, "is given twice")
 		}
 	}
 	r.URL.RawQuery = normal.Encode()

@@ -28,6 +28,7 @@ func newLoops(pool *pgxpool.Pool, server *api.Server, cfg api.Config) map[string
 		"KVExpiry":      workers.KVExpiry(q, cfg.KV.ExpireEvery, cfg.KV.ExpireBatch, log),
 		"KVUsage":       workers.KVUsage(q, time.Millisecond, cfg.KV.Quota.Refresh, cfg.KV.Quota.HotPercent, log), // always due
 		"Timers":        workers.Timers(q, workers.TimerConfig{Every: cfg.TimerEvery}, server.TimersFired, log),
+		"ChildOutputs":  workers.ChildOutputs(q, cfg.TimerEvery, nil, log), // no job here is encrypted
 		"StreamExpiry":  workers.StreamExpiry(q, log),
 		"TimeIndex":     workers.TimeIndex(q, log),
 		"Stats":         workers.Stats(pool, cfg.StatsEvery, log),

@@ -101,6 +101,7 @@ func TestAnOpenTransactionThatHasEnqueuedDelaysNothing(t *testing.T) {
 		{`SELECT a.success FROM queen.pop_v1('q', 1, 'g', 'Default-2000') m, queen.ack_lease_v1(m.lease_id, 'g') a`, true},
 		{deadLetter, true},
 		{deadLetter, true},
+		{`SELECT count(*) FROM queen.pop_v1('q', 1, 'g')`, int64(1)}, // the group now reads every partition, as a redrive to it needs
 		{`SELECT r.result FROM (SELECT id FROM queen.log_dlq LIMIT 1) d, queen.replay_dead_letter_v1(d.id) r`, "moved"},
 		{`SELECT result FROM queen.redrive_dead_letters_step_v1('q')`, "moved"},
 		{`SELECT queen.configure_queue_v1('q', '{"leaseTime": 7}') -> 'configured'`, true},
