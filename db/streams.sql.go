@@ -36,14 +36,13 @@ func (q *Queries) ExpireStreamStateStep(ctx context.Context, maxRows int32) (Ste
 }
 
 const getStreamState = `-- name: GetStreamState :many
-SELECT key, value, updated_at FROM queen.get_stream_state_v1(
+SELECT key, value, updated_at FROM queen.log_get_stream_state_v1(
     p_query_id => $1::uuid,
     p_partition_id => $2::uuid,
     p_keys => $3::text[],
     p_key_prefix => $4::text,
     p_ripe_at_or_before => $5::bigint,
-    p_tenant_id => $6::uuid,
-    p_envelopes => true)
+    p_tenant_id => $6::uuid)
 `
 
 type GetStreamStateParams struct {

@@ -19,14 +19,13 @@ SELECT queen.delete_stream_query_v1(p_name => @name::text, p_tenant_id => @tenan
 
 -- name: GetStreamState :many
 -- GetStreamState returns the state of a query in one partition, ordered by key.
-SELECT * FROM queen.get_stream_state_v1(
+SELECT * FROM queen.log_get_stream_state_v1(
     p_query_id => @query_id::uuid,
     p_partition_id => @partition_id::uuid,
     p_keys => @keys::text[],
     p_key_prefix => @key_prefix::text,
     p_ripe_at_or_before => sqlc.narg('ripe_at_or_before')::bigint,
-    p_tenant_id => @tenant_id::uuid,
-    p_envelopes => true);
+    p_tenant_id => @tenant_id::uuid);
 
 -- name: ListStreamPartitions :many
 -- ListStreamPartitions returns a page of the partitions in which a query has state, ordered by id.
