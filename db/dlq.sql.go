@@ -381,8 +381,7 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_after_id => $11::uuid,
     p_dry_run => $12::boolean,
     p_tenant_id => $13::uuid,
-    p_only_group => $14::boolean,
-    p_all_groups => $15::boolean)
+    p_only_group => CASE WHEN $14::boolean THEN true WHEN $15::boolean THEN false END)
 `
 
 type RedriveMatchingStepParams struct {
@@ -460,8 +459,7 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_partition => $3::text,
     p_tenant_id => $4::uuid,
     p_sealed_payload => $5::text,
-    p_only_group => $6::boolean,
-    p_all_groups => $7::boolean)
+    p_only_group => CASE WHEN $6::boolean THEN true WHEN $7::boolean THEN false END)
 `
 
 type ReplayDeadLetterParams struct {
@@ -508,8 +506,7 @@ SELECT dlq_id, result, queue, partition, consumer_group, transaction_id, failed_
     p_partition_id => $1::uuid,
     p_transaction_id => $2::text,
     p_tenant_id => $3::uuid,
-    p_only_group => $4::boolean,
-    p_all_groups => $5::boolean)
+    p_only_group => CASE WHEN $4::boolean THEN true WHEN $5::boolean THEN false END)
 `
 
 type RetryMessageParams struct {

@@ -61,6 +61,14 @@ type Recipients struct {
 	AllGroups bool `json:"allGroups,omitempty" doc:"Deliver a redriven message to every group, including those that have already handled it."`
 }
 
+// Check refuses both options together.
+func (r Recipients) Check() *Error {
+	if r.OnlyGroup && r.AllGroups {
+		return BadField("allGroups", "cannot be combined with onlyGroup")
+	}
+	return nil
+}
+
 // ReplayResponse is the result of a replay.
 type ReplayResponse struct {
 	Success               bool       `json:"success"`

@@ -32,8 +32,7 @@ SELECT * FROM queen.replay_dead_letter_v1(
     p_partition => sqlc.narg('partition')::text,
     p_tenant_id => @tenant_id::uuid,
     p_sealed_payload => sqlc.narg('sealed_payload')::text,
-    p_only_group => @only_group::boolean,
-    p_all_groups => @all_groups::boolean);
+    p_only_group => CASE WHEN @only_group::boolean THEN true WHEN @all_groups::boolean THEN false END);
 
 -- name: DeleteMessage :one
 -- DeleteMessage deletes a message's dead letters for all groups and returns the count.
@@ -49,8 +48,7 @@ SELECT * FROM queen.retry_message_v1(
     p_partition_id => @partition_id::uuid,
     p_transaction_id => @transaction_id::text,
     p_tenant_id => @tenant_id::uuid,
-    p_only_group => @only_group::boolean,
-    p_all_groups => @all_groups::boolean);
+    p_only_group => CASE WHEN @only_group::boolean THEN true WHEN @all_groups::boolean THEN false END);
 
 -- name: SearchDeadLetterPreviews :many
 -- SearchDeadLetterPreviews returns matching dead letters, newest first. Payloads are cut after MaxChars characters,
@@ -102,8 +100,7 @@ SELECT * FROM queen.redrive_dead_letters_step_v1(
     p_after_id => sqlc.narg('after_id')::uuid,
     p_dry_run => @dry_run::boolean,
     p_tenant_id => @tenant_id::uuid,
-    p_only_group => @only_group::boolean,
-    p_all_groups => @all_groups::boolean);
+    p_only_group => CASE WHEN @only_group::boolean THEN true WHEN @all_groups::boolean THEN false END);
 
 -- name: DeleteDeadLettersStep :one
 -- DeleteDeadLettersStep deletes a batch of matching dead letters, oldest first.

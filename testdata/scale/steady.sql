@@ -79,7 +79,7 @@ BEGIN
         queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', 'dlq')
     FROM (VALUES ('ordered'), ('unordered')) q (name), generate_series(1, 10) i, queen.pop_v2(q.name, sign(i)::integer, 'g') p;
     COMMIT;
-    PERFORM queen.redrive_dead_letters_step_v1('ordered', p_max_rows => 5, p_all_groups => true),
+    PERFORM queen.redrive_dead_letters_step_v1('ordered', p_max_rows => 5, p_only_group => false),
         queen.redrive_dead_letters_step_v1('unordered', p_max_rows => 5);
     COMMIT;
     CALL pg_temp.drain('ordered', 'g');

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -111,7 +112,7 @@ func (h *deadLetterHandler) deleteDeadLetters(ctx context.Context, in *deleteDea
 
 func (h *deadLetterHandler) replayDeadLetter(ctx context.Context, in *replayInput) (*statusReply, error) {
 	request, invalid := readReplay(in.Body)
-	if invalid != nil {
+	if invalid = cmp.Or(invalid, request.Check()); invalid != nil {
 		return nil, invalid
 	}
 	args := db.ReplayDeadLetterParams{Queue: request.Queue, Partition: request.Partition, OnlyGroup: request.OnlyGroup, AllGroups: request.AllGroups,

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -46,7 +47,7 @@ func (h *letterBulkHandler) register(api *router) {
 
 func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (*typedReply[wire.RedriveResponse], error) {
 	l, invalid := readLetterBatch(ctx, in.Body, in.RawBody)
-	if invalid != nil {
+	if invalid = cmp.Or(invalid, in.Body.Check()); invalid != nil {
 		return nil, invalid
 	}
 	var rows []db.ReplayRow

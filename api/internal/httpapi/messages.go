@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"strconv"
@@ -106,7 +107,7 @@ func (h *messageHandler) retryMessage(ctx context.Context, in *retryInput) (*sta
 		return nil, invalid
 	}
 	allGroups, invalid := in.AllGroups.parse("allGroups", false)
-	if invalid != nil {
+	if invalid = cmp.Or(invalid, wire.Recipients{OnlyGroup: onlyGroup, AllGroups: allGroups}.Check()); invalid != nil {
 		return nil, invalid
 	}
 	partition, ok := in.address()

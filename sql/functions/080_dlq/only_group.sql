@@ -21,21 +21,6 @@ BEGIN
         FOR UPDATE SKIP LOCKED)) c;
 END $$;
 
-/*
- * Reports whether a redrive is only for the group that failed. It is by default, except in another queue, whose groups
- * have not seen the message.
- *
- * Raises:    QN400 if both options are true.
- */
-CREATE OR REPLACE FUNCTION queen._is_for_one_group(p_only_group boolean, p_all_groups boolean, p_same_queue boolean) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    IF p_only_group AND p_all_groups THEN
-        PERFORM queen._raise('QN400', 'allGroups cannot be combined with onlyGroup', 'allGroups');
-    END IF;
-    RETURN p_only_group IS TRUE OR p_same_queue AND p_all_groups IS NOT TRUE;
-END $$;
-
 -- Returns the group that alone receives a redriven dead letter, or NULL for all groups. No group has seen the message
 -- of a timer that failed to fire.
 CREATE OR REPLACE FUNCTION queen._only_group(r_letter queen.log_dlq, p_only_group boolean) RETURNS text
@@ -47,7 +32,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._only_group_error(p_partition_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    c_remedy CONSTANT text := '; to deliver it to every group, redrive it with allGroups (all_groups, --all-groups)';
+    c_remedy CONSTANT text := '; to deliver it to every group, redrive it with allGroups (all_groups, --all-groups, or in SQL p_only_group => false)';
 BEGIN
     RETURN CASE WHEN NOT EXISTS (
         SELECT FROM queen._owner(p_partition_id) o

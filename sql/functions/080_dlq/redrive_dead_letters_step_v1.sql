@@ -7,8 +7,8 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    p_max_rows rows (at most 1000) and 4 MiB of payload, but at least one row; plus the rows that the
  *            filters skip.
- * Raises:    QN503 while pushes are paused; QN400 for p_max_rows below 1; as _check_error_filter and
- *            _is_for_one_group. failed, duplicate, busy and gone are returned as results.
+ * Raises:    QN503 while pushes are paused; QN400 for p_max_rows below 1; as _check_error_filter.
+ *            failed, duplicate, busy and gone are returned as results.
  */
 CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_queue text DEFAULT NULL,
@@ -24,8 +24,7 @@ CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_signature text DEFAULT NULL,
     p_transaction_id text DEFAULT NULL,
-    p_only_group boolean DEFAULT false,
-    p_all_groups boolean DEFAULT false
+    p_only_group boolean DEFAULT NULL
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -35,7 +34,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
-    v_only_group boolean := queen._is_for_one_group(p_only_group, p_all_groups, p_same_queue => true);
+    v_only_group boolean := coalesce(p_only_group, true);
     v_ids uuid[];
     v_partition_ids uuid[];
     v_times timestamptz[];
@@ -70,12 +69,12 @@ BEGIN
     FROM unnest(v_ids, v_times) WITH ORDINALITY u (id, at, ord) JOIN unnest(v_rows) r ON r.dlq_id = u.id ORDER BY u.ord;
 END $$;
 COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timestamptz, timestamptz, text, integer,
-    timestamptz, uuid, boolean, uuid, text, text, boolean, boolean) IS
+    timestamptz, uuid, boolean, uuid, text, text, boolean) IS
 'Moves a batch of matching dead letters back to their partitions, oldest first, and returns one result for each. To '
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
-'what would move, and cannot predict duplicates. Each message goes only to the group that failed, or with p_all_groups '
-'to every group of its queue. p_only_group states the default.';
+'what would move, and cannot predict duplicates. Each message goes only to the group that failed, or to every '
+'group of its queue if p_only_group is false.';
 
 /*
  * Replays dead letters to the partitions that they come from, or predicts the results in a dry run.

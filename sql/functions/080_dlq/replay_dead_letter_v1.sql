@@ -8,7 +8,7 @@
  * Isolation: READ COMMITTED only: the dead letter is read after the wait.
  * Bounds:    one message.
  * Raises:    QN503 while pushes are paused; QN400 for an invalid name or if p_sealed_payload is not an envelope;
- *            as _is_for_one_group; 40001 if a queue or partition is deleted concurrently; 55P03. failed and duplicate
+ *            40001 if a queue or partition is deleted concurrently; 55P03. failed and duplicate
  *            are returned as results and keep the dead letter.
  */
 CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
@@ -17,8 +17,7 @@ CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
     p_partition text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
     p_sealed_payload text DEFAULT NULL,
-    p_only_group boolean DEFAULT false,
-    p_all_groups boolean DEFAULT false
+    p_only_group boolean DEFAULT NULL
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -46,7 +45,7 @@ BEGIN
     IF r_part.id IS NOT NULL THEN
         PERFORM FROM queen.log_dlq d WHERE d.id = p_id FOR UPDATE;
         SELECT * INTO r_out FROM queen._move_dead_letters((SELECT q FROM queen.queues q WHERE q.id = r_part.queue_id),
-            ARRAY[p_id], ARRAY[r_part.id], queen._is_for_one_group(p_only_group, p_all_groups, r_to.queue = r_from.queue),
+            ARRAY[p_id], ARRAY[r_part.id], coalesce(p_only_group, r_to.queue = r_from.queue),
             p_sealed_payload, p_by_id => true);
         IF r_out.result = 'busy' THEN
             PERFORM queen._raise('55P03', 'another transaction is enqueuing a job with the unique key of the dead letter; try again');
@@ -68,10 +67,10 @@ BEGIN
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
-COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, boolean, boolean) IS
+COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, boolean) IS
 'Atomically moves a dead letter to the end of its partition, or to another queue or partition. It becomes a new '
 'message with transaction id dlq:<id> and the header regent-original-transaction-id. In its own queue, only the group that '
-'failed receives it, unless p_all_groups is true. In another queue, every group does, unless p_only_group is true. '
+'failed receives it, unless p_only_group is false. In another queue, every group does, unless p_only_group is true. '
 'If it cannot be stored, or an unfinished job has its unique key, the dead letter is kept. '
 'Repeating a successful call returns the result gone.';
 

@@ -10,8 +10,7 @@ CREATE OR REPLACE FUNCTION queen.retry_message_v1(
     p_partition_id uuid,
     p_transaction_id text,
     p_tenant_id uuid DEFAULT NULL,
-    p_only_group boolean DEFAULT false,
-    p_all_groups boolean DEFAULT false
+    p_only_group boolean DEFAULT NULL
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -25,9 +24,9 @@ BEGIN
         WITH ORDINALITY u (x, ord) ORDER BY u.ord LIMIT 1;
     IF v_id IS NOT NULL THEN
         RETURN QUERY SELECT r.* FROM queen.replay_dead_letter_v1(v_id, p_tenant_id => v_tenant,
-            p_only_group => p_only_group, p_all_groups => p_all_groups) r WHERE r.result <> 'gone';
+            p_only_group => p_only_group) r WHERE r.result <> 'gone';
     END IF;
 END $$;
-COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean, boolean) IS
+COMMENT ON FUNCTION queen.retry_message_v1(uuid, text, uuid, boolean) IS
 'Moves a message''s newest dead letter back to the end of its partition, or returns no row if it has none. '
-'Only the group that failed receives it, unless p_all_groups is true. p_only_group states the default.';
+'Only the group that failed receives it, unless p_only_group is false.';

@@ -166,7 +166,7 @@ BEGIN
     ASSERT (r.result, r.queue, r.partition, r."offset") = ('moved', 'made', 'here', 0) AND pg_temp.tail('made', 0, 'here') = 'dlq:' || v_ids[1] || '={"n": 0}', 'both made: ' || r::text;
     SELECT * INTO r FROM queen.replay_dead_letter_v1(v_ids[2], 'made');
     ASSERT (r.result, r.queue, r.partition) = ('moved', 'made', 'p'), 'the partition keeps its name';
-    SELECT * INTO r FROM queen.replay_dead_letter_v1(v_ids[3], NULL, 'side', p_all_groups => true);
+    SELECT * INTO r FROM queen.replay_dead_letter_v1(v_ids[3], NULL, 'side', p_only_group => false);
     ASSERT (r.result, r.queue, r.partition) = ('moved', 'src', 'side'), 'another partition of its queue';
     ASSERT pg_temp.error_of(format('SELECT queen.replay_dead_letter_v1(%L, E''a\nb'')', v_ids[4])) = 'QN400'
         AND pg_temp.error_of(format('SELECT queen.replay_dead_letter_v1(%L, NULL, E''a\nb'')', v_ids[4])) = 'QN400', 'names are checked';

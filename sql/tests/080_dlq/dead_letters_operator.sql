@@ -97,7 +97,7 @@ BEGIN
     PERFORM queen.delete_consumer_group_v1('gone');
     ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_dry_run => true) x) = 'failed';
     ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s') x) = 'failed';
-    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_all_groups => true) x) = 'moved';
+    ASSERT (SELECT x.result FROM queen.redrive_dead_letters_step_v1('s', p_only_group => false) x) = 'moved';
 
     -- An old value that is redriven to one group does not supersede the newer one for the others.
     PERFORM queen.configure_queue_v1('t', '{"cleanupPolicy": "compact"}');

@@ -36,7 +36,7 @@ BEGIN
     FOREACH v_call IN ARRAY ARRAY['redrive_dead_letters_step_v1($1', 'replay_dead_letter_v1(d.id', 'replay_dead_letter_v1(d.id, $1',
         'retry_message_v1(d.partition_id, d.transaction_id']
     LOOP
-        FOREACH v_options IN ARRAY ARRAY['', ', p_only_group => false', ', p_only_group => true', ', p_all_groups => NULL'] LOOP
+        FOREACH v_options IN ARRAY ARRAY['', ', p_only_group => NULL', ', p_only_group => true'] LOOP
             v_count := v_count + 1;
             q := 'q' || v_count;
             PERFORM pg_temp.arrange(q);
@@ -50,9 +50,7 @@ BEGIN
         PERFORM pg_temp.arrange(q);
         PERFORM queen.delete_consumer_group_v1('shipping', q);
         ASSERT pg_temp.redrive(q, v_call) LIKE 'failed: %allGroups%', v_call;
-        PERFORM pg_temp.is(pg_temp.redrive(q, v_call, ', p_only_group => true, p_all_groups => true'),
-            'allGroups cannot be combined with onlyGroup', v_call);
-        PERFORM pg_temp.is(pg_temp.redrive(q, v_call, ', p_all_groups => true'), 'moved', v_call);
+        PERFORM pg_temp.is(pg_temp.redrive(q, v_call, ', p_only_group => false'), 'moved', v_call);
         PERFORM pg_temp.is(pg_temp.received(q, 'billing'), '1', v_call);
     END LOOP;
 

@@ -107,7 +107,7 @@ BEGIN
     PERFORM pg_temp.enqueue('audited', 1, '[{"partition": "a", "transactionId": "x"}]');
     PERFORM pg_temp.take('audited'), pg_temp.end_job('audited', 1);
     PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'audit', 'dlq') FROM queen.pop_v1('audited', 1, 'audit') m;
-    PERFORM queen.redrive_dead_letters_step_v1('audited', 'audit', p_all_groups => true);
+    PERFORM queen.redrive_dead_letters_step_v1('audited', 'audit', p_only_group => false);
     UPDATE queen.log_partitions SET log_start = 1 WHERE queue_id = (SELECT id FROM queen.queues WHERE name = 'audited');
     PERFORM pg_temp.is((pg_temp.sought('audited', 'x')).job, '1 pending', 'after the retention of the first');
     PERFORM pg_temp.take('audited'), pg_temp.end_job('audited', 1, 'dlq');

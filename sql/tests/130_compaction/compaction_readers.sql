@@ -99,7 +99,7 @@ BEGIN
     ASSERT pg_temp.cursor('ids') = 2, 'x resolves to offset 2, not to the removed message: ' || pg_temp.cursor('ids');
     ASSERT (SELECT a.dlq FROM queen.ack_v1(pg_temp.partition_id('ids'), '{z}', v_lease, 'g', 'failed') a), 'filed';
     ASSERT (SELECT concat_ws(' ', d."offset", d.key, d.payload, d.transaction_id) FROM queen.log_dlq d WHERE d.partition_id = pg_temp.partition_id('ids')) = '3 c 3 z', 'with its key';
-    ASSERT (SELECT max(r.result) FROM queen.log_dlq d CROSS JOIN LATERAL queen.redrive_dead_letters_step_v1('ids', p_all_groups => true) r) = 'moved', 'moved';
+    ASSERT (SELECT max(r.result) FROM queen.log_dlq d CROSS JOIN LATERAL queen.redrive_dead_letters_step_v1('ids', p_only_group => false) r) = 'moved', 'moved';
     ASSERT pg_temp.log('ids') = '1:b=1 2:a=2 3:c=3 4:n=1 5:c=3', 'a replayed dead letter keeps its key: ' || pg_temp.log('ids');
     ASSERT pg_temp.compact('ids') = '3 2' AND pg_temp.log('ids') = '1:b=1 2:a=2 4:n=1 5:c=3', 'and supersedes: ' || pg_temp.log('ids');
 END $$;

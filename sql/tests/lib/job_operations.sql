@@ -16,7 +16,7 @@ BEGIN
     WHEN 10, 11 THEN
         PERFORM queen.cancel_job_v1(e.reference) FROM enqueued e WHERE e.queue = q AND e.n = v_draw % i + 1;
     WHEN 12 THEN
-        PERFORM queen.redrive_dead_letters_step_v1(q, p_max_rows => 1, p_all_groups => i % 2 = 1);
+        PERFORM queen.redrive_dead_letters_step_v1(q, p_max_rows => 1, p_only_group => i % 2 = 0);
     WHEN 13 THEN
         PERFORM queen.retry_jobs_step_v1(jsonb_build_object('task', q), p_limit => 1);
     WHEN 14 THEN

@@ -196,7 +196,7 @@ func TestARedrivenRecordIsTheOneThatWasProduced(t *testing.T) {
 	for range originals {
 		b.DeadLetterNext("t", "worker", "failed")
 	}
-	b.Exec(`SELECT queen.replay_dead_letter_v1(d.id, p_all_groups => true) FROM (SELECT id FROM queen.log_dlq ORDER BY "offset") d`)
+	b.Exec(`SELECT queen.replay_dead_letter_v1(d.id, p_only_group => false) FROM (SELECT id FROM queen.log_dlq ORDER BY "offset") d`)
 	for i, redriven := range b.poll(b.member(), 6)[3:] {
 		require.Equal(t, originals[i].Key, redriven.Key)
 		require.Contains(t, requireCopy(t, originals[i], redriven), "regent-original-transaction-id")
@@ -224,7 +224,7 @@ func TestARedriveToOneGroupIsNotLostToItsKafkaConsumers(t *testing.T) {
 			b.Exec(`SELECT queen.seek_consumer_group_v1('t', 'g', p_partition => 'Default-0', p_offset => 0)`)
 			b.Exec(`SELECT queen.dead_letter_message_v1('t', 'g', 'Default-0', 0)`)
 			redrive := func(onlyGroup bool) int {
-				return b.QueryInt(`SELECT count(*) FROM queen.log_dlq d, queen.replay_dead_letter_v1(d.id, p_all_groups => NOT $1) r
+				return b.QueryInt(`SELECT count(*) FROM queen.log_dlq d, queen.replay_dead_letter_v1(d.id, p_only_group => $1) r
 					WHERE r.result = 'moved'`, onlyGroup)
 			}
 			require.Equal(t, 1, redrive(true))

@@ -92,7 +92,7 @@ func TestHeadersAndKeysAreLimitedOnlyByTheBatch(t *testing.T) {
 	require.Equal(t, "last", (*popped[1].Headers)["h"], "a worker sees the headers that fit")
 
 	b.DeadLetterNext("t", "g", "failed")
-	b.Exec(`SELECT queen.replay_dead_letter_v1(id, p_all_groups => true) FROM queen.log_dlq`)
+	b.Exec(`SELECT queen.replay_dead_letter_v1(id, p_only_group => false) FROM queen.log_dlq`)
 	require.Subset(t, b.poll(client, 1)[0].Headers, sent[0].Headers, "a redrive keeps them")
 	require.Zero(t, b.QueryInt(`SELECT count(*) FROM queen.verify_v1()`))
 }
