@@ -53,6 +53,9 @@ func TestCronTimesAgreeWithALibrary(t *testing.T) {
 			randomCronField(random, 1, 31, ""), randomCronField(random, 1, 12, "jan FEB Mar apr may jun jul aug sep oct nov dec"),
 			randomCronField(random, 0, 6, "sun MON Tue wed thu fri sat"),
 		}
+		if fields[3] != "*" && fields[5] != "*" { // a step from * would be refused as ambiguous
+			fields[3], fields[5] = strings.Replace(fields[3], "*", "1-31", 1), strings.Replace(fields[5], "*", "0-6", 1)
+		}
 		expression := strings.Join(fields[random.IntN(2):], " ")
 		zone, err := time.LoadLocation([]string{"UTC", "Asia/Kathmandu", "Europe/Berlin", "America/New_York"}[random.IntN(4)])
 		require.NoError(t, err)
