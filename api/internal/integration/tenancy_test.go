@@ -306,6 +306,8 @@ var functionArguments = map[string]string{
 	"log_purge_traces_step_v1.p_days": "1",
 	"list_task_metrics_v1.p_bounds":   `'{1}'`,
 	"enqueue_many_v1.p_options":       `'{"transactionId":"{transactionId}","unique":true}'`,
+	"check_unencrypted_v1.p_kind":     `'signal'`,
+	"check_unencrypted_v1.p_target":   `'{reference}'`,
 	"refuse_job_v1.p_error":           `'why'`,
 	"log_read_job_page_v1.p_runs":     `ARRAY[json_populate_record(NULL::queen._job_run, '{"queue":"{queue}","partition_id":"{partitionId}","consumer_group":"{group}","state":"dead_letter","offsets":"{[0,9)}"}')]`,
 	"p_filter":                        `'{"queue":"{queue}"}'`,
@@ -418,7 +420,7 @@ func applicationCalls(t *testing.T, ts *apitest.Server, role string) (calls []st
 				value, known = functionArguments[parameter]
 			}
 			if !known && i < required {
-				return fmt.Errorf("%s: give %s a value in walkArguments, so that it is tested", name, parameter)
+				return fmt.Errorf("%s: give %s a value in functionArguments, so that it is tested", name, parameter)
 			}
 			if i < required {
 				least = append(least, parameter+" => "+value)
