@@ -33,6 +33,8 @@ func TestScheduleFromCreationToDeletion(t *testing.T) {
 	s.ok(s.submit(s.get("delete-schedule"+scope), "confirm", "new-year"))
 	require.Contains(t, s.text("schedules"), "No schedules")
 
-	s.ok(s.submit(s.get("create-schedule"+scope+"&cron=0+0+*/2+*+1-5"), "payload", "1"))
+	require.Contains(t, s.get("create-schedule"+scope+"&cron=0+0+*/2+*+1-5").text(), "crontab", "an ambiguous expression is refused")
+	s.ok(s.submit(s.get("create-schedule"+scope+"&cron=0+0+1-31/2+*+1-5"), "payload", "1"))
+	s.sql(`UPDATE queen.schedules SET cron = '0 0 */2 * 1-5'`) // as an earlier release has stored it
 	require.Contains(t, s.text("schedule"+scope), "crontab")
 }

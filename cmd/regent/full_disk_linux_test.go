@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -180,7 +182,12 @@ func TestFullDisk(t *testing.T) {
 	d.regent("queue", "configure", "orders", "--retention-enabled", "--retention", "1s", "--yes")
 	d.await(`SELECT messages = 0 FROM queen.queue_status WHERE queue = 'orders'`)
 	d.eventually("the log has the total", func() bool {
-		return strings.Contains(d.server.ErrOut.String(), `without recording them" queue=orders messages=201`)
+		total := 0 // the messages can reach their age in different sweeps
+		for _, match := range regexp.MustCompile(`without recording them" queue=orders messages=(\d+)`).FindAllStringSubmatch(d.server.ErrOut.String(), -1) {
+			n, _ := strconv.Atoi(match[1])
+			total += n
+		}
+		return total == 201
 	})
 	d.regent("queue", "delete", "clicks", "--yes")
 	d.await(`SELECT count(*) = 0 FROM queen.queues WHERE name = 'clicks'`)

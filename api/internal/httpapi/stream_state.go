@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -32,7 +33,7 @@ func (h *streamQueryHandler) registerState(api *router) {
 	}, h.listState)
 }
 
-func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateInput) (*typedReply[wire.StreamStatePage], error) {
+func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateInput) (*rawReply, error) {
 	if invalid := checkName("name", in.Name); invalid != nil {
 		return nil, invalid
 	}
@@ -44,9 +45,18 @@ func (h *streamQueryHandler) listState(ctx context.Context, in *listStreamStateI
 		return nil, wire.BadField("start", reason)
 	}
 	args := db.ListStreamStateParams{Name: in.Name, PartitionID: partition, Start: in.Start, MaxRows: in.Limit, TenantID: auth.Tenant(ctx)}
-	page, err := readDocument[wire.StreamStatePage](ctx, h.base, "stream state", func(ctx context.Context, q db.Querier) ([]byte, error) {
-		return q.ListStreamState(ctx, args)
+	return h.readJSON(ctx, "stream state", func(ctx context.Context, q db.Querier) ([]byte, error) {
+		var page wire.StreamStatePage
+		document, err := q.ListStreamState(ctx, args)
+		if err == nil {
+			err = json.Unmarshal(document, &page)
+		}
+		// Encoding the page again would reformat the values. An operator may see an envelope, as among messages.
+		for _, row := range page.Rows {
+			if text, _ := h.keyring.For(args.TenantID).TryDecrypt(string(row.Value)); text != string(row.Value) {
+				document = bytes.Replace(document, row.Value, []byte(text), 1)
+			}
+		}
+		return document, err
 	})
-	decryptState(h.keyring.For(args.TenantID), page.Rows) // an operator may see an envelope, as among messages
-	return &typedReply[wire.StreamStatePage]{page}, err
 }

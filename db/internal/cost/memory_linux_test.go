@@ -48,7 +48,7 @@ func TestSmallCallsNeedLittleMemory(t *testing.T) {
 		"expect":           {apply("put", "expect"), "QN400", "operations[0].expect"},
 		"delta":            {apply("incr", "delta"), "QN400", "operations[0].delta"},
 		"unused value":     {apply("delete", "value"), "", ""},
-		"unknown member":   {apply("put", "other"), "", ""},
+		"unknown member":   {apply("put", "other"), "QN400", "operations[0].other"},
 		"queue option":     {`queen.configure_queue_v1('q', jsonb_build_object('leaseTime', ` + huge + `))`, "QN400", "leaseTime"},
 		"push":             {`queen.push_jsonb_v1('q', ` + huge + `)`, "QN413", "payload"},
 		"push of many":     {`queen.push_many_jsonb_v1('q', array_fill('1e131071'::jsonb, '{5000}'))`, "QN413", "payload"},
