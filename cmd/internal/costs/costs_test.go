@@ -39,7 +39,8 @@ func TestCostsGrowAsListed(t *testing.T) {
 		if p.kind == "page" && !strings.HasPrefix(p.target, "/console/export") {
 			allowed = 1.5
 		}
-		assert.LessOrEqual(t, after.Allocated, uint64(allowed*float64(before.Allocated))+2<<20, "bytes allocated by %s", p)
+		// The count covers the whole process, in which over 2 MiB of unrelated allocations can fall into any probe.
+		assert.LessOrEqual(t, after.Allocated, uint64(allowed*float64(before.Allocated))+4<<20, "bytes allocated by %s", p)
 	}
 }
 

@@ -121,7 +121,7 @@ def finish(stored: list[str]) -> None:
     for job in (orders[0], *orders[2:]):
         job.send_signal("approved", "Ada")
     parents[3].send_signal("more")
-    print("retried", order.jobs(state="retrying", error="no courier").retry().changed)
+    print("retried", order.jobs(state="retrying").retry().changed)
     asleep.retry()
     part.jobs(state="dead_letter").redrive()
     part.jobs(state="postponed").retry()

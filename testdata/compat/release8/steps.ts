@@ -94,7 +94,7 @@ async function finish(stored: string[]): Promise<void> {
   console.log(`early signal ${(await orders[1].sendSignal('approved', 'Ben')).duplicate}`);
   for (const job of [orders[0], ...orders.slice(2)]) await job.sendSignal('approved', 'Ada');
   await parents[3].sendSignal('more');
-  console.log(`retried ${(await order.jobs({ state: 'retrying', error: 'no courier' }).retry()).changed}`);
+  console.log(`retried ${(await order.jobs({ state: 'retrying' }).retry()).changed}`);
   await asleep.retry();
   await part.jobs({ state: 'dead_letter' }).redrive();
   await part.jobs({ state: 'postponed' }).retry();

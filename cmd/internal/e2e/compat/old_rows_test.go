@@ -210,7 +210,10 @@ func TestUpgradeFinishesACopyOfHashes(t *testing.T) {
 		early.exec(`BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1`)
 		upgraded := make(chan error, 1)
 		go func() { upgraded <- upgrade(current) }()
-		in.session(t).awaitRow("the new functions", `SELECT FROM queen.schema_functions WHERE release = $1`, current.release)
+		in.session(t).awaitRow("the new functions, or a later index that waits for the snapshot", `
+			SELECT FROM queen.schema_functions WHERE release = $1
+			UNION ALL
+			SELECT FROM pg_stat_progress_create_index WHERE datname = current_database() AND phase LIKE 'waiting%'`, current.release)
 
 		_, err := early.conn.Exec(t.Context(), `SELECT queen.push_v1('random', '1', 'p', md5('95'))`)
 		var refusal *pgconn.PgError

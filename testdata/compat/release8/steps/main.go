@@ -172,8 +172,8 @@ func finish(stored []string) {
 		must(job.SendSignal(ctx, "approved", "Ada"))
 	}
 	must(parents[3].SendSignal(ctx, "more", nil))
-	withoutCourier := regent.JobFilter{States: []rest.JobState{rest.JobRetrying}, Error: "no courier"}
-	fmt.Println("retried", must(order.Jobs(client, withoutCourier).Retry(ctx)).Changed)
+	retrying := regent.JobFilter{States: []rest.JobState{rest.JobRetrying}}
+	fmt.Println("retried", must(order.Jobs(client, retrying).Retry(ctx)).Changed)
 	must(asleep.Retry(ctx))
 	must(jobs(part, rest.JobDeadLetter).Redrive(ctx))
 	must(jobs(part, regent.JobPostponed).Retry(ctx))
