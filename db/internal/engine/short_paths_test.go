@@ -229,7 +229,7 @@ var shortPathOperations = []shortPathOperation{
 		FROM partition_head WHERE id = $row`},
 	{3, nil, `SELECT nack_v1(partition_id, ARRAY[transaction_id], lease_id, $group, 'dlq') FROM pop_v1($queue, 1, $group);
 		SELECT seek_consumer_group_v1($queue, 'other', true);
-		SELECT replay_dead_letter_v1(id, p_all_groups => $rarely) FROM (SELECT id FROM log_dlq ORDER BY id) d;
+		SELECT replay_dead_letter_v1(id, p_only_group => NOT $rarely) FROM (SELECT id FROM log_dlq ORDER BY id) d;
 		SELECT pop_v2($queue, 1, 'other')`},
 	{2, nil, `SELECT _retention_step($row, now() - $small * interval '1 s')`},
 	{1, nil, `SELECT log_purge_hashes_step_v1($row, now() - $small * interval '1 s'); SELECT log_reclaim_step_v1()`},

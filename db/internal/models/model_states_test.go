@@ -353,7 +353,7 @@ func (r *statesRun) handleLetter() {
 	onlyGroup := r.chance(50)
 	var result, partition string
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT result, partition FROM queen.replay_dead_letter_v1($1, p_partition => nullif($2, ''),
-		p_all_groups => NOT $3)`, l.id, r.pick("", "", "b"), onlyGroup).Scan(&result, &partition))
+		p_only_group => $3)`, l.id, r.pick("", "", "b"), onlyGroup).Scan(&result, &partition))
 	r.note("redrive %s, only to its group %t: %s", l.progress, onlyGroup, result)
 	isOutdated := partition == l.partition && (!onlyGroup || l.group == r.main) && r.hasNewerRequest(l.storedMessage)
 	if result != "moved" { // its payload or its group may be gone

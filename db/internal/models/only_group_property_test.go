@@ -100,7 +100,7 @@ func (r *redriveRun) replay() {
 	if r.rng.IntN(8) == 0 {
 		groups = redriveGroups
 	}
-	r.exec(`SELECT queen.replay_dead_letter_v1($1, p_all_groups => $2)`, id, len(groups) > 1)
+	r.exec(`SELECT queen.replay_dead_letter_v1($1, p_only_group => $2)`, id, len(groups) == 1)
 	r.owe(groups, partition, owedMessage{"dlq:" + id.String(), payload, payload})
 }
 
