@@ -10,7 +10,7 @@ SELECT
     NULL::integer AS dedup_window_seconds,
     NULL::boolean AS encrypted,
     NULL::bigint AS nonce,
-    NULL::uuid AS task_id        -- the id of its queue, if that has or awaits a task
+    NULL::uuid AS task_id        -- the id of its queue, if that is a task; see _resolve_groups
 WHERE false;
 
 -- An item of a push whose id has a row in job_ids.

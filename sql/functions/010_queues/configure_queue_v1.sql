@@ -114,6 +114,11 @@ BEGIN
         v_columns := v_columns || queen._note_set_options(r_queue, p_columns, p_options);
     END IF;
     r_queue := queen._store_options(r_queue, v_columns || queen._hook_encryption(r_queue, p_options));
+    IF v_is_new AND EXISTS (SELECT FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue) THEN
+        PERFORM queen._make_task(r_queue); -- the producers of a deleted task may still be running
+    ELSIF r_queue.kind = 'undecided' AND (r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete') THEN
+        PERFORM queen._decide_logs(ARRAY[r_queue.id]);
+    END IF;
     PERFORM queen._configure_feed(r_before, r_queue);
     PERFORM queen._configure_order(r_before, r_queue);
     PERFORM queen._number_partitions(r_before, r_queue);

@@ -73,13 +73,14 @@ EXCEPTION WHEN lock_not_available THEN
 END $$;
 
 -- Returns the groups of a push in partition id order. Those whose partition is missing come last. VOLATILE, so that a
--- second call sees what was just created.
+-- second call sees what was just created. With p_with_undecided, the groups of undecided queues have a task_id too.
 CREATE OR REPLACE FUNCTION queen._resolve_groups(
     p_queues text[],
     p_partitions text[],
     p_tenant_id uuid,
     p_counts integer[] DEFAULT NULL,
-    p_nonces bigint[] DEFAULT NULL
+    p_nonces bigint[] DEFAULT NULL,
+    p_with_undecided boolean DEFAULT false
 ) RETURNS queen._push_group[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -90,7 +91,8 @@ BEGIN
             q.encryption_enabled, p_nonces[g.i], q.task_id)::queen._push_group
         FROM (SELECT generate_series(1, cardinality(p_queues)) AS i) g
         LEFT JOIN LATERAL (
-            SELECT x.id, x.dedup_window_seconds, x.encryption_enabled, CASE WHEN x.records_completions OR x.awaits_task THEN x.id END AS task_id
+            SELECT x.id, x.dedup_window_seconds, x.encryption_enabled,
+                CASE WHEN x.kind <> 'log' THEN CASE WHEN p_with_undecided OR x.kind = 'task' THEN x.id END END AS task_id
             FROM queen.queues x WHERE x.tenant_id = p_tenant_id AND x.name = p_queues[g.i] AND x.deleted_at IS NULL
             OFFSET 0) q ON true
         LEFT JOIN LATERAL queen._named_partition(q.id, p_partitions[g.i]) p ON true

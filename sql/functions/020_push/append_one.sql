@@ -1,7 +1,7 @@
 /*
  * The short path of _push_partition for one unencrypted message. The comments of _lock_pooled, _append and
  * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
- * message may be a duplicate, if the clock has stepped back, and above READ COMMITTED.
+ * message may be a duplicate, if the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
  * therefore nested, so that a push reaches few operators.
@@ -22,7 +22,7 @@ DECLARE
     v_ordered boolean;
     v_number integer; -- of a spread partition
     v_is_task boolean;
-    v_awaits_task boolean;
+    v_kind text;
     v_recorded_from timestamptz;
     v_is_own boolean; -- the id needs a row in job_ids
     v_id_hash uuid;
@@ -43,10 +43,10 @@ DECLARE
     v_bytes bigint;
 BEGIN
     SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions,
-        q.awaits_task, q.ids_recorded_from
-    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_awaits_task, v_recorded_from
+        q.kind, q.ids_recorded_from
+    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_kind, v_recorded_from
     FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.kind <> 'undecided';
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
         RETURN NULL;
     ELSIF p_nonce IS NULL THEN
@@ -71,8 +71,10 @@ BEGIN
             END IF;
         END IF;
     END IF;
-    IF (v_is_task OR v_awaits_task) AND p_id IS NOT NULL THEN -- as _own_ids and _pool_own_ids
-        IF v_number IS NULL THEN
+    IF p_id IS NOT NULL THEN -- as _own_ids and _pool_own_ids
+        IF v_kind = 'log' THEN
+            v_is_own := false;
+        ELSIF v_number IS NULL THEN
             v_is_own := NOT queen._looks_generated(p_id);
         ELSIF queen._is_hashed(v_number) THEN
             v_is_own := true;

@@ -27,13 +27,13 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._push_group;
     v_rows queen.push_row[] := '{}';
-    v_resolved queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+    v_resolved queen._push_group[] := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces, NOT p_of_timers);
     v_groups queen._push_group[];
     v_later queen._push_group[];
     v_tids tid[];
     v_busy uuid[];
     v_previous uuid;
-    v_task_id uuid; -- of any group
+    v_task_ids uuid[]; -- including undecided queues
     v_own queen._own_id[];
     v_appended queen.push_row[];
     v_i integer;
@@ -44,7 +44,7 @@ BEGIN
         ELSE
             PERFORM queen._provision(p_queues, p_partitions, p_tenant_id);
         END IF;
-        v_resolved := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces);
+        v_resolved := queen._resolve_groups(p_queues, p_partitions, p_tenant_id, p_counts, p_nonces, NOT p_of_timers);
         IF v_resolved[cardinality(v_resolved)].partition_id IS NULL AND NOT p_skip_locked THEN
             PERFORM queen._raise('40001', 'a queue was deleted meanwhile; retry the call');
         END IF;
@@ -60,7 +60,9 @@ BEGIN
                 CONTINUE;
             END IF;
         END IF;
-        v_task_id := coalesce(v_task_id, r_group.task_id);
+        IF r_group.task_id IS NOT NULL THEN
+            v_task_ids := array_append(array_remove(v_task_ids, r_group.task_id), r_group.task_id);
+        END IF;
         IF r_group.partition_id = v_previous THEN
             v_later := array_append(v_later, r_group);
         ELSE
@@ -70,12 +72,18 @@ BEGIN
     END LOOP;
     IF v_groups IS NULL THEN
         RETURN v_rows;
+    ELSIF v_task_ids IS NOT NULL THEN
+        -- Timers decide nothing. Nor does a restore, which records its ids in case its messages are jobs.
+        IF p_message_ids IS NULL AND NOT p_of_timers AND queen._decide_logs(v_task_ids) THEN
+            RETURN queen._push_groups(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces, p_skip_locked,
+                p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, NULL, p_headers, p_is_spread, false, p_is_chosen);
+        END IF;
     END IF;
     v_tids := queen._lock_partitions(v_groups, p_skip_locked);
     IF p_is_spread IS NOT NULL THEN
         v_tids := queen._all_parts_or_none(v_groups, v_later, v_tids, p_is_spread);
     END IF;
-    IF v_task_id IS NOT NULL AND p_ids IS NOT NULL THEN
+    IF v_task_ids IS NOT NULL AND p_ids IS NOT NULL THEN
         v_own := queen._own_ids(v_groups || v_later, p_partitions, coalesce(p_is_chosen, p_is_spread), p_ids, p_keys, p_message_ids IS NULL);
     END IF;
     -- The ids of several passes are claimed together, so that they are locked in order, and no later pass has to wait.

@@ -1,6 +1,6 @@
 -- Stores one group of unencrypted messages in the named partition. One lock cannot be taken out of order, so it is
--- taken during the lookup. If the partition is missing or busy, the queue is encrypted, the isolation level is not
--- READ COMMITTED or a job has an id of its own, _push handles the call. Locks and errors are those of log_push_v1.
+-- taken during the lookup. If the partition is missing or busy, the queue is encrypted or undecided, the isolation
+-- level is not READ COMMITTED or a job has an id of its own, _push handles the call. Locks and errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push_partition(
     p_tenant_id uuid,
     p_queue text,
@@ -20,7 +20,7 @@ DECLARE
     v_queue_id uuid;
     v_window integer;
     v_ever_spread boolean;
-    v_records_ids boolean;
+    v_kind text;
     r_queue queen._spread_queue;
     v_number integer;
     v_name text := p_partition;
@@ -28,9 +28,9 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
 BEGIN
-    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.records_completions OR q.awaits_task
-    INTO v_queue_id, v_window, v_ever_spread, v_records_ids FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled;
+    SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.kind
+    INTO v_queue_id, v_window, v_ever_spread, v_kind FROM queen.queues q
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.kind <> 'undecided';
     -- Conditions are nested, because each operator in one is set up anew in every transaction.
     IF v_ever_spread THEN
         IF p_partition = 'Default' THEN
@@ -56,8 +56,8 @@ BEGIN
             v_name := queen._spread_name(v_number);
         END IF;
     END IF;
-    IF v_records_ids AND p_ids IS NOT NULL THEN
-        IF coalesce(queen._is_hashed(v_number), queen._has_own_ids(p_ids)) THEN
+    IF p_ids IS NOT NULL THEN
+        IF v_kind = 'task' AND coalesce(queen._is_hashed(v_number), queen._has_own_ids(p_ids)) THEN
             RETURN queen._push(ARRAY[p_queue], ARRAY[p_partition], ARRAY[cardinality(p_payloads)], p_payloads, p_ids, p_keys,
                 ARRAY[p_nonce], p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, ARRAY[p_sealed], p_headers);
         END IF;

@@ -55,7 +55,6 @@ BEGIN
     END IF;
     PERFORM queen._check_unambiguous(r.tenant_id, r.queue, r.name, r.cron, r.timezone);
     r_out := queen._store_schedule(r, p_paused);
-    PERFORM queen._await_task(r.tenant_id, r.queue) WHERE p_apply_definition;
     r_out.warnings := r_out.warnings || ARRAY(
         SELECT format('queue %s belongs to a task, but the schedule lacks its %s; set it through the task, or apply the definition',
             to_json(r.queue), string_agg(s.member, ', '))

@@ -1,7 +1,7 @@
 /*
  * Pushes one message, or with p_deliver_at schedules it, in the caller's transaction.
  *
- * Locks:     as _await_task; then as push_v2 or schedule_v2, or for a job that is unique or expires as enqueue_many_v1.
+ * Locks:     as _decide_task; then as push_v2 or schedule_v2, or for a job that is unique or expires as enqueue_many_v1.
  * Raises:    as they do.
  */
 CREATE OR REPLACE FUNCTION queen.enqueue_v1(
@@ -29,7 +29,7 @@ BEGIN
     ELSIF p_priority IS NOT NULL THEN
         p_headers := coalesce(nullif(p_headers, 'null'), '{}') || jsonb_build_object('regent-priority', p_priority);
     END IF;
-    PERFORM queen._await_task(queen._current_tenant(), p_queue);
+    PERFORM queen._decide_task(queen._current_tenant(), p_queue);
     IF p_deliver_at IS NULL THEN
         IF p_transaction_id IS NULL AND p_partition <> 'Default' THEN
             v_reference := queen._append_keyed_job(p_queue, p_payload, p_partition, nullif(p_headers, 'null'));

@@ -4,7 +4,7 @@
  * whether a server has encrypted the payloads, and is NULL for other callers. Without p_finds_canceling, the column
  * canceling may be wrongly false, which saves a status for each duplicate id.
  *
- * Locks:     as _await_task, _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
+ * Locks:     as _decide_task, _release_replaced_jobs and _reserve_keys, then the timers in key order, then as push_many_v2.
  * Raises:    QN409 if the encryption does not match the queue's.
  */
 CREATE OR REPLACE FUNCTION queen._store_jobs(
@@ -49,7 +49,7 @@ BEGIN
     END IF;
     p_sealed := p_sealed IS TRUE;
     IF v_is_task IS NOT TRUE AND v_count > 0 THEN
-        PERFORM queen._await_task(p_tenant_id, p_queue);
+        PERFORM queen._decide_task(p_tenant_id, p_queue);
     END IF;
     -- For one job, starting a statement costs more than its work, so those that would find nothing are skipped.
     FOREACH r_job IN ARRAY p_jobs LOOP

@@ -5,7 +5,7 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    as configure_queue_v1 and set_group_controls_v1.
  * Raises:    QN400 with the member as detail; QN409 if the definition needs order and the queue stays unordered, if
- *            conflation changes, or as set_group_controls_v1 and _check_plain_schedules; 55P03; 40001 if the queue is
+ *            conflation changes, or as ensure_job_queue_v1, set_group_controls_v1 and _check_plain_schedules; 55P03; 40001 if the queue is
  *            being deleted.
  */
 CREATE OR REPLACE FUNCTION queen.define_job_queue_v1(
@@ -33,6 +33,7 @@ BEGIN
     SELECT q.* INTO r_queue
     FROM queen.queues q
     WHERE q.tenant_id = queen._tenant(p_tenant_id) AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
+      AND q.records_completions
     FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         PERFORM queen._raise('40001', format('queue %s is being deleted and created at the same time', to_json(p_queue)));
@@ -43,12 +44,7 @@ BEGIN
     SELECT d.definition INTO v_applied
     FROM queen.queue_definitions d
     WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id;
-    IF NOT FOUND OR NOT r_queue.records_completions AND r_queue.set_options IS NOT NULL THEN -- see _share_queue
-        -- A queue of release 5 or earlier gets no defaults, and then every member as a change.
-        PERFORM queen._first_definition(r_queue, CASE WHEN r_queue.set_options IS NULL
-            THEN jsonb_build_object('conflation', v_wanted -> 'conflation')
-            ELSE v_wanted - queen._withheld_members(false, v_admin) END, false);
-    ELSIF v_applied -> 'conflation' <> v_wanted -> 'conflation' THEN
+    IF v_applied -> 'conflation' <> v_wanted -> 'conflation' THEN
         -- Each worker chooses its group, so old and new workers would both run every job, also the completed ones.
         PERFORM queen._raise('QN409', format('one_run_per cannot be added to or removed from the existing task %s, because its jobs '
             'would run twice; give the changed task a new name, and keep the old one until its jobs have ended '
@@ -75,6 +71,6 @@ END $$;
 COMMENT ON FUNCTION queen.define_job_queue_v1(text, jsonb, boolean, uuid, boolean) IS
 'Works like ensure_job_queue_v1, and gives an existing queue the members that differ from its previous definition. While '
 'workers report themselves, which p_reports says of the caller, the newest definition is applied instead of the last. It '
-'changes ordered only in a queue that no other program used, and the limits only with p_change_limits. Returns created, the '
+'changes the limits only with p_change_limits. Returns created, the '
 'changed members, and warnings about those in which the queue differs. The member schedules lists the task''s periodic jobs, each '
 'with name, cron, timezone, payload, partition, priority, headers, unique or uniqueKey, and expiresMs.';

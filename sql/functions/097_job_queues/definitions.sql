@@ -8,14 +8,15 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
 $$;
 
--- Returns the group that runs the jobs of a queue, or NULL if the queue has no task. That is queue mode while the task's
--- own group is not subscribed; see _admit_queue_mode.
+-- Returns the group that runs the jobs of a queue, or NULL if the queue is no task. That is queue mode until the task is
+-- defined. It also is where release 8 has unsubscribed the group tasks in favor of a consumer in queue mode.
 CREATE OR REPLACE FUNCTION queen._task_group(p_queue_id uuid) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_group text := (
-        SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
-        WHERE (d.tenant_id, d.queue) = (SELECT q.tenant_id, q.name FROM queen.queues q WHERE q.id = p_queue_id) AND d.queue_id = p_queue_id);
+        SELECT queen._definition_group((
+            SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id))
+        FROM queen.queues q WHERE q.id = p_queue_id AND q.kind = 'task');
 BEGIN
     RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
 END $$;
@@ -122,7 +123,8 @@ CREATE OR REPLACE FUNCTION queen._store_definition(r_queue queen.queues, p_defin
 RETURNS void
 LANGUAGE sql VOLATILE AS $$
     UPDATE queen.queues q
-    SET records_completions = true, ids_recorded_from = CASE WHEN r_queue.ever_spread THEN clock_timestamp() ELSE '-infinity' END
+    SET kind = 'task', records_completions = true,
+        ids_recorded_from = CASE WHEN r_queue.ever_spread THEN clock_timestamp() ELSE '-infinity' END
     WHERE q.id = r_queue.id AND NOT q.records_completions;
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)

@@ -1,11 +1,11 @@
 /*
- * Creates the queue of a task, or defines one that no other program uses. That must precede the first job, which may
- * have a priority, and whose partition would look like another program's. Any other queue only gets the task's group.
+ * Creates the queue of a task, or gives an existing one its first definition. That must precede the first job, which may
+ * have a priority, or arrive as a push.
  *
  * Locks:     none if a task has defined the queue; otherwise as _create_queue, or the queue row FOR NO KEY UPDATE.
- * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an unused queue only gets the group too.
- * Bounds:    one index lookup if a task has defined the queue; otherwise as _is_unclaimed.
- * Raises:    QN400 for an invalid name, and for an invalid definition if it is needed.
+ * Isolation: any. Above READ COMMITTED, a lost race for the name raises 40001, and an existing queue only becomes a task.
+ * Bounds:    one index lookup if a task has defined the queue; otherwise as _first_definition.
+ * Raises:    QN400 for an invalid name, and for an invalid definition if it is needed; QN409 for a log, or as _leave_queue_mode.
  */
 CREATE OR REPLACE FUNCTION queen.ensure_job_queue_v1(
     p_queue text,
@@ -28,23 +28,25 @@ BEGIN
     END IF;
     r_queue := queen._create_queue(p_queue, v_tenant);
     v_created := r_queue.id IS NOT NULL;
-    IF NOT v_created AND current_setting('transaction_isolation') = 'read committed' THEN
+    IF NOT v_created THEN
         SELECT q.* INTO r_queue FROM queen.queues q
-        WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-          AND NOT q.records_completions AND queen._is_unclaimed(q)
+        WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL AND NOT q.records_completions
         FOR NO KEY UPDATE;
+        PERFORM queen._require_no_log(r_queue);
     END IF;
-    IF r_queue.id IS NOT NULL THEN
+    IF r_queue.id IS NULL THEN
+        PERFORM queen._decide_task(v_tenant, p_queue); -- it has been defined or deleted meanwhile
+    ELSIF v_created OR current_setting('transaction_isolation') = 'read committed' THEN
         PERFORM queen._first_definition(r_queue, queen._parse_definition(p_definition) - 'schedules'
-            - CASE WHEN NOT p_change_limits THEN queen._definition_limits() ELSE '{}' END, true);
-    ELSE
-        PERFORM queen._share_queue(v_tenant, p_queue, p_definition -> 'conflation' = 'true');
+            - CASE WHEN NOT p_change_limits THEN queen._definition_limits() ELSE '{}' END, NOT queen._shares_log(r_queue));
+    ELSIF r_queue.kind = 'undecided' THEN
+        PERFORM queen._make_task(r_queue);
     END IF;
     RETURN v_created;
 END $$;
 COMMENT ON FUNCTION queen.ensure_job_queue_v1(text, jsonb, uuid, boolean) IS
 'Creates a queue for jobs, with retries for three hours, crash protection and a day of retention, and returns true. An '
-'existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. p_definition '
+'existing queue gets the options that nobody has set, unless a task has defined it. The name of a log is refused. p_definition '
 'has any of ordered (false by default), retryLimit, retryBackoffMs, retryBackoffMaxMs, conflation, and the limits maxConcurrency, rateLimit, '
 'partitionConcurrency and partitionRate. They need p_change_limits, and apply to queue mode, or with conflation to the group tasks. '
 'Its member jobs has the rules that enqueue_v2 applies: unique, needsUniqueKey, needsPartition, priority and expiresMs.';

@@ -1,6 +1,6 @@
--- A task fills the options of its queue that nobody has set, so that the result does not depend on whether a push, a
--- schedule, an operator or the task itself has created the queue. It never starts to delete or reorder the messages of
--- another program.
+-- A task fills the options of its queue that nobody has set, so that the result does not depend on whether an enqueue, a
+-- schedule, an operator or the task itself has created the queue. Up to release 8, a task could also share another program's
+-- log. Its definition then lacks created_queue, and it leaves order and retention as they are.
 
 -- Returns the options of a queue that a definition creates. An outage fails many independent jobs at once, so their
 -- retries last for more than three hours.
@@ -29,127 +29,10 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Records that a queue is meant for a task, if jobs are about to become its first messages. Creates a missing queue.
- *
- * Locks:     none if the queue has a task, the record or a partition. Otherwise as _ensure_queue, and the queue row FOR NO KEY
- *            UPDATE SKIP LOCKED, so that two first jobs do not wait for each other.
- */
-CREATE OR REPLACE FUNCTION queen._await_task(p_tenant_id uuid, p_queue text) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_id uuid;
-BEGIN
-    PERFORM FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-      AND (q.records_completions OR q.awaits_task OR q.set_options IS NULL OR queen._has_partitions(q.id));
-    IF NOT FOUND THEN
-        v_id := queen._ensure_queue(p_queue, p_tenant_id);
-        UPDATE queen.queues q SET awaits_task = true
-        WHERE q.id = (SELECT x.id FROM queen.queues x WHERE x.id = v_id AND NOT queen._has_partitions(x.id) FOR NO KEY UPDATE SKIP LOCKED);
-    END IF;
-END $$;
-
-CREATE OR REPLACE FUNCTION queen._has_partitions(p_queue_id uuid) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id ORDER BY p.name LIMIT 1; -- the order forces the name index
-    RETURN FOUND;
-END $$;
-
-/*
- * Reports whether a task may take over a queue that no task has defined yet. Options and stream queries that need order rule
- * that out. Otherwise, a queue that _await_task has recorded is the task's unless a consumer has popped from it. A feed or
- * an archive only copies it.
- *
- * Without that record, it must show no sign of another program: no consumer, no limit on age or size, no feed of its messages,
- * and no message with a key or partition. The messages of its own schedules do not count, nor does the subscription of _share_queue.
- *
- * Bounds:    without the record, 10,000 segments; a queue with more counts as used.
- */
-CREATE OR REPLACE FUNCTION queen._is_unclaimed(r_queue queen.queues) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_feed text := queen._feed_group(r_queue.feed_queue);
-BEGIN
-    IF r_queue.set_options IS NULL OR r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete' OR EXISTS (
-        SELECT FROM queen.group_activity a
-        WHERE a.queue_id = r_queue.id AND a.consumer_group <> v_feed AND (a.popped_at IS NOT NULL OR NOT r_queue.awaits_task)) THEN
-        RETURN false;
-    END IF;
-    IF to_regnamespace('queen_streams') IS NOT NULL THEN
-        IF EXISTS (SELECT FROM queen_streams.queries s WHERE s.tenant_id = r_queue.tenant_id AND s.source_queue = r_queue.name) THEN
-            RETURN false;
-        END IF;
-    END IF;
-    IF r_queue.awaits_task THEN
-        RETURN true;
-    ELSIF queen._has_own_limits(r_queue) OR r_queue.feed_queue <> '' AND queen._has_partitions(r_queue.id) OR EXISTS (
-        SELECT FROM queen.consumer_groups_metadata m
-        WHERE m.queue_id = r_queue.id AND m.consumer_group <> v_feed AND m.consumer_group IS DISTINCT FROM queen._task_group(r_queue.id)) THEN
-        RETURN false;
-    END IF;
-    RETURN (
-        SELECT count(*) <= 10000 AND bool_or(m.is_foreign) IS NOT TRUE
-        FROM (
-            SELECT p.name !~ '^Default(-[0-9]+)?$' OR g.keys IS NOT NULL AS is_foreign
-            FROM queen.log_partitions p
-            LEFT JOIN LATERAL (SELECT x.keys FROM queen.log_segments x WHERE x.partition_id = p.id OFFSET 0) g ON true
-            WHERE p.queue_id = r_queue.id AND (p.name = 'Default' OR NOT EXISTS (
-                SELECT FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.partition = p.name))
-            LIMIT 10001
-        ) m);
-END $$;
-
-/*
- * Subscribes the group of a task to all messages, so that retention keeps its jobs until a worker has run them. Unlike a
- * first pop, it creates no cursors, and so needs none of the group's locks. It records no activity either, because
- * groupIdleSeconds must not apply before the first worker.
- *
- * Locks:     the caller holds the queue row. Then the new subscription.
- */
-CREATE OR REPLACE FUNCTION queen._subscribe_definition(r_queue queen.queues, p_group text) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode,
-        subscription_timestamp, conflation, cursors_deleted_at)
-    SELECT r_queue.tenant_id, p_group, r_queue.id, 'all', 'epoch', p_group <> '__QUEUE_MODE__',
-        -- Messages that retention has deleted until now must not be reported as skipped.
-        (SELECT clock_timestamp() FROM queen.log_partitions p WHERE p.queue_id = r_queue.id LIMIT 1)
-    WHERE (queen._stored_subscription(r_queue.id, p_group)).id IS NULL AND NOT queen._has_reset(r_queue.id, p_group)
-    ON CONFLICT DO NOTHING;
-END $$;
-
-/*
- * Records a task's group on a queue that another program may use, and subscribes it, once. A producer may change nothing
- * else there, so records_completions stays off until the first worker calls _first_definition.
- *
- * Locks:     the first time, the queue row FOR NO KEY UPDATE; then the definition, and as _subscribe_definition.
- */
-CREATE OR REPLACE FUNCTION queen._share_queue(p_tenant_id uuid, p_queue text, p_conflation boolean) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_definition jsonb := jsonb_build_object('conflation', p_conflation IS TRUE);
-    r_queue queen.queues;
-BEGIN
-    SELECT q.* INTO r_queue FROM queen.queues q
-    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
-      AND q.id IS DISTINCT FROM (SELECT d.queue_id FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name)
-    FOR NO KEY UPDATE;
-    IF NOT FOUND THEN
-        RETURN;
-    END IF;
-    INSERT INTO queen.queue_definitions AS d (tenant_id, queue, queue_id, definition, created_queue)
-    VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, v_definition, false)
-    ON CONFLICT (tenant_id, queue) DO UPDATE SET queue_id = r_queue.id, definition = v_definition, created_queue = false, expires_at = NULL
-    WHERE d.queue_id <> r_queue.id;
-    PERFORM queen._subscribe_definition(r_queue, queen._definition_group(v_definition)) WHERE FOUND;
-END $$;
-
-/*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention, but it does not turn on a limit that would delete jobs which have not run.
  *
- * Locks:     the caller holds the queue row. Then as _apply_definition, _inherit_encryption and _subscribe_definition.
+ * Locks:     the caller holds the queue row. Then as _apply_definition, _inherit_encryption and _subscribe_task.
  */
 CREATE OR REPLACE FUNCTION queen._first_definition(r_queue queen.queues, p_definition jsonb, p_owns boolean)
 RETURNS void
@@ -160,10 +43,39 @@ DECLARE
         || CASE WHEN queen._has_own_limits(r_queue) THEN '{retentionEnabled}'::text[] END
         || ARRAY(SELECT json_object_keys(json_strip_nulls(queen._controls_if_any(r_queue.id, v_group))));
 BEGIN
+    PERFORM queen._leave_queue_mode(r_queue) WHERE v_group <> '__QUEUE_MODE__' AND p_owns;
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);
     PERFORM queen._store_definition(r_queue, p_definition, p_owns);
     PERFORM queen._inherit_encryption(r_queue);
-    PERFORM queen._subscribe_definition(r_queue, v_group);
+    PERFORM queen._subscribe_task(r_queue, v_group);
+END $$;
+
+/*
+ * Unsubscribes queue mode from a queue whose task turns out to have one_run_per, and so has a group of its own.
+ *
+ * Locks:     the caller holds the queue row. Then the subscription, and the cursors of queue mode.
+ * Bounds:    the queue's partitions, if queue mode has popped.
+ * Raises:    QN409 if queue mode has received messages.
+ */
+CREATE OR REPLACE FUNCTION queen._leave_queue_mode(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_ids uuid[];
+BEGIN
+    DELETE FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id AND m.consumer_group = '__QUEUE_MODE__';
+    DELETE FROM queen.group_activity a WHERE a.queue_id = r_queue.id AND a.consumer_group = '__QUEUE_MODE__';
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    v_ids := ARRAY(SELECT p.id FROM queen.log_partitions p WHERE p.queue_id = r_queue.id);
+    IF EXISTS (
+        SELECT FROM queen.log_consumers c
+        WHERE c.partition_id = ANY (v_ids) AND c.consumer_group = '__QUEUE_MODE__'
+          AND (c.committed >= coalesce(c.first_received, 0) OR c.worker_id IS NOT NULL)) THEN
+        PERFORM queen._raise('QN409', format('task %s cannot have one_run_per, because a consumer without a group has already received '
+            'its jobs, which would run twice; give the task another name', to_json(r_queue.name)), 'conflation');
+    END IF;
+    PERFORM queen._delete_cursors(v_ids, '__QUEUE_MODE__');
 END $$;
 
 /*

@@ -131,7 +131,7 @@ BEGIN
         || queen._definition_warnings(r_queue.id, r.wanted, v_changes, r.owns);
     PERFORM queen._apply_task_schedules(r_queue, r.wanted -> 'schedules');
     v_changes := v_changes - r.withheld;
-    IF v_changes <> '{}' OR NOT r_queue.records_completions THEN
+    IF v_changes <> '{}' THEN
         PERFORM queen._store_definition(r_queue, (
             SELECT jsonb_object_agg(m.key, m.value) FROM jsonb_each(r.applied || v_changes) m
             WHERE r.wanted ? m.key OR NOT v_changes ? m.key), r.owns);

@@ -44,7 +44,7 @@ BEGIN
     ELSIF (p_from >= 0 AND p_to > p_from) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'p_to must be above p_from', 'p_to');
     END IF;
-    PERFORM queen._await_task(v_tenant, p_queue); -- the archive does not say whether its messages were jobs
+    PERFORM queen._ensure_queue(p_queue, v_tenant); -- it stays undecided: the archive does not say whether its messages were jobs
     r_queue := queen._find_queue(p_queue, v_tenant);
     UPDATE queen.queues q SET was_encrypted = true
     WHERE q.id = r_queue.id AND NOT queen._may_hold_envelopes(q) AND EXISTS (

@@ -1,10 +1,10 @@
--- Reports whether a queue is as the pop of a worker has created it: without partitions, and with the options that
+-- Reports whether a queue is as the pop of a worker has created it: no task, without partitions, and with the options that
 -- _ensure_queue gives it. To Kafka clients it is a missing topic, so that they can create the topic in its place.
 CREATE OR REPLACE FUNCTION queen._is_unused_queue(p_queue_id uuid) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN NOT EXISTS (SELECT FROM queen.log_partitions p WHERE p.queue_id = p_queue_id) AND (
-        SELECT to_jsonb(q) @> ((SELECT jsonb_object_agg(o.column_name, o.default_value) FROM queen._option_catalog() o)
+        SELECT q.kind <> 'task' AND to_jsonb(q) @> ((SELECT jsonb_object_agg(o.column_name, o.default_value) FROM queen._option_catalog() o)
             || jsonb_build_object('lease_time', 60, 'namespace', split_part(q.name, '.', 1),
                 'task', split_part(q.name, '.', 2)))
         FROM queen.queues q WHERE q.id = p_queue_id);
