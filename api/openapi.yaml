@@ -1815,9 +1815,6 @@ components:
           type: string
         success:
           type: boolean
-        warning:
-          description: Names the tasks whose stored jobs run again, because the group was theirs.
-          type: string
       required:
         - success
         - consumerGroup
@@ -3935,6 +3932,64 @@ components:
         - id
         - result
         - error
+      type: object
+    KindChange:
+      properties:
+        approximate:
+          description: The queue has so many partitions that jobs covers only a sample.
+          type: boolean
+        changed:
+          description: False if there is nothing to change.
+          type: boolean
+        consumerGroup:
+          description: The group of the task.
+          examples:
+            - __QUEUE_MODE__
+          type: string
+        dryRun:
+          type: boolean
+        jobs:
+          description: The stored messages that this group has not finished.
+          format: int64
+          type: integer
+        otherGroups:
+          description: Up to 100 other groups that read the queue.
+          items:
+            type: string
+          type: array
+        previousKind:
+          enum:
+            - task
+            - log
+            - undecided
+          type: string
+        queue:
+          examples:
+            - emails
+          type: string
+        schedules:
+          format: int64
+          type: integer
+        timers:
+          format: int64
+          type: integer
+      required:
+        - queue
+        - previousKind
+        - changed
+        - dryRun
+        - consumerGroup
+        - jobs
+        - approximate
+        - timers
+        - schedules
+        - otherGroups
+      type: object
+    KindChangeRequest:
+      properties:
+        dryRun:
+          description: Only report what would be affected.
+          type: boolean
       type: object
     LabelMessages:
       properties:
@@ -6560,6 +6615,9 @@ components:
         approximate:
           description: Whether the queue has too many partitions to list. The totals are then from the last statistics refresh.
           type: boolean
+        asTask:
+          $ref: "#/components/schemas/QueueTask"
+          description: Only if the kind is task.
         createdAt:
           examples:
             - "2026-07-30T09:12:44.011Z"
@@ -6580,6 +6638,13 @@ components:
           examples:
             - 0198c0de-0000-7000-8000-000000000001
           format: uuid
+          type: string
+        kind:
+          description: A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+          enum:
+            - task
+            - log
+            - undecided
           type: string
         lagSeconds:
           description: Age of the oldest pending message; 0 if there is none.
@@ -6932,6 +6997,16 @@ components:
       type: object
     QueueOptionList:
       properties:
+        asTask:
+          $ref: "#/components/schemas/QueueTask"
+          description: Only if the kind is task.
+        kind:
+          description: A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+          enum:
+            - task
+            - log
+            - undecided
+          type: string
         options:
           items:
             $ref: "#/components/schemas/QueueOption"
@@ -7811,6 +7886,26 @@ components:
         - retainedBytes
         - segments
         - messages
+      type: object
+    QueueTask:
+      properties:
+        consumerGroup:
+          description: The group that runs its jobs. It cannot be moved or deleted.
+          examples:
+            - __QUEUE_MODE__
+          type: string
+        schedules:
+          description: Its schedules, counted up to 1000. They are deleted with the queue.
+          format: int64
+          type: integer
+        timers:
+          description: Its delayed jobs, counted up to 1000. They are deleted with the queue.
+          format: int64
+          type: integer
+      required:
+        - consumerGroup
+        - timers
+        - schedules
       type: object
     QueueTotalsList:
       properties:
@@ -23458,7 +23553,7 @@ paths:
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409."
           in: query
           name: autoAck
           schema:
@@ -23640,7 +23735,7 @@ paths:
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409."
           in: query
           name: autoAck
           schema:
@@ -23717,6 +23812,12 @@ paths:
           name: unorderedBatch
           schema:
             type: integer
+        - description: "With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group."
+          in: query
+          name: refuseJobs
+          schema:
+            default: false
+            type: boolean
         - description: Name of the queue.
           in: path
           name: queue
@@ -23844,7 +23945,7 @@ paths:
           schema:
             default: 1
             type: integer
-        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages."
+        - description: "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409."
           in: query
           name: autoAck
           schema:
@@ -23921,6 +24022,12 @@ paths:
           name: unorderedBatch
           schema:
             type: integer
+        - description: "With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group."
+          in: query
+          name: refuseJobs
+          schema:
+            default: false
+            type: boolean
         - description: Name of the queue.
           in: path
           name: queue
@@ -25195,9 +25302,157 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/adopt:
+    post:
+      description: The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+      operationId: adopt-task
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - emails
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              dryRun: true
+            schema:
+              $ref: "#/components/schemas/KindChangeRequest"
+        description: Whether to change anything.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: emails
+                previousKind: log
+                changed: true
+                dryRun: true
+                consumerGroup: __QUEUE_MODE__
+                jobs: 12
+                approximate: false
+                timers: 0
+                schedules: 0
+                otherGroups:
+                  - audit
+              schema:
+                $ref: "#/components/schemas/KindChange"
+          description: What the change affects.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Make a log the queue of a task
+      tags:
+        - queues
+      x-access-level: admin
   /api/v1/resources/queues/{queue}/definition:
     post:
-      description: A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+      description: A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
       operationId: ensure-job-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -25264,6 +25519,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "413":
           content:
             application/json:
@@ -25317,7 +25581,7 @@ paths:
         - queues
       x-access-level: write-only
     put:
-      description: Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+      description: Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
       operationId: define-job-queue
       parameters:
         - description: Name of the queue, percent-encoded.
@@ -25843,6 +26107,154 @@ paths:
       tags:
         - queues
       x-access-level: read-only
+  /api/v1/resources/queues/{queue}/detach:
+    post:
+      description: Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+      operationId: detach-task
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - emails
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              dryRun: true
+            schema:
+              $ref: "#/components/schemas/KindChangeRequest"
+        description: Whether to change anything.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: emails
+                previousKind: task
+                changed: true
+                dryRun: true
+                consumerGroup: __QUEUE_MODE__
+                jobs: 12
+                approximate: false
+                timers: 0
+                schedules: 0
+                otherGroups:
+                  - audit
+              schema:
+                $ref: "#/components/schemas/KindChange"
+          description: What the change affects.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Make the queue of a task a log
+      tags:
+        - queues
+      x-access-level: admin
   /api/v1/resources/queues/{queue}/options:
     get:
       description: The default is the value that configuring an option as null restores.

@@ -26,7 +26,8 @@ SELECT partition_id, partition, head_offset, skipped, lease_id, lease_expires_at
     p_tenant_id => $10::uuid,
     p_workers => $11::text[],
     p_isolate_crashes => $12::boolean,
-    p_unordered_batch => $13::integer)
+    p_unordered_batch => $13::integer,
+    p_refuse_jobs => $14::boolean)
 `
 
 type ClaimParams struct {
@@ -43,6 +44,7 @@ type ClaimParams struct {
 	Workers        []string
 	IsolateCrashes bool
 	UnorderedBatch int32
+	RefuseJobs     bool
 }
 
 // Claim leases messages for a registered group from the given partitions, or from any if there are none.
@@ -61,6 +63,7 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 		arg.Workers,
 		arg.IsolateCrashes,
 		arg.UnorderedBatch,
+		arg.RefuseJobs,
 	)
 	if err != nil {
 		return nil, err

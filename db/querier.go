@@ -24,6 +24,8 @@ type Querier interface {
 	AckUpto(ctx context.Context, arg AckUptoParams) ([]AckRow, error)
 	// AddKeySecret stores the encrypted secret for hashing unique keys, unless the tenant has more than Known.
 	AddKeySecret(ctx context.Context, arg AddKeySecretParams) error
+	// AdoptTask makes a queue a task, and returns what that affects.
+	AdoptTask(ctx context.Context, arg AdoptTaskParams) ([]byte, error)
 	// AdvanceCompactionStep records which partitions need no compaction, so that CompactDue does not read them again.
 	AdvanceCompactionStep(ctx context.Context) (StepRow, error)
 	// ApplyKV executes an array of key-value operations and returns the array of their results.
@@ -120,6 +122,8 @@ type Querier interface {
 	DescribeJob(ctx context.Context, arg DescribeJobParams) ([]byte, error)
 	// DescribeTopic returns a topic with its settings.
 	DescribeTopic(ctx context.Context, topic string, tenantID uuid.UUID) (TopicRow, error)
+	// DetachTask makes a task a log, and returns the same as AdoptTask.
+	DetachTask(ctx context.Context, arg DetachTaskParams) ([]byte, error)
 	// Doctor checks the installation and returns one row per finding, most severe first, with statements that fix
 	// it.
 	Doctor(ctx context.Context, sizeBytes int64) ([]DoctorRow, error)

@@ -72,8 +72,11 @@ func groupPage(r *request) (ui.Heading, []panel) {
 	heading := ui.Heading{
 		Title:   groupName(r.group()),
 		Parents: []ui.NavLink{{Label: "Groups", URL: "groups"}, {Label: ui.DisplayName(r.queue()), URL: link("queue", "queue", r.queue())}},
-		Buttons: []ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope), r.button(ui.Neutral, "Seek all partitions", "seek", scope),
-			ui.LinkButton(withQuery("jobs", scope), "Show jobs")},
+		Buttons: []ui.Node{ui.LinkButton(withQuery("jobs", scope), "Show jobs")},
+	}
+	if r.mayMoveGroup() {
+		heading.Buttons = append([]ui.Node{r.button(ui.Danger, "Delete group", "delete-group", scope),
+			r.button(ui.Neutral, "Seek all partitions", "seek", scope)}, heading.Buttons...)
 	}
 	panels := []panel{
 		{id: "counts", load: show(groupCounts), live: true},
@@ -109,15 +112,11 @@ func confirmGroup(r *request) string { return groupName(r.group()) }
 
 func deleteGroupDialog(r *request) (ui.Dialog, error) {
 	g, err := groupStats(r)
-	effect := "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."
-	if r.isTaskGroup() {
-		effect = "All stored jobs of this task will run again, even the completed ones. To remove jobs that wait, cancel them instead."
-	}
 	return ui.Dialog{
 		Title: "Delete group " + groupName(r.group()) + " from " + ui.DisplayName(r.queue()), Submit: "Delete group", Danger: true,
 		Command: command("group delete", []string{r.group(), r.queue()}, "--yes"),
 		Body: ui.Join(
-			ui.Notice(ui.Danger, effect),
+			ui.Notice(ui.Danger, "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."),
 			ui.Figures(
 				ui.Labeled("Partitions", counted(g.CountedAt, ui.Count(g.Partitions))),
 				ui.Labeled("Pending messages", counted(g.CountedAt, ui.Count(g.Pending)))),

@@ -50,6 +50,7 @@ func messageDetails(_ *request, state wire.MessageState) (ui.Node, error) {
 
 func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 	m := state.Message
+	taskGroup := taskGroupOf(r, m.Queue)
 	table := ui.NewTable("Consumer groups", ui.Col("Group"), ui.Col("State"), ui.Col("Detail"), ui.Num("Next offset"), ui.Actions())
 	for _, g := range state.Groups {
 		badge, detail := deliveryState(m, g)
@@ -60,7 +61,7 @@ func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 		next := g.NextOffset == m.Offset && !g.ForOtherGroup
 		open := g.Unordered && g.Deliveries > 0
 		buttons := ui.Inline(ui.If(next || open || g.LastError != nil, deadLetterButton(r, scope, m.Offset)),
-			ui.If(next && !g.Unordered, skipButton(r, scope, m.Offset)))
+			ui.If(next && !g.Unordered && g.ConsumerGroup != taskGroup, skipButton(r, scope, m.Offset)))
 		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), buttons)
 	}
 	return table.Or(ui.Paragraph("No group reads this partition.")), nil

@@ -87,9 +87,9 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 			next = ui.Described(next, label+wire.Clip(e.Error, excerptBytes))
 		}
 		// Skipping is a seek, which on an unordered queue would repeat the later messages that are finished.
-		remove := ui.Join(deadLetterButton(r, scope, failing), ui.If(!p.Unordered, skipButton(r, scope, p.NextOffset)))
+		remove := ui.Join(deadLetterButton(r, scope, failing), ui.If(!p.Unordered && r.mayMoveGroup(), skipButton(r, scope, p.NextOffset)))
 		table.Add(p.ID, partitionLink(r.queue(), p.Name), partitionState(p), ui.Count(p.Pending), ui.Seconds(p.LagSeconds), next,
-			ui.Count(p.Deliveries), ui.Count(p.Failures), ui.Inline(ui.If(p.Pending > 0, remove), r.button(ui.Neutral, "Seek", "seek", scope)))
+			ui.Count(p.Deliveries), ui.Count(p.Failures), ui.Inline(ui.If(p.Pending > 0, remove), ui.If(r.mayMoveGroup(), r.button(ui.Neutral, "Seek", "seek", scope))))
 	}
 	return ui.Join(partitionTable(r, list, table, r.emptyList(ui.Empty("The group is up to date", ""), "prefix")), footer), err
 }

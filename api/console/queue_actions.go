@@ -32,11 +32,20 @@ func confirmQueue(r *request) string { return ui.DisplayName(r.queue()) }
 
 func deleteQueueDialog(r *request) (ui.Dialog, error) {
 	q, err := queueStats(r, r.queue())
+	var task *wire.QueueTask
+	if err == nil && r.queue() != "" { // a path cannot name the unnamed queue
+		task, err = queueTask(r, r.queue())
+	}
+	var future ui.Node = ui.Join()
+	if task != nil {
+		future = ui.Paragraph("It is a task, so this also deletes " + countOfTask(task.Timers, "delayed job") + " and " + countOfTask(task.Schedules, "schedule") + ".")
+	}
 	return ui.Dialog{
 		Title: "Delete queue " + ui.DisplayName(q.Name), Submit: "Delete queue", Danger: true,
 		Command: command("queue delete", []string{q.Name}, "--yes"),
 		Body: ui.Join(
 			ui.Notice(ui.Danger, "This permanently deletes the queue with its messages, dead letters and group positions."),
+			future,
 			ui.Figures(
 				ui.Labeled("Messages", counted(q.CountedAt, ui.Count(q.Messages))),
 				ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
@@ -44,6 +53,13 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 				ui.Labeled("Groups", counted(q.CountedAt, ui.Count(q.Groups)))),
 			ui.Muted(countedAt(q.CountedAt))),
 	}, err
+}
+
+func countOfTask(n int64, noun string) string {
+	if n >= wire.MaxCountedOfTask {
+		return "at least " + ui.Plural(n, noun)
+	}
+	return ui.Plural(n, noun)
 }
 
 func deleteQueue(r *request) (outcome, error) {

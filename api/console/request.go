@@ -22,6 +22,8 @@ type request struct {
 	user    wire.Identity
 	// findOwnTask is findTask for the queue in the URL. It calls the API only once.
 	findOwnTask func() (*wire.TaskStats, error)
+	// fixedGroup is taskGroupOf for the queue in the URL. It calls the API only once.
+	fixedGroup func() string
 }
 
 // handler writes a response, or writes nothing and returns an error.
@@ -38,6 +40,7 @@ func (c *console) public(handle handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, raw *http.Request) {
 		r := &request{Request: raw, console: c, name: strings.TrimPrefix(raw.URL.Path, "/console/"), token: tokenOf(raw)}
 		r.findOwnTask = sync.OnceValues(func() (*wire.TaskStats, error) { return findTask(r, r.queue()) })
+		r.fixedGroup = sync.OnceValue(func() string { return taskGroupOf(r, r.queue()) })
 		var err error
 		if r.query, err = url.ParseQuery(raw.URL.RawQuery); err != nil {
 			r.fail(w, wire.BadRequest("The address is malformed: "+err.Error()))

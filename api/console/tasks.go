@@ -47,6 +47,25 @@ func (r *request) task() *wire.TaskStats {
 // isTaskGroup reports whether the group in the URL is that of a task's workers.
 func (r *request) isTaskGroup() bool { return r.task() != nil && r.task().ConsumerGroup == r.group() }
 
+// queueTask returns nil unless a queue is a task. Unlike findTask, it also finds one that has no definition yet.
+func queueTask(r *request, queue string) (*wire.QueueTask, error) {
+	list, err := get[wire.QueueOptionList](r, apiPath("resources/queues/%s/options", queue), nil)
+	return list.AsTask, err
+}
+
+// taskGroupOf returns the group that runs the jobs of a queue, or "". It only hides buttons, so a failure counts as "".
+func taskGroupOf(r *request, queue string) string {
+	if task, _ := queueTask(r, queue); task != nil {
+		return task.ConsumerGroup
+	}
+	return ""
+}
+
+// mayMoveGroup reports whether the group in the URL can be moved or deleted, which that of a task cannot.
+func (r *request) mayMoveGroup() bool {
+	return r.group() != queueMode && r.group() != "tasks" || r.group() != r.fixedGroup()
+}
+
 // isOnlyTask reports whether the queue in the URL is that of a task, and has no other consumers.
 func (r *request) isOnlyTask() bool {
 	if r.task() == nil {

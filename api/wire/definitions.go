@@ -75,3 +75,32 @@ type TaskDefinitions struct {
 type RetireDefinitionRequest struct {
 	Number int32 `json:"number" minimum:"1" doc:"Its number in the list of definitions."`
 }
+
+// MaxCountedOfTask is how many timers and schedules a QueueTask counts.
+const MaxCountedOfTask = 1000
+
+// QueueTask is what a queue has because it is a task.
+type QueueTask struct {
+	ConsumerGroup string `json:"consumerGroup" doc:"The group that runs its jobs. It cannot be moved or deleted." example:"__QUEUE_MODE__"`
+	Timers        int64  `json:"timers" doc:"Its delayed jobs, counted up to 1000. They are deleted with the queue."`
+	Schedules     int64  `json:"schedules" doc:"Its schedules, counted up to 1000. They are deleted with the queue."`
+}
+
+// KindChangeRequest asks to make a queue a task, or a task a log.
+type KindChangeRequest struct {
+	DryRun bool `json:"dryRun,omitempty" doc:"Only report what would be affected."`
+}
+
+// KindChange tells what a change of a queue's kind affects.
+type KindChange struct {
+	Queue         string   `json:"queue" example:"emails"`
+	PreviousKind  string   `json:"previousKind" enum:"task,log,undecided"`
+	Changed       bool     `json:"changed" doc:"False if there is nothing to change."`
+	DryRun        bool     `json:"dryRun"`
+	ConsumerGroup string   `json:"consumerGroup" doc:"The group of the task." example:"__QUEUE_MODE__"`
+	Jobs          int64    `json:"jobs" doc:"The stored messages that this group has not finished."`
+	Approximate   bool     `json:"approximate" doc:"The queue has so many partitions that jobs covers only a sample."`
+	Timers        int64    `json:"timers"`
+	Schedules     int64    `json:"schedules"`
+	OtherGroups   []string `json:"otherGroups" doc:"Up to 100 other groups that read the queue."`
+}

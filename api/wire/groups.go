@@ -152,5 +152,4 @@ type DeleteGroupResponse struct {
 	QueueName         *string `json:"queueName,omitempty" doc:"Only when one queue was named." example:"orders"`
 	DeletedPartitions int64   `json:"deletedPartitions" doc:"Cursors removed." example:"8"`
 	MetadataDeleted   bool    `json:"metadataDeleted" doc:"Whether deletion of the subscription was requested."`
-	Warning           string  `json:"warning,omitempty" doc:"Names the tasks whose stored jobs run again, because the group was theirs."`
 }

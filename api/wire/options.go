@@ -5,6 +5,8 @@ import "encoding/json"
 // QueueOptionList is every option of a queue.
 type QueueOptionList struct {
 	Queue   string        `json:"queue" example:"orders"`
+	Kind    string        `json:"kind" required:"false" enum:"task,log,undecided" doc:"A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log."`
+	AsTask  *QueueTask    `json:"asTask,omitempty" doc:"Only if the kind is task."`
 	Options []QueueOption `json:"options"`
 }
 

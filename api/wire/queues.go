@@ -156,6 +156,8 @@ type QueueDetail struct {
 	Name           string           `json:"name" example:"orders"`
 	Namespace      string           `json:"namespace" example:"billing"`
 	Task           string           `json:"task" example:"invoice"`
+	Kind           string           `json:"kind" required:"false" enum:"task,log,undecided" doc:"A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log."`
+	AsTask         *QueueTask       `json:"asTask,omitempty" doc:"Only if the kind is task."`
 	CreatedAt      time.Time        `json:"createdAt" example:"2026-07-30T09:12:44.011Z"`
 	Options        QueueOptions     `json:"options"`
 	Partitions     []QueuePartition `json:"partitions" doc:"By name."`

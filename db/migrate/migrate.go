@@ -137,6 +137,7 @@ func (s *session) up(ctx context.Context, log *slog.Logger, src source) (err err
 		return err
 	}
 	defer func() { err = errors.Join(err, s.unlock(ctx)) }()
+	s.log = log
 	return s.apply(ctx, log, src, want)
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
@@ -33,6 +34,7 @@ type session struct {
 	conn   *pgx.Conn
 	config *pgx.ConnConfig
 	pool   *pgxpool.Config // for its hooks
+	log    *slog.Logger    // receives the warnings of migrations; nil until they run
 	pooled bool            // a transaction pooler is in between, so the session can only read
 }
 
@@ -89,6 +91,11 @@ func connectSession(ctx context.Context, pool *pgxpool.Config) (*session, error)
 		return nil, fmt.Errorf("connect for migration: %w", err)
 	}
 	s := &session{config: config, pool: pool}
+	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
+		if s.log != nil && notice.SeverityUnlocalized == "WARNING" {
+			s.log.Warn("migration has a warning", "warning", notice.Message)
+		}
+	}
 	s.db = stdlib.OpenDB(*config, stdlib.OptionAfterConnect(s.adopt))
 	s.db.SetMaxOpenConns(1)
 	if err := s.prepare(ctx); err != nil {

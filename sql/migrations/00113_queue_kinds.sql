@@ -44,3 +44,18 @@ END $$;
 REVOKE ALL ON FUNCTION queen._mark_task() FROM PUBLIC;
 CREATE TRIGGER queues_mark_task BEFORE UPDATE OF records_completions, awaits_task ON queen.queues
     FOR EACH ROW WHEN (NEW.kind <> 'task' AND (NEW.records_completions OR NEW.awaits_task)) EXECUTE FUNCTION queen._mark_task();
+
+-- +goose StatementBegin
+DO $$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN
+        SELECT q.name, q.tenant_id FROM queen.queue_definitions d JOIN queen.queues q ON q.id = d.queue_id
+        WHERE NOT d.created_queue AND q.deleted_at IS NULL ORDER BY 1, 2
+    LOOP
+        RAISE WARNING 'task % of tenant % runs on the log of another program; it keeps running, and regent doctor shows the choices',
+            to_json(r.name), r.tenant_id;
+    END LOOP;
+END $$;
+-- +goose StatementEnd

@@ -84,7 +84,8 @@ SELECT * FROM queen.log_claim_v1(
     p_tenant_id => @tenant_id::uuid,
     p_workers => @workers::text[],
     p_isolate_crashes => @isolate_crashes::boolean,
-    p_unordered_batch => @unordered_batch::integer);
+    p_unordered_batch => @unordered_batch::integer,
+    p_refuse_jobs => @refuse_jobs::boolean);
 
 -- name: Pending :many
 -- Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.

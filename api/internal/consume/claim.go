@@ -67,7 +67,7 @@ func claimArguments(r *PopRequest, group *waiting.Subscription) (args db.ClaimPa
 	args = db.ClaimParams{
 		Queue: r.Queue.Queue, ConsumerGroup: r.Group, Batch: r.Batch, MaxPartitions: r.Partitions, LeaseMode: waiting.SharedLease,
 		LeaseSeconds: r.leaseSeconds(), MayWait: r.mayWaitForBatch(), TenantID: r.Queue.Tenant,
-		Workers: r.workers, IsolateCrashes: r.IsolateCrashes, UnorderedBatch: r.UnorderedBatch,
+		Workers: r.workers, IsolateCrashes: r.IsolateCrashes, UnorderedBatch: r.UnorderedBatch, RefuseJobs: r.RefuseJobs,
 	}
 	if r.workers == nil {
 		args.Workers = []string{r.Worker}

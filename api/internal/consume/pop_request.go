@@ -30,6 +30,7 @@ type PopOptions struct {
 	AutoAck          bool
 	LeaseAhead       bool // the consumer may not start all Leases at once
 	IsolateCrashes   bool // the consumer runs a message alone before its crash counts
+	RefuseJobs       bool // the consumer handles events, and must not take the jobs of a task
 	Autopilot        bool // the server chooses Partitions
 	Wait             bool
 }

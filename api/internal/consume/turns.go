@@ -54,7 +54,7 @@ func (c *Consumer) line(r *PopRequest) ident.PartitionKey {
 	}
 	o := &r.PopOptions
 	name := fmt.Sprint(line, o.Batch, o.UnorderedBatch, o.Partitions, o.LeaseSeconds, o.Conflation, o.AutoAck, o.LeaseAhead, o.IsolateCrashes,
-		o.Autopilot, o.Wait, r.sharesCalls(), r.Leases > 0, r.immediate(), r.repeated, r.restarted, r.waitedForBatch)
+		o.RefuseJobs, o.Autopilot, o.Wait, r.sharesCalls(), r.Leases > 0, r.immediate(), r.repeated, r.restarted, r.waitedForBatch)
 	return ident.PartitionKey{Tenant: o.Queue.Tenant, Queue: o.Queue.Queue, Name: name + o.SubscriptionMode + o.SubscriptionFrom + "\x00" + o.Group}
 }
 

@@ -43,10 +43,10 @@ func (h *definitionHandler) register(api *router) {
 	const path = "/api/v1/resources/queues/{queue}/definition"
 	example := map[string]any{"retryLimit": 5, "maxConcurrency": 4}
 	route(api, auth.WriteOnly, huma.Operation{
-		OperationID: "ensure-job-queue", Method: http.MethodPost, Path: path, Tags: []string{"queues"},
+		OperationID: "ensure-job-queue", Method: http.MethodPost, Path: path, Tags: []string{"queues"}, Errors: []int{http.StatusConflict},
 		Summary: "Create a queue for jobs unless it exists",
 		Description: "A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. " +
-			"An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. " +
+			"An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. " +
 			"Limits need the role admin, and are otherwise left to a worker.",
 		RequestBody: requiredBody("The definition.", example),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.EnsureJobQueueResponse](api, "The queue exists.",
@@ -58,8 +58,8 @@ func (h *definitionHandler) register(api *router) {
 		Description: "Members that are the same as in the previous definition keep their current value, which an operator may have " +
 			"changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. " +
 			"While there are such workers, the newest definition is applied instead of the last. " +
-			"Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. " +
-			"Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.",
+			"Changing a limit needs the role admin. " +
+			"Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.",
 		RequestBody: requiredBody("The definition.", example),
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.DefineJobQueueResponse](api, "What was done.",
 			wire.DefineJobQueueResponse{Changed: []string{"retryLimit"}, Warnings: []string{}})},
@@ -81,6 +81,7 @@ func (h *definitionHandler) register(api *router) {
 		RequestBody: requiredBody("The definition.", map[string]any{"number": 2}),
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.TaskDefinitions](api, "The definitions after the change.", list)},
 	}, h.retire)
+	h.registerKinds(api)
 }
 
 func (h *definitionHandler) ensure(ctx context.Context, in *definitionInput) (*typedReply[wire.EnsureJobQueueResponse], error) {

@@ -86,6 +86,8 @@ func setLeases(r *consume.PopRequest, query *popQuery, source popSource) error {
 		return wire.BadField("leaseAhead", "needs leases")
 	case !given && query.flag("isolateCrashes"):
 		return wire.BadField("isolateCrashes", "needs leases")
+	case !given && query.flag("refuseJobs"):
+		return wire.BadField("refuseJobs", "needs leases")
 	case !given:
 		return nil
 	case leases < 1:
@@ -97,6 +99,7 @@ func setLeases(r *consume.PopRequest, query *popQuery, source popSource) error {
 	}
 	r.Leases, r.LeaseAhead, r.IsolateCrashes = int32(min(leases, maxLeases)), query.flag("leaseAhead"), query.flag("isolateCrashes")
 	r.Partitions, r.Autopilot, r.UnorderedBatch = 1, false, int32(min(unorderedBatch, int64(r.Batch)))
+	r.RefuseJobs = query.flag("refuseJobs")
 	return nil
 }
 
@@ -121,7 +124,7 @@ func popParams() []popParam {
 	return []popParam{
 		{"batch", "integer", "Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.", 200},
 		{"partitions", "integer", "Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.", 1},
-		{"autoAck", "boolean", "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.", false},
+		{"autoAck", "boolean", "Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.", false},
 		{"wait", "boolean", "Wait for messages.", false},
 		{"timeout", "integer", "Longest wait in milliseconds, 0 or more. The server sets the default.", nil},
 		{"leaseSeconds", "integer", "Lease duration in seconds; 0 or less uses the queue's leaseTime.", nil},
@@ -137,6 +140,7 @@ func popParams() []popParam {
 		{"worker", "string", "Name of the consumer, which operators see as the holder of its leases. A consumer with a name receives no message that the server cannot decrypt, except with autoAck. At most 255 characters.", nil},
 		{"isolateCrashes", "boolean", "With leases: the process runs several handlers, so an expired lease dead-letters nothing by itself. Run a message whose handling is alone while no other handler runs, after extending its lease with alone. Overrides leaseAhead.", false},
 		{"unorderedBatch", "integer", "With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.", nil},
+		{"refuseJobs", "boolean", "With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.", false},
 	}
 }
 
@@ -144,7 +148,7 @@ func popParams() []popParam {
 func popParameters(source popSource) []*huma.Param {
 	var params []*huma.Param
 	for _, p := range popParams() {
-		if source != byLabels && (p.name == "namespace" || p.name == "task") || source == byLabels && slices.Contains([]string{"leases", "leaseAhead", "isolateCrashes", "unorderedBatch"}, p.name) {
+		if source != byLabels && (p.name == "namespace" || p.name == "task") || source == byLabels && slices.Contains([]string{"leases", "leaseAhead", "isolateCrashes", "unorderedBatch", "refuseJobs"}, p.name) {
 			continue
 		}
 		params = append(params, &huma.Param{

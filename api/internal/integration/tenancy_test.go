@@ -209,6 +209,8 @@ var routeBodies = map[string]string{
 	"ensure-job-queue":    `{"retryLimit":7}`,
 	"define-job-queue":    `{"retryLimit":8,"maxConcurrency":1}`,
 	"dead-letter-message": `{"offset":1}`,
+	"adopt-task":          `{"dryRun":true}`,
+	"detach-task":         `{"dryRun":true}`,
 	"retire-definition":   `{"number":1}`,
 	"report-worker":       `{"name":"w","tasks":[{"queue":"{queue}","definition":{"retryLimit":9},"running":0}],"schedules":[{"queue":"{queue}","name":"{name}"}]}`,
 	"wait-for-messages":   `{"groups":[{"queue":"{queue}","consumerGroup":"{group}"}],"timeoutMs":1000}`,

@@ -125,6 +125,7 @@ type Error struct {
 	Retryable bool
 
 	after        time.Duration
+	invalid      string // the field or option that the server names
 	proxyRefusal bool
 	isRegents    bool // it is not the response of a proxy
 }
@@ -141,6 +142,7 @@ func Check(r *http.Response, body []byte) error {
 		Error     string
 		Detail    string
 		Code      string
+		Invalid   string
 		Retryable *bool
 	}
 	if json.Unmarshal(body, &response) != nil || response.Error == "" {
@@ -152,6 +154,7 @@ func Check(r *http.Response, body []byte) error {
 		retryable = *response.Retryable
 	}
 	err := &Error{Status: r.StatusCode, Code: response.Code, Text: cmp.Or(response.Detail, response.Error), Retryable: retryable, after: time.Duration(seconds) * time.Second}
+	err.invalid = response.Invalid
 	// The error of a mock, or one whose header a proxy has removed, is recognized by its body.
 	err.isRegents = r.Header.Get(releaseHeader) != "" || response.Retryable != nil || strings.HasPrefix(response.Code, "QN")
 	// Too large a request must shrink, whoever says so.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -170,7 +172,9 @@ func (s *supervisor) declare(name, warningMessage string, logger *slog.Logger, o
 		if err == nil || s.stopping.Err() != nil {
 			return
 		}
-		if attempt == s.client.tries || outage.isFinal(err, attempt, s.hasReachedServer.Load()) {
+		// A task that has the name of a log waits for its adoption, unless the worker has nothing else to do.
+		awaitsAdoption := isLog(err) && s.hasSeveralQueues()
+		if !awaitsAdoption && (attempt == s.client.tries || outage.isFinal(err, attempt, s.hasReachedServer.Load())) {
 			s.fail(fmt.Errorf("%s: %w", name, err))
 			return
 		}
@@ -178,6 +182,12 @@ func (s *supervisor) declare(name, warningMessage string, logger *slog.Logger, o
 		onRetry()
 		sleep(s.stopping, retryDelay(attempt, err))
 	}
+}
+
+// hasSeveralQueues counts a task and its hook as one.
+func (s *supervisor) hasSeveralQueues() bool {
+	first := strings.TrimSuffix(s.consumers[0].queue, hookSuffix)
+	return slices.ContainsFunc(s.consumers, func(r registration) bool { return strings.TrimSuffix(r.queue, hookSuffix) != first })
 }
 
 func (s *supervisor) consume(r registration) {

@@ -25,9 +25,19 @@ func (c *Client) ensureQueue(ctx context.Context, queue string, d *rest.QueueDef
 		}
 		c.checks.definitions.Store(queue, time.Now())
 	} else if time.Since(sent.(time.Time)) >= ensureInterval && c.checks.definitions.CompareAndSwap(queue, sent, time.Now()) {
-		_ = c.once().createQueue(ctx, queue, d, retryable) // after a failure, the server may still spool the push
+		// After any other failure, the server may still spool the push.
+		if err := c.once().createQueue(ctx, queue, d, retryable); isLog(err) {
+			c.checks.definitions.Delete(queue)
+			return err
+		}
 	}
 	return nil
+}
+
+// isLog reports whether a definition was refused because its queue is a log.
+func isLog(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && response.Status == http.StatusConflict && response.invalid == "kind"
 }
 
 // ensureQueueForPush is ensureQueue for a job that a spool can take. During an outage it returns the definition, which

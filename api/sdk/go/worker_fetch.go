@@ -238,6 +238,9 @@ func (f *fetcher) pop(ctx context.Context, size popSize) (popped rest.PopRespons
 	if f.batches {
 		params.UnorderedBatch = &size.batch
 	}
+	if f.definition == nil {
+		params.RefuseJobs = new(true)
+	}
 	if f.Conflation {
 		params.Conflation = &f.Conflation
 	}

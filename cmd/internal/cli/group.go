@@ -298,8 +298,8 @@ leases end, so messages in flight may be redelivered. An unknown group is
 created, so check its spelling.
 
 Unfinished messages before the new position are skipped, and the result has their
-number. A seek that repeats finished jobs of a task leaves the earlier ones alone
-if they are running, retrying or postponed.
+number. The group of a task cannot be moved; use regent job cancel or
+regent job rerun.
 
 Requires --yes; --dry-run shows the current position and counts the messages
 that would be skipped or repeated.`,
@@ -343,7 +343,8 @@ func newGroupDeleteCmd() *cobra.Command {
 		Short: "Delete a group from one queue or from all",
 		Long: `Delete removes the group's cursors and subscription, but no messages. If the
 group pops again it starts as a new group or, with --keep-subscription, from its
-original starting point. Requires --yes; --dry-run previews the change.`,
+original starting point. The group of a task cannot be deleted.
+Requires --yes; --dry-run previews the change.`,
 		Args: cobra.RangeArgs(1, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -379,8 +380,10 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 			return err
 		}
 	}
-	if verb == "delete" {
-		warnOfRepeatedJobs(cmd, c, group, own)
+	if verb == "delete" && (dryRun || !yes) {
+		if err := refuseTaskGroup(cmd.Context(), c, group, own); err != nil {
+			return err
+		}
 	}
 	if yes && !dryRun {
 		text, err := do()
@@ -412,23 +415,24 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
 }
 
-// warnOfRepeatedJobs names the tasks that run in a group, given the result of entriesOf. A server without tasks causes no warning.
-func warnOfRepeatedJobs(cmd *cobra.Command, c client.Client, group string, entries []json.RawMessage) {
+// refuseTaskGroup makes the preview of a deletion fail where the deletion would, given the result of entriesOf.
+func refuseTaskGroup(ctx context.Context, c client.Client, group string, entries []json.RawMessage) error {
 	if group != "__QUEUE_MODE__" && group != "tasks" {
-		return
+		return nil
 	}
 	for _, entry := range entries {
 		var g groupInfo
-		var task struct{ Definitions []wire.TaskDefinition }
+		var q queueInfo
 		if json.Unmarshal(entry, &g) != nil {
 			continue
 		}
-		text, err := c.Definitions(cmd.Context(), g.QueueName)
-		if err == nil && json.Unmarshal(text, &task) == nil && len(task.Definitions) > 0 && task.Definitions[0].Definition.Conflation == (group == "tasks") {
-			printWarnings(cmd, g.QueueName, []string{"without this group, all stored jobs of the task run again, even the completed ones; " +
-				`to remove jobs that wait, use "regent job cancel"`})
+		text, err := c.Queue(ctx, g.QueueName, client.ManyPartitions)
+		if err == nil && json.Unmarshal(text, &q) == nil && q.AsTask != nil && q.AsTask.ConsumerGroup == group {
+			return fmt.Errorf("group %q runs the jobs of task %q, so it cannot be deleted; use regent job cancel, regent job rerun "+
+				"or regent task detach", group, g.QueueName)
 		}
 	}
+	return nil
 }
 
 // readSeekTarget sets the destination from --to or --offset.

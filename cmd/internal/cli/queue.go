@@ -10,6 +10,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -34,6 +35,7 @@ type queueInfo struct {
 	Name           string                     `json:"name"`
 	Namespace      string                     `json:"namespace"`
 	Task           string                     `json:"task"`
+	AsTask         *wire.QueueTask            `json:"asTask"`
 	CreatedAt      string                     `json:"createdAt"`
 	Partitions     json.RawMessage            `json:"partitions"` // a number in the list, an array in the detail
 	PartitionCount int                        `json:"partitionCount"`
@@ -158,6 +160,9 @@ func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err er
 
 func detailTable(q queueInfo, parts []partitionInfo) term.Table {
 	title := "queue " + q.Name + "  id " + q.ID + "  created " + q.CreatedAt
+	if q.AsTask != nil {
+		title += "  task"
+	}
 	if string(q.Options["ordered"]) == "false" {
 		title += "  unordered"
 	}
@@ -272,14 +277,15 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 
 // deletion is the output of queue delete.
 type deletion struct {
-	Queue       string `json:"queue"`
-	Deleted     bool   `json:"deleted"`
-	DryRun      bool   `json:"dryRun"`
-	Partitions  int    `json:"partitions"`
-	Messages    int64  `json:"messages"`
-	DeadLetters int64  `json:"deadLetters"`
-	Bytes       int64  `json:"bytes"` // the stored size
-	SizeBytes   *int64 `json:"sizeBytes"`
+	Queue       string          `json:"queue"`
+	Deleted     bool            `json:"deleted"`
+	DryRun      bool            `json:"dryRun"`
+	Partitions  int             `json:"partitions"`
+	Messages    int64           `json:"messages"`
+	DeadLetters int64           `json:"deadLetters"`
+	Bytes       int64           `json:"bytes"` // the stored size
+	SizeBytes   *int64          `json:"sizeBytes"`
+	AsTask      *wire.QueueTask `json:"asTask,omitempty"`
 }
 
 func (d deletion) String() string {
@@ -287,8 +293,19 @@ func (d deletion) String() string {
 	if !d.Deleted {
 		verb = "would delete"
 	}
-	return fmt.Sprintf("%s queue %s: %s, %s, %s, %s", verb, d.Queue, term.Count(int64(d.Partitions), "partition"),
+	text := fmt.Sprintf("%s queue %s: %s, %s, %s, %s", verb, d.Queue, term.Count(int64(d.Partitions), "partition"),
 		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), sizeCell(d.SizeBytes))
+	if d.AsTask != nil {
+		text += ", " + countOfTask(d.AsTask.Timers, "delayed job") + ", " + countOfTask(d.AsTask.Schedules, "schedule")
+	}
+	return text
+}
+
+func countOfTask(n int64, noun string) string {
+	if n >= wire.MaxCountedOfTask {
+		return "at least " + term.Count(n, noun)
+	}
+	return term.Count(n, noun)
 }
 
 func newQueueDeleteCmd() *cobra.Command {
@@ -299,7 +316,8 @@ func newQueueDeleteCmd() *cobra.Command {
 		Use:   "delete NAME",
 		Short: "Delete a queue with everything in it",
 		Long: `Delete permanently removes the queue with its partitions, messages, cursors and
-dead letters. Requires --yes; --dry-run previews the change.`,
+dead letters. A task also loses its delayed jobs and schedules.
+Requires --yes; --dry-run previews the change.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			c, err := client.Open(cmd.Context(), cmd, &remote)
@@ -327,7 +345,7 @@ func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name s
 		return err
 	}
 	d := deletion{Queue: name, DryRun: dryRun, Partitions: q.PartitionCount, Messages: value(q.Totals.Total),
-		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes}
+		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, AsTask: q.AsTask}
 	if !dryRun && !yes {
 		return fmt.Errorf("%s; use --yes to confirm", d)
 	}

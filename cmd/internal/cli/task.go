@@ -18,7 +18,7 @@ import (
 
 func newTaskCmd() *cobra.Command {
 	return parentCmd("task", "Show the health, failures and durations of tasks, and limit them",
-		newTaskListCmd(), newTaskErrorsCmd(), newTaskHistoryCmd(), newTaskLimitCmd())
+		newTaskListCmd(), newTaskErrorsCmd(), newTaskHistoryCmd(), newTaskLimitCmd(), newTaskAdoptCmd(), newTaskDetachCmd())
 }
 
 // periodCmd is clientCmd with the flag --last, whose value it passes in seconds.

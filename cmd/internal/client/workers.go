@@ -23,6 +23,10 @@ type WorkerClient interface {
 	Definitions(ctx context.Context, queue string) (json.RawMessage, error)
 	// Retire stops using a definition, and returns the same as Definitions.
 	Retire(ctx context.Context, queue string, number int32) (json.RawMessage, error)
+	// Adopt makes a queue a task, and returns a wire.KindChange.
+	Adopt(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error)
+	// Detach makes a task a log, and returns a wire.KindChange.
+	Detach(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error)
 }
 
 // Workers implements Client.
@@ -65,6 +69,20 @@ func (c *HTTP) Retire(ctx context.Context, queue string, number int32) (json.Raw
 	})
 }
 
+// Adopt implements Client.
+func (c *HTTP) Adopt(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error) {
+	return c.control(ctx, RetryIdempotent, []string{queue}, func(ctx context.Context) (*http.Response, error) {
+		return c.AdoptTask(ctx, queue, rest.KindChangeRequest{DryRun: &dryRun})
+	})
+}
+
+// Detach implements Client.
+func (c *HTTP) Detach(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error) {
+	return c.control(ctx, RetryIdempotent, []string{queue}, func(ctx context.Context) (*http.Response, error) {
+		return c.DetachTask(ctx, queue, rest.KindChangeRequest{DryRun: &dryRun})
+	})
+}
+
 // Workers implements Client.
 func (c *SQL) Workers(ctx context.Context) (json.RawMessage, error) {
 	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListWorkers(ctx, nil) })
@@ -98,5 +116,19 @@ func (c *SQL) Definitions(ctx context.Context, queue string) (json.RawMessage, e
 func (c *SQL) Retire(ctx context.Context, queue string, number int32) (json.RawMessage, error) {
 	return document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
 		return c.Queries.RetireDefinition(ctx, db.RetireDefinitionParams{Queue: queue, Number: number})
+	})
+}
+
+// Adopt implements Client.
+func (c *SQL) Adopt(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error) {
+	return document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.AdoptTask(ctx, db.AdoptTaskParams{Queue: queue, DryRun: dryRun})
+	})
+}
+
+// Detach implements Client.
+func (c *SQL) Detach(ctx context.Context, queue string, dryRun bool) (json.RawMessage, error) {
+	return document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
+		return c.Queries.DetachTask(ctx, db.DetachTaskParams{Queue: queue, DryRun: dryRun})
 	})
 }

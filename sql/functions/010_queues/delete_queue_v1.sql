@@ -3,10 +3,10 @@
  * log_reclaim_step_v1 removes the rows later. A push that has already resolved the queue may still write to it and
  * counts as preceding the delete.
  *
- * Locks:     the queue row FOR NO KEY UPDATE; waits for a configuration change, but not for a push, pop or ack.
- *            Then as _end_feed.
+ * Locks:     for a task, as _delete_future_jobs. The queue row FOR NO KEY UPDATE; waits for a configuration change and for the
+ *            call that decides the kind, but not for other pushes, pops or acks. Then as _end_feed.
  * Isolation: READ COMMITTED only.
- * Bounds:    one row of queues, and the queue's groups.
+ * Bounds:    one row of queues, the queue's groups, and a task's timers and schedules.
  * Raises:    QN409 if the queue is the target of a feed; 55P03 if the row stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_queue_v1(
@@ -21,6 +21,8 @@ DECLARE
     r_queue queen.queues;
 BEGIN
     PERFORM queen._require_read_committed();
+    PERFORM queen._delete_future_jobs(q.tenant_id, q.name) FROM queen.queues q
+    WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL AND q.kind = 'task';
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
     RETURNING * INTO r_queue;
@@ -36,5 +38,27 @@ BEGIN
     RETURN json_build_object('deleted', true, 'queue', p_queue, 'existed', true);
 END $$;
 COMMENT ON FUNCTION queen.delete_queue_v1(text, uuid) IS
-'Deletes a queue with its messages, cursors and dead letters. The name can be reused immediately; maintenance '
-'reclaims the space later. If the queue does not exist, the result has deleted set to false.';
+'Deletes a queue with its messages, cursors and dead letters, and a task also with its timers and schedules. '
+'The name can be reused immediately; maintenance reclaims the space later. '
+'If the queue does not exist, the result has deleted set to false.';
+
+/*
+ * Deletes the schedules and timers of a task, which would otherwise create its queue again.
+ *
+ * Locks:     the schedules, then the timers. It waits for those that are being fired, and then sees the timers of the schedules.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_future_jobs(p_tenant_id uuid, p_queue text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_hashes bigint[];
+BEGIN
+    DELETE FROM queen.schedules s WHERE s.tenant_id = p_tenant_id AND s.queue = p_queue;
+    WITH deleted AS (
+        DELETE FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue
+        RETURNING queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) AS hash
+    )
+    SELECT array_agg(d.hash) INTO v_hashes FROM deleted d
+    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = d.hash LIMIT 1)
+       OR (SELECT true FROM queen._watchers(queen._timer_place(), d.hash, d.hash) LIMIT 1);
+    PERFORM queen._follow_ended_timer(h, NULL) FROM unnest(v_hashes) h;
+END $$;

@@ -1,7 +1,7 @@
 /*
  * Returns a queue's options without reading its partitions.
  *
- * Bounds:    one row.
+ * Bounds:    one row, and as _task_document.
  * Raises:    QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_options_v1(
@@ -11,10 +11,11 @@ CREATE OR REPLACE FUNCTION queen.get_queue_options_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_values json := queen._options_document(queen._find_queue(p_queue, queen._tenant(p_tenant_id)));
+    r_queue queen.queues := queen._find_queue(p_queue, queen._tenant(p_tenant_id));
+    v_values json := queen._options_document(r_queue);
 BEGIN
     RETURN (
-        SELECT json_build_object('queue', p_queue, 'options', json_agg(json_build_object(
+        SELECT json_build_object('queue', p_queue, 'kind', r_queue.kind, 'asTask', queen._task_document(r_queue), 'options', json_agg(json_build_object(
             'name', o.key,
             'type', o.json_type,
             'value', coalesce(v_values -> o.key, o.default_value::json),

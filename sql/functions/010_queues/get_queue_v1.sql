@@ -55,6 +55,8 @@ BEGIN
             'name', r_queue.name,
             'namespace', coalesce(r_queue.namespace, ''),
             'task', coalesce(r_queue.task, ''),
+            'kind', r_queue.kind,
+            'asTask', queen._task_document(r_queue),
             'createdAt', queen._utc_ms(r_queue.created_at),
             'options', queen._options_document(r_queue),
             'partitions', w.partitions,
@@ -77,6 +79,6 @@ BEGIN
         LEFT JOIN queen._held_by(ARRAY[r_queue], r_stored.queue_id IS NULL) h ON true);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_v1(text, uuid, integer) IS
-'Returns a queue''s options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '
+'Returns a queue''s kind, options, totals and partitions as JSON. Each partition has its counts and the times of its oldest '
 'pending and newest message. If the statistics refresh has counted the queue and it has more than p_max_partitions, by '
 'default 500,000, the list is empty, the totals are the stored ones, and approximate is true.';

@@ -30,8 +30,7 @@ END $$;
  * Moves the cursors of distinct partitions for a seek, or with p_kafka_metadata for a Kafka commit, and returns their
  * number. A seek skips the messages that it passes, including open ones, whereas a commit consumes them. Those above the
  * new position start again. Even an expired lease is ended, because its late ack must not move the cursor.
- * With p_keeps_earlier_open, the open messages up to that position stay as they are. p_kafka_offsets has the committed
- * offsets that are outside the log.
+ * p_kafka_offsets has the committed offsets that are outside the log.
  *
  * Locks:     the caller holds the cursors. Then their open messages, and as _forget_endings.
  */
@@ -41,15 +40,13 @@ CREATE OR REPLACE FUNCTION queen._move_cursors(
     p_positions bigint[],
     p_kafka_metadata bytea[] DEFAULT NULL,
     p_kafka_offsets bigint[] DEFAULT NULL,
-    p_kafka_epochs integer[] DEFAULT NULL,
-    p_keeps_earlier_open boolean DEFAULT false
+    p_kafka_epochs integer[] DEFAULT NULL
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
 BEGIN
-    PERFORM queen._skip_open(u.id, p_group, CASE WHEN p_keeps_earlier_open THEN u.position + 1 ELSE -1 END, 9223372036854775807,
-        p_skipped_to => u.position)
+    PERFORM queen._skip_open(u.id, p_group, -1, 9223372036854775807, p_skipped_to => u.position)
     FROM unnest(p_ids, p_positions) u (id, position)
     WHERE p_kafka_metadata IS NULL AND (
         SELECT true FROM queen.log_open_messages m WHERE m.partition_id = u.id AND m.consumer_group = p_group LIMIT 1);
@@ -63,7 +60,7 @@ BEGIN
             batch_end = NULL, worker_id = NULL, lease_expires_at = NULL, lease_acquired_at = NULL, lease_conflated = false,
             batch_retry_count = 0, attempt_offset = NULL, attempt_count = 0, retry_at = NULL, completed_lease_id = NULL,
             isolated_to = NULL, expired_offset = NULL, skipped = NULL, last_error = NULL, last_stack = NULL, handling = NULL,
-            next_due = CASE WHEN p_keeps_earlier_open THEN queen._first_due(u.id, p_group, c.next_due) END
+            next_due = NULL
         FROM (SELECT unnest(p_ids) AS id, unnest(p_positions) AS position, unnest(p_kafka_metadata) AS metadata,
             unnest(p_kafka_offsets) AS outside, unnest(p_kafka_epochs) AS epoch) u
         CROSS JOIN LATERAL (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.id OFFSET 0) p

@@ -41,25 +41,3 @@ BEGIN
     END IF;
     RETURN r_batch;
 END $$;
-
-/*
- * Prepares for the first pop without a group, which is how workers in other languages take the jobs of any other task. If
- * the task's own group has never had a worker, it is unsubscribed until it has one. Queue mode then decides when a job has
- * ended, frees its unique key and lets retention delete it.
- *
- * Locks:     the subscription.
- * Bounds:    the queue's partitions, if the task's group has never popped.
- */
-CREATE OR REPLACE FUNCTION queen._admit_queue_mode(p_queue_id uuid, p_queue text) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-BEGIN
-    RAISE WARNING 'queue % belongs to a task with one_run_per, but a pop without a group receives every job', to_json(p_queue)
-        USING HINT = 'Pop and acknowledge with the consumer group tasks.';
-    IF EXISTS (SELECT FROM queen.group_activity a WHERE a.queue_id = p_queue_id AND a.consumer_group = 'tasks' AND a.popped_at IS NOT NULL) THEN
-        RETURN;
-    END IF;
-    DELETE FROM queen.consumer_groups_metadata m
-    WHERE m.queue_id = p_queue_id AND m.consumer_group = 'tasks' AND NOT EXISTS (
-        SELECT FROM queen.log_partitions p
-        WHERE p.queue_id = p_queue_id AND (SELECT true FROM queen.log_consumers c WHERE c.partition_id = p.id AND c.consumer_group = 'tasks'));
-END $$;

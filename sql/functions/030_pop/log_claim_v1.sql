@@ -14,10 +14,13 @@
  * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
  * message, because a consumer may take the messages of a partition for one ordered batch.
  *
+ * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition.
+ *
  * Locks:     as _pop.
  * Isolation: READ COMMITTED only.
  * Bounds:    as _choose_batches and _deliver.
- * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant.
+ * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant; QN409 in the
+ *            group of a task, for p_refuse_jobs or the mode none.
  */
 CREATE OR REPLACE FUNCTION queen.log_claim_v1(
     p_queue text,
@@ -32,7 +35,8 @@ CREATE OR REPLACE FUNCTION queen.log_claim_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_workers text[] DEFAULT NULL,
     p_isolate_crashes boolean DEFAULT false,
-    p_unordered_batch integer DEFAULT NULL
+    p_unordered_batch integer DEFAULT NULL,
+    p_refuse_jobs boolean DEFAULT false
 ) RETURNS SETOF queen.slice_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -54,6 +58,10 @@ BEGIN
         PERFORM queen._require_read_committed();
     ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
         RETURN;
+    ELSIF p_refuse_jobs THEN
+        IF r_pop.records_completions THEN
+            PERFORM queen._refuse_in_task_group(r_pop.queue_id, r_pop.consumer_group, 'refuseJobs');
+        END IF;
     END IF;
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
         v_listed_at[i] := v_now - p_ready_seconds[i] * interval '1 second';
@@ -70,6 +78,6 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
-    boolean, uuid, text[], boolean, integer) IS
+    boolean, uuid, text[], boolean, integer, boolean) IS
 'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
 'Returns slices of segments, in offset order within each partition.';

@@ -37,7 +37,8 @@ BEGIN
     PERFORM queen._check_name(v_namespace, 'namespace'), queen._check_name(v_task, 'task');
     conflict := false;
     -- Registration can wait briefly, so it follows id order.
-    SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, v_namespace, v_task) q ORDER BY q.id),
+    SELECT ARRAY(SELECT q.name FROM queen._labelled(r_pop.tenant_id, v_namespace, v_task) q
+                 WHERE NOT queen._refuses_labelled(r_pop, q) ORDER BY q.id),
            min(l.subscribed_at)
     INTO v_names, r_pop.new_since
     FROM queen.label_subscriptions l
@@ -90,6 +91,14 @@ BEGIN
         PERFORM queen._record_lease_members(slices);
     END IF;
 END $$;
+
+-- Reports whether a pop by labels must leave out a task, because a pop that named it would be refused.
+CREATE OR REPLACE FUNCTION queen._refuses_labelled(r_pop queen._pop_request, r_queue queen.queues) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN r_queue.kind <> 'task' THEN false
+        WHEN queen._is_task_group(r_queue.id, r_pop.consumer_group) THEN r_pop.auto_ack IS TRUE
+        ELSE r_pop.consumer_group = '__QUEUE_MODE__' AND (queen._stored_subscription(r_queue.id, '__QUEUE_MODE__')).id IS NULL END
+$$;
 
 -- Returns a tenant's queues with the given labels. An empty label matches any. The function is inlined, and each branch
 -- has its own index.

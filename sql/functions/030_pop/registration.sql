@@ -105,7 +105,7 @@ BEGIN
 END $$;
 
 -- Calls _register_group, first creating the queue if the request has no queue_id. If a lock is unavailable for 50 ms,
--- it changes nothing, and the next pop tries again.
+-- it changes nothing, and the next pop tries again. Raises QN409 for queue mode on a task with one_run_per.
 CREATE OR REPLACE FUNCTION queen._register_unless_busy(r_pop queen._pop_request, p_queue text, p_conflation boolean)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -119,10 +119,13 @@ BEGIN
     v_timeout := queen._limit_lock_wait('50ms');
     r_pop.queue_id := coalesce(r_pop.queue_id, queen._ensure_queue(p_queue, r_pop.tenant_id));
     IF r_pop.consumer_group IN ('tasks', '__QUEUE_MODE__') AND queen._has_one_run_per(r_pop.tenant_id, p_queue) THEN
-        p_conflation := r_pop.consumer_group = 'tasks'; -- the definition decides, whoever pops first
+        IF r_pop.consumer_group <> 'tasks' THEN
+            PERFORM queen._raise('QN409', format('task %s has one_run_per, so its jobs must be popped and acknowledged with the consumer '
+                'group tasks; to read a copy of them, use any other group', to_json(p_queue)), 'consumerGroup');
+        END IF;
+        p_conflation := true; -- the definition decides, whoever pops first
         r_pop.subscription_mode := 'all';
         r_pop.subscription_from := NULL;
-        PERFORM queen._admit_queue_mode(r_pop.queue_id, p_queue) WHERE NOT p_conflation;
     END IF;
     PERFORM queen._register_group(r_pop, p_conflation);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -7,8 +7,8 @@
  * Isolation: READ COMMITTED only.
  * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used. With
  *            p_in_steps, _reset_step_size for each queue.
- * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed; 55P03 if a cursor
- *            stays locked for 5 s.
+ * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed or a task; 55P03 if a
+ *            cursor stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.delete_consumer_group_v1(
     p_group text,
@@ -25,11 +25,9 @@ DECLARE
     v_queue_ids uuid[];
     v_large_ids uuid[];
     v_subscription_ids uuid[];
-    v_kept_ids uuid[]; -- the queues of tasks whose jobs must wait for their workers
     v_delete_metadata boolean := coalesce(p_delete_metadata, true);
     v_mark timestamptz;
     v_count bigint;
-    v_warning text;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_group, 'consumerGroup');
@@ -64,10 +62,7 @@ BEGIN
            OR (SELECT true FROM queen._partition_states(p_group) s WHERE s.queue_id = q.id AND s.committed IS NOT NULL LIMIT 1)
         ORDER BY 1);
     PERFORM queen._require_no_feed(v_queue_ids, p_group);
-    v_kept_ids := ARRAY(
-        SELECT q.id FROM queen.queues q WHERE q.id = ANY (v_queue_ids) AND queen._runs_task(q, p_group) AND (NOT v_delete_metadata OR (
-            SELECT true FROM queen.group_activity a WHERE a.queue_id = q.id AND a.consumer_group = p_group AND a.popped_at IS NOT NULL LIMIT 1)));
-    v_warning := queen._warn_of_repeated_jobs(v_queue_ids, p_group, v_kept_ids);
+    PERFORM queen._refuse_in_task_group(u.id, p_group, 'delete') FROM unnest(v_queue_ids) u (id);
     PERFORM pg_advisory_xact_lock(queen._watermark_lock(u.id, p_group)),
         pg_advisory_xact_lock(queen._cursors_lock(u.id, p_group))
     FROM unnest(v_queue_ids) u (id)
@@ -81,7 +76,7 @@ BEGIN
             SELECT x.id FROM queen.consumer_groups_metadata x WHERE x.queue_id = u.id AND x.consumer_group = p_group OFFSET 0
         ) m);
     IF v_delete_metadata THEN
-        DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids) AND m.queue_id <> ALL (v_kept_ids);
+        DELETE FROM queen.consumer_groups_metadata m WHERE m.id = ANY (v_subscription_ids);
         DELETE FROM queen.consumer_groups_metadata m
         WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group AND m.queue_id IS NULL AND p_queue IS NULL;
         PERFORM queen._delete_controls(ARRAY(
@@ -107,42 +102,13 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_strip_nulls(json_build_object(
         'success', true, 'consumerGroup', p_group, 'queueName', p_queue, 'deletedPartitions', v_count,
-        'metadataDeleted', v_delete_metadata, 'inProgress', nullif(v_large_ids <> '{}', false), 'warning', v_warning));
+        'metadataDeleted', v_delete_metadata, 'inProgress', nullif(v_large_ids <> '{}', false)));
 END $$;
 COMMENT ON FUNCTION queen.delete_consumer_group_v1(text, text, boolean, uuid, boolean) IS
 'Deletes a consumer group from one queue or from all queues. Its next pop starts as a new group, without a '
 'pause or limits. If p_delete_metadata is false, only the cursors are deleted and the group restarts from its stored '
 'subscription. Deleting an unknown group is not an error. With p_in_steps, a deletion from a queue of over 10,000 '
-'partitions returns inProgress; see continue_group_reset_v1. If the group is that of a task, its stored jobs run again, '
-'even the completed ones, with a warning. The task''s limits stay, and so does its subscription if it has had a worker.';
-
--- Reports whether a group is the one in which the task of a queue runs its jobs.
-CREATE OR REPLACE FUNCTION queen._runs_task(r_queue queen.queues, p_group text) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN r_queue.records_completions AND EXISTS (
-        SELECT FROM queen.queue_definitions d
-        WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND queen._definition_group(d.definition) = p_group);
-END $$;
-
--- Raises a warning that names those of the queues whose task runs in a group, and returns its text, or NULL if there are none.
-CREATE OR REPLACE FUNCTION queen._warn_of_repeated_jobs(p_queue_ids uuid[], p_group text, p_kept_ids uuid[]) RETURNS text
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_warning text := (
-        SELECT 'all stored jobs of ' || string_agg('task ' || to_json(q.name), ', ' ORDER BY q.name)
-            || ' run again, even the completed ones, because only the deleted group recorded that they had run'
-            || CASE WHEN bool_or(q.id <> ALL (p_kept_ids) AND EXISTS (
-                    SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = q.id AND m.consumer_group <> p_group))
-                THEN '. Start a worker now: until then, retention can delete unfinished jobs that the other groups have read'
-                WHEN p_kept_ids <> '{}' THEN '. The group stays subscribed, so that no job is deleted before it has run' ELSE '' END
-        FROM queen.queues q WHERE q.id = ANY (p_queue_ids) AND queen._runs_task(q, p_group));
-BEGIN
-    IF v_warning IS NOT NULL THEN
-        RAISE WARNING '%', v_warning;
-    END IF;
-    RETURN v_warning;
-END $$;
+'partitions returns inProgress; see continue_group_reset_v1. The group of a task cannot be deleted; see detach_task_v1.';
 
 /*
  * Ends a group's subscriptions to future queues, or only to those named p_queue. Deleted from one queue, the group stays

@@ -32,7 +32,6 @@ BEGIN
             'repeated', coalesce(sum(e.repeated), 0),
             'leasesEnded', coalesce(sum(e.leases_ended), 0),
             'partial', nullif(v_is_partial, false)))
-        FROM queen._seek_effects(p_queue_id, p_group, v_ids, p_since, p_offset,
-            queen._seek_keeps_started(p_queue_id, p_group, p_since, p_partition, p_offset)) e
+        FROM queen._seek_effects(p_queue_id, p_group, v_ids, p_since, p_offset) e
         HAVING v_ids IS NOT NULL);
 END $$;

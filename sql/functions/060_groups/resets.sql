@@ -25,17 +25,13 @@ END $$;
  *
  * Locks:     the caller holds the group's advisory locks, and took p_mark from _quiet_mark. As _end_reset.
  */
-CREATE OR REPLACE FUNCTION queen._begin_reset(
-    p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz, p_keeps_started boolean DEFAULT false
-) RETURNS void
+CREATE OR REPLACE FUNCTION queen._begin_reset(p_queue_id uuid, p_group text, p_since timestamptz, p_mark timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.queues q WHERE q.id = p_queue_id FOR NO KEY UPDATE;
     DELETE FROM queen.group_resets r WHERE r.queue_id = p_queue_id AND r.consumer_group = p_group;
-    INSERT INTO queen.group_resets (queue_id, consumer_group, since, mark, started_at, keeps_started)
-    SELECT p_queue_id, p_group, CASE WHEN p_since > t.at THEN t.at ELSE p_since END,
-        CASE WHEN NOT p_keeps_started THEN p_mark END, -- without a mark, the group searches all partitions afterward
-        t.at, p_keeps_started
+    INSERT INTO queen.group_resets (queue_id, consumer_group, since, mark, started_at)
+    SELECT p_queue_id, p_group, CASE WHEN p_since > t.at THEN t.at ELSE p_since END, p_mark, t.at
     FROM clock_timestamp() t (at);
     PERFORM queen._controls_changed(p_queue_id, p_group);
 END $$;
@@ -80,7 +76,7 @@ BEGIN
     SELECT * INTO r FROM queen.group_resets x WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     IF NOT FOUND THEN
         RETURN 0;
-    ELSIF r.last_id = c_end THEN
+    ELSIF r.last_id = c_end OR r.keeps_started THEN -- release 8 has begun a seek back of a task, which ends where it is
         PERFORM queen._end_reset(p_queue_id, p_group);
         IF r.since IS NULL THEN
             PERFORM queen._forget_cursors(ARRAY[p_queue_id], p_group, r.mark);
@@ -100,14 +96,13 @@ BEGIN
     FROM unnest(v_ids) WITH ORDINALITY u (id, n)
     CROSS JOIN LATERAL (
         SELECT x."offset" FROM queen.log_open_messages x WHERE x.partition_id = u.id AND x.consumer_group = p_group
-          AND x."offset" > (SELECT CASE WHEN r.keeps_started THEN queen._reset_target(u.id, r.since) ELSE -1 END)
         ORDER BY x."offset" LIMIT queen._reset_step_size() + 1
     ) m
     OFFSET queen._reset_step_size() LIMIT 1;
     IF r_excess.n = 1 THEN
         PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id], r.since, NULL);
         v_target := least(queen._reset_target(r_excess.id, r.since), r_excess."offset" - 1);
-        v_skipped := CASE WHEN r.keeps_started THEN 0 ELSE queen._skip_open(r_excess.id, p_group, -1, v_target, v_target) END;
+        v_skipped := queen._skip_open(r_excess.id, p_group, -1, v_target, v_target);
         PERFORM queen._skip_open(r_excess.id, p_group, v_target + 1, r_excess."offset" - 1, v_target);
         UPDATE queen.group_resets x SET skipped = x.skipped + v_skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
         RETURN 0;
@@ -132,7 +127,7 @@ BEGIN
                 FROM queen.log_consumers c, queen._position_before(h.id, h.log_start, h.head_offset, r.since, NULL) t
                 WHERE c.partition_id = h.id AND c.consumer_group = p_group) IS NOT TRUE);
     END IF;
-    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r.since, NULL, r.keeps_started);
+    r_seek := queen._apply_seek(p_queue_id, p_group, v_ids || v_written, r.since, NULL);
     UPDATE queen.group_resets x SET skipped = x.skipped + r_seek.skipped WHERE x.queue_id = p_queue_id AND x.consumer_group = p_group;
     RETURN r_seek.cursors;
 END $$;

@@ -24,7 +24,6 @@ DECLARE
     v_watermark timestamptz;
     r_scope record;
     v_ids uuid[];
-    v_keeps_started boolean;
 BEGIN
     PERFORM queen._lock_group_cursors(p_queue_id, p_group);
     PERFORM queen._require_no_reset(p_queue_id, p_group);
@@ -36,8 +35,7 @@ BEGIN
         AND (p_since < clock_timestamp() OR coalesce(queen._latest_clock() <= clock_timestamp(), true))
         AND queen._needs_steps(p_queue_id, least(coalesce(v_watermark, '-infinity'),
             (SELECT s.watermark FROM queen._watermark_since(p_queue_id, p_since, NULL) s WHERE p_since IS NOT NULL))) THEN
-        PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark,
-            queen._seek_keeps_started(p_queue_id, p_group, p_since, NULL, NULL));
+        PERFORM queen._begin_reset(p_queue_id, p_group, coalesce(p_since, 'infinity'), v_mark);
         SELECT 0, 0 INTO cursors, skipped;
         RETURN;
     END IF;
@@ -50,21 +48,16 @@ BEGIN
     PERFORM queen._lock_cursor(v_ids[1], p_group) WHERE p_partition IS NOT NULL;
     PERFORM queen._check_seek_offsets(p_queue_id, p_group, p_partition, p_offset, p_expected_offset);
     PERFORM queen._lock_cursors(p_queue_id, p_group, v_ids, p_since, p_offset);
-    v_keeps_started := queen._seek_keeps_started(p_queue_id, p_group, p_since, p_partition, p_offset);
-    SELECT * INTO cursors, skipped FROM queen._apply_seek(p_queue_id, p_group, v_ids, p_since, p_offset, v_keeps_started);
-    IF v_keeps_started AND skipped > 0 THEN
-        RAISE WARNING 'the seek back has also skipped % that had not started', queen._pluralize(skipped, 'earlier job')
-            USING HINT = 'To run them, seek to an earlier time.';
-    END IF;
+    SELECT * INTO cursors, skipped FROM queen._apply_seek(p_queue_id, p_group, v_ids, p_since, p_offset);
     -- Messages that are pending again may be below the scan watermark, so reset it, or add the single partition to
     -- its held list. After a seek to the end, only messages that were not visible when the heads were read are
-    -- pending. Started jobs that stay can be in a partition of any age.
+    -- pending.
     IF p_partition IS NOT NULL THEN
         UPDATE queen.consumer_watermarks w SET held = ARRAY(SELECT DISTINCT x.id FROM unnest(w.held || v_ids) x (id))
         WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
     ELSE
         DELETE FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;
-        PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL AND NOT v_keeps_started;
+        PERFORM queen._start_watermark(p_queue_id, p_group, r_scope.watermark, r_scope.held) WHERE v_mark IS NOT NULL;
     END IF;
     PERFORM queen._record_queue_changes(ARRAY[p_queue_id], CASE WHEN p_partition IS NOT NULL THEN v_ids[1] END);
 END $$;

@@ -1,14 +1,13 @@
 /*
  * Moves a group's cursors, creating missing ones. Only this and a Kafka commit move a cursor backward. Ends active
  * leases, so a late ack is rejected, resets the retry and attempt counters, and removes the group's Kafka members.
- * seek_effects.sql describes the exception for tasks.
  *
  * Locks:     as _kafka_evict and _lock_group_cursors; then as _lock_cursors and _apply_seek, or as _begin_reset.
  * Isolation: READ COMMITTED only: heads are read after the cursors are locked.
  * Bounds:    as _seek_partitions, and one row for each of them; for a timestamp, also a binary search.
  * Raises:    QN400 for an invalid name, timestamp or offset, or if no target is given; QN404 for an unknown queue or
- *            partition, or a queue without partitions; QN409 if the group is not at p_expected_offset, or during
- *            a reset; 55P03 if a cursor stays locked for 5 s.
+ *            partition, or a queue without partitions; QN409 for the group of a task, if the group is not at
+ *            p_expected_offset, or during a reset; 55P03 if a cursor stays locked for 5 s.
  */
 CREATE OR REPLACE FUNCTION queen.seek_consumer_group_v1(
     p_queue text,
@@ -53,6 +52,7 @@ BEGIN
     END IF;
     SELECT q.id INTO v_queue_id FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL;
+    PERFORM queen._refuse_in_task_group(v_queue_id, p_group, 'seek');
     IF p_dry_run THEN
         PERFORM queen._require_no_reset(v_queue_id, p_group);
         PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset);
@@ -61,6 +61,7 @@ BEGIN
         PERFORM queen._kafka_evict(v_tenant, p_group, p_queue);
         SELECT * INTO v_count, v_skipped
         FROM queen._seek_group(v_queue_id, p_group, v_since, p_partition, p_offset, p_expected_offset, p_in_steps);
+        PERFORM queen._refuse_in_task_group(v_queue_id, p_group, 'seek'); -- the first job may have arrived meanwhile
     END IF;
     IF v_count IS NOT NULL THEN
         PERFORM queen._touch_group(v_queue_id, p_group);
@@ -89,7 +90,7 @@ END $$;
 COMMENT ON FUNCTION queen.seek_consumer_group_v1(text, text, boolean, text, text, uuid, bigint, bigint, boolean, boolean) IS
 'Moves a consumer group to the end of a queue or partition, to the first message stored at or after a timestamp, or '
 'to p_offset in one partition. Active leases end, so messages in flight may be delivered again. The result has '
-'the number of skipped messages. A seek that repeats finished jobs of a task leaves the earlier started ones alone. With '
+'the number of skipped messages. The group of a task cannot be moved. With '
 'p_expected_offset, fails unless that is the offset of the group''s next message. p_dry_run only counts the messages '
 'that would be skipped or repeated. On an unordered queue, the next message is the oldest that is not finished. '
 'With p_in_steps, a seek among over 10,000 partitions returns inProgress; see continue_group_reset_v1.';

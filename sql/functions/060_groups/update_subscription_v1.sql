@@ -37,7 +37,7 @@ BEGIN
     SET subscription_mode = 'timestamp', subscription_timestamp = v_since, kafka_only = false
     WHERE m.tenant_id = v_tenant AND m.consumer_group = p_group
       AND NOT EXISTS (SELECT FROM queen.queues q WHERE q.id = m.queue_id AND q.deleted_at IS NOT NULL)
-      AND (p_group = 'tasks' AND queen._task_group(m.queue_id) = p_group) IS NOT TRUE; -- queue mode ignores the time
+      AND NOT queen._is_task_group(m.queue_id, p_group);
     GET DIAGNOSTICS v_rows = ROW_COUNT;
     -- The time decides what is pending in the partitions without a cursor.
     PERFORM queen._record_queue_changes(ARRAY(

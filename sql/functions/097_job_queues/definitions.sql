@@ -146,7 +146,7 @@ BEGIN
 END $$;
 
 -- Starts the expiry of the definition of a queue that has been deleted. A definition that belongs to an earlier queue of
--- that name is not inherited any further. The task's schedules end, until one of its workers reports itself again.
+-- that name is not inherited any further. The task's schedules return when one of its workers reports itself again.
 CREATE OR REPLACE FUNCTION queen._expire_definition(r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

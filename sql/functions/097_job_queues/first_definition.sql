@@ -28,6 +28,18 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT greatest(r_queue.retention_seconds, r_queue.retention_bytes, r_queue.retention_messages) > 0
 $$;
 
+-- Reports whether the options of a queue, or a stream query that reads it, need it to stay ordered.
+CREATE OR REPLACE FUNCTION queen._needs_order(r_queue queen.queues) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete' THEN
+        RETURN true;
+    ELSIF to_regnamespace('queen_streams') IS NULL THEN
+        RETURN false;
+    END IF;
+    RETURN EXISTS (SELECT FROM queen_streams.queries s WHERE s.tenant_id = r_queue.tenant_id AND s.source_queue = r_queue.name);
+END $$;
+
 /*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention, but it does not turn on a limit that would delete jobs which have not run.
@@ -39,11 +51,18 @@ RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_group text := queen._definition_group(p_definition);
-    v_set text[] := r_queue.set_options || CASE WHEN NOT p_owns THEN '{ordered}'::text[] END
+    v_set text[];
+BEGIN
+    IF p_owns AND r_queue.set_options IS NULL THEN -- release 5 and earlier did not record them
+        UPDATE queen.queues q
+        SET set_options = ARRAY(SELECT o.key FROM queen._option_catalog() o WHERE to_jsonb(q) -> o.column_name NOT IN (o.default_value, 'null'))
+        WHERE q.id = r_queue.id RETURNING q.* INTO r_queue;
+    END IF;
+    v_set := r_queue.set_options || CASE WHEN NOT p_owns OR queen._needs_order(r_queue) THEN '{ordered}'::text[] END
         || CASE WHEN queen._has_own_limits(r_queue) THEN '{retentionEnabled}'::text[] END
         || ARRAY(SELECT json_object_keys(json_strip_nulls(queen._controls_if_any(r_queue.id, v_group))));
-BEGIN
-    PERFORM queen._leave_queue_mode(r_queue) WHERE v_group <> '__QUEUE_MODE__' AND p_owns;
+    PERFORM queen._leave_queue_mode(r_queue)
+    WHERE v_group <> '__QUEUE_MODE__' AND NOT r_queue.records_completions AND NOT queen._is_task_group(r_queue.id, v_group);
     PERFORM queen._apply_definition(r_queue, v_group, (queen._task_defaults(r_queue, p_owns) || p_definition) - v_set);
     PERFORM queen._store_definition(r_queue, p_definition, p_owns);
     PERFORM queen._inherit_encryption(r_queue);

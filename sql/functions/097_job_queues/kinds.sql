@@ -94,3 +94,18 @@ BEGIN
         SELECT FROM queen.queue_definitions d
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id AND NOT d.created_queue);
 END $$;
+
+-- Returns the group of a task and the numbers of its timers and schedules, or NULL for another kind. It counts up to 1,000 of each.
+CREATE OR REPLACE FUNCTION queen._task_document(r_queue queen.queues) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF r_queue.kind <> 'task' THEN
+        RETURN NULL;
+    END IF;
+    RETURN json_build_object(
+        'consumerGroup', queen._task_group(r_queue.id),
+        'timers', (SELECT count(*) FROM (
+            SELECT FROM queen.log_timers t WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name ORDER BY t.timer_key LIMIT 1000) x),
+        'schedules', (SELECT count(*) FROM (
+            SELECT FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name ORDER BY s.name LIMIT 1000) x));
+END $$;

@@ -23,7 +23,7 @@ LANGUAGE sql VOLATILE AS $$
             GROUP BY x.consumer_group
             HAVING max(x.last_active_at) < clock_timestamp() - interval '7 days'
         ) a
-        WHERE NOT queen._has_controls(q.id, a.name)
+        WHERE NOT queen._has_controls(q.id, a.name) AND NOT queen._is_task_group(q.id, a.name)
     ) g
     WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.numbered_partitions > 0
       AND g.groups > 0

@@ -13,6 +13,9 @@ LANGUAGE sql VOLATILE AS $$
         format('group %s on partition %s of %s', s.consumer_group, s.partition, queen._queue_label(s.queue)),
         queen._describe_lease(s.worker_name, s.lease_acquired_at, s.lease_expires_at, nullif(s.reason, 'deliveries'), o.at),
         CASE WHEN s.is_stuck THEN queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at)
+        WHEN queen._is_task_group((s.queue).id, s.consumer_group)
+            THEN format('SELECT * FROM queen.log_ack_upto_v1(%L, %L, %L, ''{%s}'', p_ok => false);', ARRAY[s.partition_id],
+                ARRAY[s.consumer_group], ARRAY[s.worker_id], s.batch_end)
         ELSE format('SELECT queen.seek_consumer_group_v1(%L, %L, p_partition => %L, p_offset => %4$s, '
             'p_expected_offset => %4$s%s);', (s.queue).name, s.consumer_group, s.partition, s.next_offset,
             queen._tenant_argument(s.queue)) END

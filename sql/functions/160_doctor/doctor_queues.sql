@@ -60,8 +60,7 @@ SET work_mem = '32MB' AS $$
         WHERE s.oldest_pending_at < clock_timestamp() - q.completed_retention_seconds * interval '1 s'
     ) g
     WHERE g.active_at < clock_timestamp() - p_stuck AND coalesce(g.leased_until < clock_timestamp(), true)
-      AND queen._restriction(g.id, g.consumer_group) IS NULL AND NOT queen._runs_task(g.queue, g.consumer_group)
-      AND g.consumer_group IS DISTINCT FROM queen._task_group(g.id)
+      AND queen._restriction(g.id, g.consumer_group) IS NULL AND NOT queen._is_task_group(g.id, g.consumer_group)
       -- A group that has been idle for longer than groupIdleSeconds no longer delays retention.
       AND NOT (g.group_idle_seconds > 0
           AND queen._is_idle(g.id, g.consumer_group, clock_timestamp() - g.group_idle_seconds * interval '1 s', true))

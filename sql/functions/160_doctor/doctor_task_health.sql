@@ -14,10 +14,10 @@ LANGUAGE sql VOLATILE AS $$
         (SELECT queen._queue_label(q) FROM queen.queues q WHERE q.id = t.queue_id),
         format('%s: %s. %s', replace((t.health).state, '_', ' '), (t.health).reason, CASE (t.health).state
             WHEN 'no_worker' THEN CASE
-                WHEN w.is_new AND w.is_shared THEN format('It has never had one. Start one, or delete its group %s if only other groups are meant '
-                    'to read the queue', to_json(t.consumer_group))
+                WHEN w.is_new AND w.is_shared THEN 'It has never had one. Start one, or use regent task detach if only other groups are meant '
+                    'to read the queue'
                 WHEN w.is_new THEN 'It has never had one. Start one, or check the name of the task'
-                ELSE 'Start one, or pause the task. If the task has been removed, delete its queue and schedules' END
+                ELSE 'Start one, or pause the task. If the task has been removed, delete its queue' END
             WHEN 'failing' THEN 'regent task errors and regent dlq summary show the causes'
             WHEN 'stuck' THEN 'regent job list --state running,retrying shows the jobs'
             WHEN 'expiring' THEN 'Add workers, raise their concurrency or the task''s limits, or give the jobs more time'

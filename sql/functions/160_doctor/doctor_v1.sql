@@ -61,7 +61,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_task_health(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_spread(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_abandoned_groups(v_tenant)
-        UNION ALL SELECT * FROM queen._doctor_wrong_groups(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_kinds(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_encryption(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_spools(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_topic_keys(v_tenant)

@@ -10,16 +10,18 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHERE c.value NOT IN ('null', 'false') ORDER BY c.key COLLATE "C")
 $$;
 
--- Returns the refusal for a Kafka consumer of a group that has controls on a topic, or NULL. With p_waits, a pause is
--- reported by an error after which clients ask again.
+-- Returns the refusal for a Kafka consumer of a group that has controls on a topic or runs its task, or NULL. With
+-- p_waits, a pause is reported by an error after which clients ask again.
 CREATE OR REPLACE FUNCTION queen._kafka_check_controls(p_queue_id uuid, p_group text, p_waits boolean)
 RETURNS queen.kafka_outcome_row
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_controls jsonb := queen._controls_document(p_queue_id, p_group);
     v_names text[] := queen._restricting_controls(v_controls);
+    v_of_task text := queen._task_group_refusal(p_queue_id, p_group, 'kafka');
 BEGIN
-    RETURN CASE WHEN 'paused' = ANY (v_names) THEN queen._kafka_outcome(
+    RETURN CASE WHEN v_of_task IS NOT NULL THEN queen._kafka_outcome('POLICY_VIOLATION', v_of_task)
+    WHEN 'paused' = ANY (v_names) THEN queen._kafka_outcome(
         CASE WHEN p_waits THEN 'COORDINATOR_LOAD_IN_PROGRESS' ELSE 'POLICY_VIOLATION' END,
         format('the group is paused on queue %s; resume it, or use another group', v_controls -> 'queue'))
     WHEN v_names <> '{}' THEN queen._kafka_outcome('POLICY_VIOLATION',

@@ -62,7 +62,7 @@ BEGIN
         WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE AND queen._has_native_consumers(t.id, p_group));
     v_controlled := ARRAY(
         SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
-        WHERE (t.id = ANY (r_group.queue_ids)) IS NOT TRUE
+        WHERE ((t.id = ANY (r_group.queue_ids)) IS NOT TRUE OR queen._is_task_group(t.id, p_group))
           AND (queen._kafka_check_controls(t.id, p_group, false)).error IS NOT NULL);
     v_deleted := queen._kafka_deleted_topics(r_group, p_member_id);
     -- A topic that was created after the member had joined has not been claimed yet.

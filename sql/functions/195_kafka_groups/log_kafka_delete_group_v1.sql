@@ -21,6 +21,8 @@ DECLARE
         CASE WHEN NOT queen._kafka_group_exists(v_tenant, p_group, r_group)
                 THEN queen._kafka_outcome('GROUP_ID_NOT_FOUND')
             WHEN r_group.state <> 'Empty' THEN queen._kafka_outcome('NON_EMPTY_GROUP') END,
+        (SELECT queen._kafka_outcome('NON_EMPTY_GROUP', queen._task_group_refusal(t.queue_id, p_group, 'delete'))
+         FROM queen._kafka_group_topics(v_tenant, p_group) t WHERE queen._is_task_group(t.queue_id, p_group) LIMIT 1),
         (SELECT queen._kafka_in_native_use(t.topic, 'NON_EMPTY_GROUP')
          FROM queen._kafka_group_topics(v_tenant, p_group) t
          WHERE queen._has_native_consumers(t.queue_id, p_group) LIMIT 1));

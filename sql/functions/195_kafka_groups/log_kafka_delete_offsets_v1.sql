@@ -33,7 +33,7 @@ BEGIN
     ELSE
         v_in_use := ARRAY(
             SELECT t.id FROM queen._kafka_named_topics(v_tenant, p_topics) t
-            WHERE queen._has_native_consumers(t.id, p_group)
+            WHERE queen._has_native_consumers(t.id, p_group) OR queen._is_task_group(t.id, p_group)
                OR EXISTS (SELECT FROM queen.kafka_members m WHERE m.group_id = r_group.id AND t.name = ANY (m.topics)));
         v_ids := ARRAY(
             SELECT r.partition_id FROM queen._kafka_requested_partitions(v_tenant, p_topics, p_partitions) r

@@ -41,11 +41,11 @@ LANGUAGE sql STABLE AS $$
                 'schedule_v1', 'schedule_v2', 'seek_consumer_group_v1', 'set_output_v1', 'set_progress_v1', 'set_schedule_v1',
                 'set_stream_expiry_v1', 'signal_job_v1', 'update_subscription_v1']),
             ('queen_admin', ARRAY[
-                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'cancel_job_v1', 'cancel_jobs_step_v1', 'cancel_jobs_v1', 'cancel_timer_v1',
+                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'cancel_job_v1', 'cancel_jobs_step_v1', 'cancel_jobs_v1', 'cancel_timer_v1',
                 'check_unencrypted_v1', 'configure_queue_v1', 'continue_group_reset_v1', 'count_jobs_v1', 'count_task_jobs_v1', 'count_timers_v1',
                 'create_api_key_v1', 'cron_times_v1', 'dead_letter_message_v1', 'define_job_queue_v1', 'delete_consumer_group_v1',
                 'delete_dead_letter_v1', 'delete_dead_letters_step_v1', 'delete_dead_letters_v1', 'delete_message_v1', 'delete_queue_v1',
-                'delete_schedule_v1', 'delete_sink_v1', 'delete_stream_query_v1', 'describe_job_v1', 'doctor_v1', 'enqueue_many_v1',
+                'delete_schedule_v1', 'delete_sink_v1', 'delete_stream_query_v1', 'describe_job_v1', 'detach_task_v1', 'doctor_v1', 'enqueue_many_v1',
                 'enqueue_many_v2', 'enqueue_v1', 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'fire_schedule_v1',
                 'get_cluster_metrics_v1', 'get_consumer_group_v1', 'get_dead_letter_headers_v1', 'get_dead_letter_key_v1',
                 'get_dead_letter_signatures_v1', 'get_dead_letter_stack_v1', 'get_dead_letter_v1', 'get_group_controls_v1', 'get_job_v1',

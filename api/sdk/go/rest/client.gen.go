@@ -369,6 +369,27 @@ func (e KeptDeadLetterResult) Valid() bool {
 	}
 }
 
+// Defines values for KindChangePreviousKind.
+const (
+	KindChangePreviousKindLog       KindChangePreviousKind = "log"
+	KindChangePreviousKindTask      KindChangePreviousKind = "task"
+	KindChangePreviousKindUndecided KindChangePreviousKind = "undecided"
+)
+
+// Valid indicates whether the value is a known member of the KindChangePreviousKind enum.
+func (e KindChangePreviousKind) Valid() bool {
+	switch e {
+	case KindChangePreviousKindLog:
+		return true
+	case KindChangePreviousKindTask:
+		return true
+	case KindChangePreviousKindUndecided:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for LimitedPartitionLimit.
 const (
 	PartitionConcurrency LimitedPartitionLimit = "partitionConcurrency"
@@ -561,6 +582,27 @@ func (e PushResultStatus) Valid() bool {
 	}
 }
 
+// Defines values for QueueDetailKind.
+const (
+	QueueDetailKindLog       QueueDetailKind = "log"
+	QueueDetailKindTask      QueueDetailKind = "task"
+	QueueDetailKindUndecided QueueDetailKind = "undecided"
+)
+
+// Valid indicates whether the value is a known member of the QueueDetailKind enum.
+func (e QueueDetailKind) Valid() bool {
+	switch e {
+	case QueueDetailKindLog:
+		return true
+	case QueueDetailKindTask:
+		return true
+	case QueueDetailKindUndecided:
+		return true
+	default:
+		return false
+	}
+}
+
 // Defines values for QueueOptionType.
 const (
 	Boolean QueueOptionType = "boolean"
@@ -576,6 +618,27 @@ func (e QueueOptionType) Valid() bool {
 	case Number:
 		return true
 	case String:
+		return true
+	default:
+		return false
+	}
+}
+
+// Defines values for QueueOptionListKind.
+const (
+	QueueOptionListKindLog       QueueOptionListKind = "log"
+	QueueOptionListKindTask      QueueOptionListKind = "task"
+	QueueOptionListKindUndecided QueueOptionListKind = "undecided"
+)
+
+// Valid indicates whether the value is a known member of the QueueOptionListKind enum.
+func (e QueueOptionListKind) Valid() bool {
+	switch e {
+	case QueueOptionListKindLog:
+		return true
+	case QueueOptionListKindTask:
+		return true
+	case QueueOptionListKindUndecided:
 		return true
 	default:
 		return false
@@ -2000,9 +2063,6 @@ type DeleteGroupResponse struct {
 	// Example: orders
 	QueueName *string `json:"queueName,omitempty"`
 	Success   bool    `json:"success"`
-
-	// Warning Names the tasks whose stored jobs run again, because the group was theirs.
-	Warning *string `json:"warning,omitempty"`
 }
 
 // DeleteMessageResponse defines model for DeleteMessageResponse.
@@ -3442,6 +3502,42 @@ type KeptDeadLetter struct {
 
 // KeptDeadLetterResult defines model for KeptDeadLetter.Result.
 type KeptDeadLetterResult string
+
+// KindChange defines model for KindChange.
+type KindChange struct {
+	// Approximate The queue has so many partitions that jobs covers only a sample.
+	Approximate bool `json:"approximate"`
+
+	// Changed False if there is nothing to change.
+	Changed bool `json:"changed"`
+
+	// ConsumerGroup The group of the task.
+	//
+	// Example: __QUEUE_MODE__
+	ConsumerGroup string `json:"consumerGroup"`
+	DryRun        bool   `json:"dryRun"`
+
+	// Jobs The stored messages that this group has not finished.
+	Jobs int64 `json:"jobs"`
+
+	// OtherGroups Up to 100 other groups that read the queue.
+	OtherGroups  []string               `json:"otherGroups"`
+	PreviousKind KindChangePreviousKind `json:"previousKind"`
+
+	// Queue Example: emails
+	Queue     string `json:"queue"`
+	Schedules int64  `json:"schedules"`
+	Timers    int64  `json:"timers"`
+}
+
+// KindChangePreviousKind defines model for KindChange.PreviousKind.
+type KindChangePreviousKind string
+
+// KindChangeRequest defines model for KindChangeRequest.
+type KindChangeRequest struct {
+	// DryRun Only report what would be affected.
+	DryRun *bool `json:"dryRun,omitempty"`
+}
 
 // LabelMessages defines model for LabelMessages.
 type LabelMessages struct {
@@ -4974,7 +5070,8 @@ type QueueDepth struct {
 // QueueDetail defines model for QueueDetail.
 type QueueDetail struct {
 	// Approximate Whether the queue has too many partitions to list. The totals are then from the last statistics refresh.
-	Approximate *bool `json:"approximate,omitempty"`
+	Approximate *bool      `json:"approximate,omitempty"`
+	AsTask      *QueueTask `json:"asTask,omitempty"`
 
 	// CreatedAt Example: 2026-07-30T09:12:44.011Z
 	CreatedAt time.Time `json:"createdAt"`
@@ -4989,6 +5086,9 @@ type QueueDetail struct {
 
 	// ID Example: 0198c0de-0000-7000-8000-000000000001
 	ID openapi_types.UUID `json:"id"`
+
+	// Kind A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+	Kind *QueueDetailKind `json:"kind,omitempty"`
 
 	// LagSeconds Age of the oldest pending message; 0 if there is none.
 	//
@@ -5028,6 +5128,9 @@ type QueueDetail struct {
 	Task   string      `json:"task"`
 	Totals QueueCounts `json:"totals"`
 }
+
+// QueueDetailKind A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+type QueueDetailKind string
 
 // QueueIdentity defines model for QueueIdentity.
 type QueueIdentity struct {
@@ -5160,11 +5263,18 @@ type QueueOptionType string
 
 // QueueOptionList defines model for QueueOptionList.
 type QueueOptionList struct {
-	Options []QueueOption `json:"options"`
+	AsTask *QueueTask `json:"asTask,omitempty"`
+
+	// Kind A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+	Kind    *QueueOptionListKind `json:"kind,omitempty"`
+	Options []QueueOption        `json:"options"`
 
 	// Queue Example: orders
 	Queue string `json:"queue"`
 }
+
+// QueueOptionListKind A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+type QueueOptionListKind string
 
 // QueueOptions defines model for QueueOptions.
 type QueueOptions struct {
@@ -5757,6 +5867,20 @@ type QueueSummary struct {
 
 	// Task Example: invoice
 	Task string `json:"task"`
+}
+
+// QueueTask defines model for QueueTask.
+type QueueTask struct {
+	// ConsumerGroup The group that runs its jobs. It cannot be moved or deleted.
+	//
+	// Example: __QUEUE_MODE__
+	ConsumerGroup string `json:"consumerGroup"`
+
+	// Schedules Its schedules, counted up to 1000. They are deleted with the queue.
+	Schedules int64 `json:"schedules"`
+
+	// Timers Its delayed jobs, counted up to 1000. They are deleted with the queue.
+	Timers int64 `json:"timers"`
 }
 
 // QueueTotalsList defines model for QueueTotalsList.
@@ -9282,7 +9406,7 @@ type PopDiscoveryParams struct {
 	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
@@ -9327,7 +9451,7 @@ type PopQueueParams struct {
 	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
@@ -9368,6 +9492,9 @@ type PopQueueParams struct {
 
 	// UnorderedBatch With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
 	UnorderedBatch *int `form:"unorderedBatch,omitempty" json:"unorderedBatch,omitempty"`
+
+	// RefuseJobs With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
+	RefuseJobs *bool `form:"refuseJobs,omitempty" json:"refuseJobs,omitempty"`
 }
 
 // PopPartitionParams defines parameters for PopPartition.
@@ -9378,7 +9505,7 @@ type PopPartitionParams struct {
 	// Partitions Maximum number of partitions; 0 or less is unlimited. Ignored for a named partition. With conflation, the default is the batch size, at most 64.
 	Partitions *int `form:"partitions,omitempty" json:"partitions,omitempty"`
 
-	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+	// AutoAck Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
 	AutoAck *bool `form:"autoAck,omitempty" json:"autoAck,omitempty"`
 
 	// Wait Wait for messages.
@@ -9419,6 +9546,9 @@ type PopPartitionParams struct {
 
 	// UnorderedBatch With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
 	UnorderedBatch *int `form:"unorderedBatch,omitempty" json:"unorderedBatch,omitempty"`
+
+	// RefuseJobs With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
+	RefuseJobs *bool `form:"refuseJobs,omitempty" json:"refuseJobs,omitempty"`
 }
 
 // Push503JSONResponseBody1 defines parameters for Push.
@@ -9834,6 +9964,9 @@ type RefuseJobJSONRequestBody = RefusalRequest
 // ListKvJSONRequestBody defines body for ListKv for application/json ContentType.
 type ListKvJSONRequestBody = KVListRequest
 
+// AdoptTaskJSONRequestBody defines body for AdoptTask for application/json ContentType.
+type AdoptTaskJSONRequestBody = KindChangeRequest
+
 // EnsureJobQueueJSONRequestBody defines body for EnsureJobQueue for application/json ContentType.
 type EnsureJobQueueJSONRequestBody = QueueDefinition
 
@@ -9842,6 +9975,9 @@ type DefineJobQueueJSONRequestBody = QueueDefinition
 
 // RetireDefinitionJSONRequestBody defines body for RetireDefinition for application/json ContentType.
 type RetireDefinitionJSONRequestBody = RetireDefinitionRequest
+
+// DetachTaskJSONRequestBody defines body for DetachTask for application/json ContentType.
+type DetachTaskJSONRequestBody = KindChangeRequest
 
 // SetScheduleJSONRequestBody defines body for SetSchedule for application/json ContentType.
 type SetScheduleJSONRequestBody = ScheduleRequest
@@ -11329,9 +11465,27 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueue(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// AdoptTaskWithBody Make a log the queue of a task
+	//
+	// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+	AdoptTaskWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// AdoptTask Make a log the queue of a task
+	//
+	// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+	AdoptTask(ctx context.Context, queue string, body AdoptTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// EnsureJobQueueWithBody Create a queue for jobs unless it exists
 	//
-	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11340,7 +11494,7 @@ type ClientInterface interface {
 
 	// EnsureJobQueue Create a queue for jobs unless it exists
 	//
-	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11349,7 +11503,7 @@ type ClientInterface interface {
 
 	// DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11358,7 +11512,7 @@ type ClientInterface interface {
 
 	// DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11396,6 +11550,24 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepth(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DetachTaskWithBody Make the queue of a task a log
+	//
+	// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+	DetachTaskWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// DetachTask Make the queue of a task a log
+	//
+	// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+	DetachTask(ctx context.Context, queue string, body DetachTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// ListQueueOptions List a queue's options with their defaults
 	//
@@ -14386,9 +14558,47 @@ func (c *Client) GetQueue(ctx context.Context, queue string, reqEditors ...Reque
 	return c.Client.Do(req)
 }
 
+// AdoptTaskWithBody Make a log the queue of a task
+//
+// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+func (c *Client) AdoptTaskWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAdoptTaskRequestWithBody(c.Server, queue, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// AdoptTask Make a log the queue of a task
+//
+// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+func (c *Client) AdoptTask(ctx context.Context, queue string, body AdoptTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewAdoptTaskRequest(c.Server, queue, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // EnsureJobQueueWithBody Create a queue for jobs unless it exists
 //
-// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14407,7 +14617,7 @@ func (c *Client) EnsureJobQueueWithBody(ctx context.Context, queue string, conte
 
 // EnsureJobQueue Create a queue for jobs unless it exists
 //
-// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -14426,7 +14636,7 @@ func (c *Client) EnsureJobQueue(ctx context.Context, queue string, body EnsureJo
 
 // DefineJobQueueWithBody Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes any type of body and a specified content type.
 //
@@ -14445,7 +14655,7 @@ func (c *Client) DefineJobQueueWithBody(ctx context.Context, queue string, conte
 
 // DefineJobQueue Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -14524,6 +14734,44 @@ func (c *Client) RetireDefinition(ctx context.Context, queue string, body Retire
 // Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 func (c *Client) GetQueueDepth(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewGetQueueDepthRequest(c.Server, queue, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DetachTaskWithBody Make the queue of a task a log
+//
+// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+func (c *Client) DetachTaskWithBody(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDetachTaskRequestWithBody(c.Server, queue, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// DetachTask Make the queue of a task a log
+//
+// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+func (c *Client) DetachTask(ctx context.Context, queue string, body DetachTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewDetachTaskRequest(c.Server, queue, body)
 	if err != nil {
 		return nil, err
 	}
@@ -21411,6 +21659,18 @@ func NewPopQueueRequest(server string, queue string, params *PopQueueParams) (*h
 
 		}
 
+		if params.RefuseJobs != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "refuseJobs", *params.RefuseJobs, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if encoded := queryValues.Encode(); encoded != "" {
 			rawQueryFragments = append(rawQueryFragments, encoded)
 		}
@@ -21650,6 +21910,18 @@ func NewPopPartitionRequest(server string, queue string, partition string, param
 		if params.UnorderedBatch != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "unorderedBatch", *params.UnorderedBatch, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.RefuseJobs != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", true, "refuseJobs", *params.RefuseJobs, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -22036,6 +22308,53 @@ func NewGetQueueRequest(server string, queue string) (*http.Request, error) {
 	return req, nil
 }
 
+// NewAdoptTaskRequest calls the generic AdoptTask builder with application/json body
+func NewAdoptTaskRequest(server string, queue string, body AdoptTaskJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewAdoptTaskRequestWithBody(server, queue, "application/json", bodyReader)
+}
+
+// NewAdoptTaskRequestWithBody constructs an http.Request for the AdoptTask method, with any body, and a specified content type
+func NewAdoptTaskRequestWithBody(server string, queue string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/adopt", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
 // NewEnsureJobQueueRequest calls the generic EnsureJobQueue builder with application/json body
 func NewEnsureJobQueueRequest(server string, queue string, body EnsureJobQueueJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -22292,6 +22611,53 @@ func NewGetQueueDepthRequest(server string, queue string, params *GetQueueDepthP
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewDetachTaskRequest calls the generic DetachTask builder with application/json body
+func NewDetachTaskRequest(server string, queue string, body DetachTaskJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewDetachTaskRequestWithBody(server, queue, "application/json", bodyReader)
+}
+
+// NewDetachTaskRequestWithBody constructs an http.Request for the DetachTask method, with any body, and a specified content type
+func NewDetachTaskRequestWithBody(server string, queue string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/detach", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -26930,9 +27296,27 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/resources/queues/{queue} (the `GetQueue` operationId).
 	GetQueueWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueReply, error)
 
+	// AdoptTaskWithBodyWithResponse Make a log the queue of a task
+	//
+	// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+	AdoptTaskWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AdoptTaskReply, error)
+
+	// AdoptTaskWithResponse Make a log the queue of a task
+	//
+	// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+	AdoptTaskWithResponse(ctx context.Context, queue string, body AdoptTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*AdoptTaskReply, error)
+
 	// EnsureJobQueueWithBodyWithResponse Create a queue for jobs unless it exists
 	//
-	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26941,7 +27325,7 @@ type ClientWithResponsesInterface interface {
 
 	// EnsureJobQueueWithResponse Create a queue for jobs unless it exists
 	//
-	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+	// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26950,7 +27334,7 @@ type ClientWithResponsesInterface interface {
 
 	// DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26959,7 +27343,7 @@ type ClientWithResponsesInterface interface {
 
 	// DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
 	//
-	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+	// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27001,6 +27385,24 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/resources/queues/{queue}/depth (the `GetQueueDepth` operationId).
 	GetQueueDepthWithResponse(ctx context.Context, queue string, params *GetQueueDepthParams, reqEditors ...RequestEditorFn) (*GetQueueDepthReply, error)
+
+	// DetachTaskWithBodyWithResponse Make the queue of a task a log
+	//
+	// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+	DetachTaskWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DetachTaskReply, error)
+
+	// DetachTaskWithResponse Make the queue of a task a log
+	//
+	// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+	DetachTaskWithResponse(ctx context.Context, queue string, body DetachTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*DetachTaskReply, error)
 
 	// ListQueueOptionsWithResponse List a queue's options with their defaults
 	//
@@ -37485,6 +37887,131 @@ func (r GetQueueReply) ContentType() string {
 	return ""
 }
 
+// AdoptTaskReply429Headers the declared response headers of an HTTP 429 response for AdoptTask
+type AdoptTaskReply429Headers struct {
+	RetryAfter *int
+}
+
+// AdoptTaskReply503Headers the declared response headers of an HTTP 503 response for AdoptTask
+type AdoptTaskReply503Headers struct {
+	RetryAfter *int
+}
+
+type AdoptTaskReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KindChange
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *AdoptTaskReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *AdoptTaskReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r AdoptTaskReply) GetJSON200() *KindChange {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r AdoptTaskReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r AdoptTaskReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r AdoptTaskReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r AdoptTaskReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r AdoptTaskReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r AdoptTaskReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r AdoptTaskReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r AdoptTaskReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r AdoptTaskReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r AdoptTaskReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r AdoptTaskReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r AdoptTaskReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r AdoptTaskReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r AdoptTaskReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // EnsureJobQueueReply429Headers the declared response headers of an HTTP 429 response for EnsureJobQueue
 type EnsureJobQueueReply429Headers struct {
 	RetryAfter *int
@@ -37508,6 +38035,8 @@ type EnsureJobQueueReply struct {
 	JSON403 *Error
 	// JSON408 the response for an HTTP 408 `application/json` response
 	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON413 the response for an HTTP 413 `application/json` response
 	JSON413 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
@@ -37545,6 +38074,11 @@ func (r EnsureJobQueueReply) GetJSON403() *Error {
 // GetJSON408 returns the response for an HTTP 408 `application/json` response
 func (r EnsureJobQueueReply) GetJSON408() *Error {
 	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r EnsureJobQueueReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON413 returns the response for an HTTP 413 `application/json` response
@@ -38041,6 +38575,131 @@ func (r GetQueueDepthReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetQueueDepthReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// DetachTaskReply429Headers the declared response headers of an HTTP 429 response for DetachTask
+type DetachTaskReply429Headers struct {
+	RetryAfter *int
+}
+
+// DetachTaskReply503Headers the declared response headers of an HTTP 503 response for DetachTask
+type DetachTaskReply503Headers struct {
+	RetryAfter *int
+}
+
+type DetachTaskReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *KindChange
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *DetachTaskReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *DetachTaskReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r DetachTaskReply) GetJSON200() *KindChange {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r DetachTaskReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r DetachTaskReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r DetachTaskReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r DetachTaskReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r DetachTaskReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r DetachTaskReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r DetachTaskReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r DetachTaskReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r DetachTaskReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r DetachTaskReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r DetachTaskReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r DetachTaskReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r DetachTaskReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r DetachTaskReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -46780,9 +47439,39 @@ func (c *ClientWithResponses) GetQueueWithResponse(ctx context.Context, queue st
 	return ParseGetQueueReply(rsp)
 }
 
+// AdoptTaskWithBodyWithResponse Make a log the queue of a task
+//
+// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+func (c *ClientWithResponses) AdoptTaskWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*AdoptTaskReply, error) {
+	rsp, err := c.AdoptTaskWithBody(ctx, queue, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAdoptTaskReply(rsp)
+}
+
+// AdoptTaskWithResponse Make a log the queue of a task
+//
+// The messages that consumers without a group have not finished become jobs, as do all later ones. The task then fills the options that nobody has set, including order and retention.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/adopt (the `AdoptTask` operationId).
+func (c *ClientWithResponses) AdoptTaskWithResponse(ctx context.Context, queue string, body AdoptTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*AdoptTaskReply, error) {
+	rsp, err := c.AdoptTask(ctx, queue, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseAdoptTaskReply(rsp)
+}
+
 // EnsureJobQueueWithBodyWithResponse Create a queue for jobs unless it exists
 //
-// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46797,7 +47486,7 @@ func (c *ClientWithResponses) EnsureJobQueueWithBodyWithResponse(ctx context.Con
 
 // EnsureJobQueueWithResponse Create a queue for jobs unless it exists
 //
-// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it or another program uses it. Limits need the role admin, and are otherwise left to a worker.
+// A new queue gets retries for three hours, crash protection and a day of retention, and then the definition. An existing queue gets the options that nobody has set, unless a task has defined it. Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46812,7 +47501,7 @@ func (c *ClientWithResponses) EnsureJobQueueWithResponse(ctx context.Context, qu
 
 // DefineJobQueueWithBodyWithResponse Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46827,7 +47516,7 @@ func (c *ClientWithResponses) DefineJobQueueWithBodyWithResponse(ctx context.Con
 
 // DefineJobQueueWithResponse Create a queue for jobs, or apply what has changed in its definition
 //
-// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the definition needs order and the queue stays unordered, or if conflation changes.
+// Members that are the same as in the previous definition keep their current value, which an operator may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While there are such workers, the newest definition is applied instead of the last. Changing a limit needs the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered, or if conflation changes.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46898,6 +47587,36 @@ func (c *ClientWithResponses) GetQueueDepthWithResponse(ctx context.Context, que
 		return nil, err
 	}
 	return ParseGetQueueDepthReply(rsp)
+}
+
+// DetachTaskWithBodyWithResponse Make the queue of a task a log
+//
+// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+func (c *ClientWithResponses) DetachTaskWithBodyWithResponse(ctx context.Context, queue string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*DetachTaskReply, error) {
+	rsp, err := c.DetachTaskWithBody(ctx, queue, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDetachTaskReply(rsp)
+}
+
+// DetachTaskWithResponse Make the queue of a task a log
+//
+// Deletes the task's definitions, the schedules that they declare, and its group with the record of which jobs have run. Messages, timers, options and other groups stay. Returns 409 while the task has a worker.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/resources/queues/{queue}/detach (the `DetachTask` operationId).
+func (c *ClientWithResponses) DetachTaskWithResponse(ctx context.Context, queue string, body DetachTaskJSONRequestBody, reqEditors ...RequestEditorFn) (*DetachTaskReply, error) {
+	rsp, err := c.DetachTask(ctx, queue, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseDetachTaskReply(rsp)
 }
 
 // ListQueueOptionsWithResponse List a queue's options with their defaults
@@ -57352,6 +58071,125 @@ func ParseGetQueueReply(rsp *http.Response) (*GetQueueReply, error) {
 	return response, nil
 }
 
+// ParseAdoptTaskReply parses an HTTP response from a AdoptTaskWithResponse call
+func ParseAdoptTaskReply(rsp *http.Response) (*AdoptTaskReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &AdoptTaskReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KindChange
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers AdoptTaskReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers AdoptTaskReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseEnsureJobQueueReply parses an HTTP response from a EnsureJobQueueWithResponse call
 func ParseEnsureJobQueueReply(rsp *http.Response) (*EnsureJobQueueReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -57400,6 +58238,13 @@ func ParseEnsureJobQueueReply(rsp *http.Response) (*EnsureJobQueueReply, error) 
 			return nil, err
 		}
 		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
 		var dest Error
@@ -57871,6 +58716,125 @@ func ParseGetQueueDepthReply(rsp *http.Response) (*GetQueueDepthReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetQueueDepthReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseDetachTaskReply parses an HTTP response from a DetachTaskWithResponse call
+func ParseDetachTaskReply(rsp *http.Response) (*DetachTaskReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &DetachTaskReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest KindChange
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers DetachTaskReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers DetachTaskReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

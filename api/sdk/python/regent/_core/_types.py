@@ -25,6 +25,7 @@ class RegentError(Exception):
     """
 
     _is_proxy_refusal = False
+    _is_log = False  # a definition was refused because its queue is a log
 
     def __init__(self, text: str, status: int, code: str = "", retryable: bool = False, after: float = 0):
         super().__init__(f"{text} ({status} {code})".strip())

@@ -81,6 +81,7 @@ class _Supervisor:
 
     lifetime: Lifetime | None = None
     _has_reached_server = False
+    _has_several_queues = False  # a task and its hook count as one
 
     def __init__(
         self,
@@ -113,6 +114,7 @@ class _Supervisor:
     def _supervising(
         self, consumers: list[Consumer], no_signals: bool, start_waiting: Callable[[IdleTasks], object]
     ) -> Iterator[None]:
+        self._has_several_queues = len({c.options.queue.removesuffix(HOOK_SUFFIX) for c in consumers}) > 1
         if slots := next((consumer.slots for consumer in consumers if consumer.slots), None):
             queues, definitions = [c.options.queue for c in consumers if c.slots], self._reporter.definitions
             slots.expect({q: definitions.get(q, {}).get("jobs", {}).get("priority", "normal") for q in queues})
@@ -208,7 +210,9 @@ class _Supervisor:
     def _retry_delay(self, declaration: Declaration, attempt: int, error: Exception) -> float:
         """Return the delay after a failed attempt at a declaration, or raise the error if consume would."""
         is_final = declaration.outage.is_final(error, attempt, self._has_reached_server)
-        if is_final or attempt == self._client._tries:
+        # A task that has the name of a log waits for its adoption, unless the worker has nothing else to do.
+        awaits_adoption = isinstance(error, RegentError) and error._is_log and self._has_several_queues
+        if not awaits_adoption and (is_final or attempt == self._client._tries):
             raise error
         _log.warning("regent: request failed, retrying (%s): %r", declaration.name, error)
         if not declaration.is_definition:

@@ -1,6 +1,5 @@
 """Sends the definition of a task's queue to the server."""
 
-import contextlib
 import logging
 import time
 from typing import Any
@@ -27,8 +26,12 @@ def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: boo
         caller._checks.definitions[queue] = now
     elif now - sent >= _REPEAT_AFTER:
         caller._checks.definitions[queue] = now
-        with contextlib.suppress(RegentError, httpx.TransportError):  # the server may still spool the push
+        try:
             yield from _send("POST", queue, definition, repeatable=False)
+        except (RegentError, httpx.TransportError) as error:  # after any other, the server may still spool the push
+            if isinstance(error, RegentError) and error._is_log:
+                caller._checks.definitions.pop(queue, None)
+                raise
     return True
 
 

@@ -197,6 +197,7 @@ class Fetcher:
             "worker": options.name,
             "isolateCrashes": True,
             "unorderedBatch": batch if worker.batches else 1,  # a job must not wait for another one in its lease
+            **({} if options.retries else {"refuseJobs": True}),
             **({"leaseAhead": True} if ahead else {}),
             **({"conflation": True} if options.conflation else {}),
             **({} if options.group is None else {"consumerGroup": options.group}),

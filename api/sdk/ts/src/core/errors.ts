@@ -51,14 +51,22 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   // A connection can also fail after the headers of a successful response.
   if (!response || (response.ok && error !== undefined)) throw error instanceof Error ? error : new Error(String(error));
   if (response.ok) return result.data;
-  const body: { error?: string; detail?: string; code?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
+  const body: { error?: string; detail?: string; code?: string; invalid?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
   const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
   const failure = new RegentError(body.detail ?? body.error ?? response.statusText, response.status, body.code ?? '', body.retryable ?? busy, after * 1000);
   // A mock lacks the header, and a proxy may remove it. Too large a request must shrink, whoever says so.
   const isRegents = response.headers.has('Regent-Release') || body.retryable !== undefined || String(body.code).startsWith('QN');
   if (!isRegents && response.status < 500 && ![408, 413, 429].includes(response.status)) proxyRefusals.add(failure);
+  if (response.status === 409 && body.invalid === 'kind') logRefusals.add(failure);
   throw failure;
+}
+
+const logRefusals = new WeakSet<RegentError>();
+
+/** Reports whether a definition was refused because its queue is a log. */
+export function isLog(error: unknown): boolean {
+  return error instanceof RegentError && logRefusals.has(error);
 }
 
 const proxyRefusals = new WeakSet<RegentError>();

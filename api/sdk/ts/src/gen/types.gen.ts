@@ -1098,10 +1098,6 @@ export type DeleteGroupResponse = {
      */
     queueName?: string;
     success: boolean;
-    /**
-     * Names the tasks whose stored jobs run again, because the group was theirs.
-     */
-    warning?: string;
 };
 
 export type DeleteMessageResponse = {
@@ -2642,6 +2638,41 @@ export type KeptDeadLetter = {
     result: 'duplicate' | 'failed' | 'busy';
 };
 
+export type KindChange = {
+    /**
+     * The queue has so many partitions that jobs covers only a sample.
+     */
+    approximate: boolean;
+    /**
+     * False if there is nothing to change.
+     */
+    changed: boolean;
+    /**
+     * The group of the task.
+     */
+    consumerGroup: string;
+    dryRun: boolean;
+    /**
+     * The stored messages that this group has not finished.
+     */
+    jobs: number;
+    /**
+     * Up to 100 other groups that read the queue.
+     */
+    otherGroups: Array<string>;
+    previousKind: 'task' | 'log' | 'undecided';
+    queue: string;
+    schedules: number;
+    timers: number;
+};
+
+export type KindChangeRequest = {
+    /**
+     * Only report what would be affected.
+     */
+    dryRun?: boolean;
+};
+
 export type LabelMessages = {
     /**
      * Messages that at least one group has not completed, including those being processed.
@@ -4146,6 +4177,10 @@ export type QueueDetail = {
      * Whether the queue has too many partitions to list. The totals are then from the last statistics refresh.
      */
     approximate?: boolean;
+    /**
+     * Only if the kind is task.
+     */
+    asTask?: QueueTask;
     createdAt: string;
     /**
      * The group whose oldest pending message keeps completedRetentionSeconds from deleting; null if there is none. It can be __QUEUE_MODE__, which pending leaves out beside named groups.
@@ -4156,6 +4191,10 @@ export type QueueDetail = {
      */
     heldMessages?: number;
     id: string;
+    /**
+     * A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+     */
+    kind?: 'task' | 'log' | 'undecided';
     /**
      * Age of the oldest pending message; 0 if there is none.
      */
@@ -4309,6 +4348,14 @@ export type QueueOption = {
 };
 
 export type QueueOptionList = {
+    /**
+     * Only if the kind is task.
+     */
+    asTask?: QueueTask;
+    /**
+     * A definition or an enqueue makes a queue a task, and a push, numbering or compaction a log.
+     */
+    kind?: 'task' | 'log' | 'undecided';
     options: Array<QueueOption>;
     queue: string;
 };
@@ -4797,6 +4844,21 @@ export type QueueSummary = {
      */
     statsAge?: number;
     task: string;
+};
+
+export type QueueTask = {
+    /**
+     * The group that runs its jobs. It cannot be moved or deleted.
+     */
+    consumerGroup: string;
+    /**
+     * Its schedules, counted up to 1000. They are deleted with the queue.
+     */
+    schedules: number;
+    /**
+     * Its delayed jobs, counted up to 1000. They are deleted with the queue.
+     */
+    timers: number;
 };
 
 export type QueueTotalsList = {
@@ -12621,7 +12683,7 @@ export type PopDiscoveryData = {
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
          */
         autoAck?: boolean;
         /**
@@ -12732,7 +12794,7 @@ export type PopQueueData = {
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
          */
         autoAck?: boolean;
         /**
@@ -12787,6 +12849,10 @@ export type PopQueueData = {
          * With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
          */
         unorderedBatch?: number;
+        /**
+         * With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
+         */
+        refuseJobs?: boolean;
     };
     url: '/api/v1/pop/queue/{queue}';
 };
@@ -12855,7 +12921,7 @@ export type PopPartitionData = {
          */
         partitions?: number;
         /**
-         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages.
+         * Commit at delivery, without a lease: at most once. If the response is lost, so are its messages. The group of a task gets 409.
          */
         autoAck?: boolean;
         /**
@@ -12910,6 +12976,10 @@ export type PopPartitionData = {
          * With leases, on an unordered queue: a partition may have several of the leases, each with up to this many messages, but no more than batch. Without it, each partition gives one message.
          */
         unorderedBatch?: number;
+        /**
+         * With leases: the consumer handles events, so return 409 instead of the jobs of a task that runs in this group.
+         */
+        refuseJobs?: boolean;
     };
     url: '/api/v1/pop/queue/{queue}/partition/{partition}';
 };
@@ -13490,6 +13560,75 @@ export type GetQueueResponses = {
 
 export type GetQueueResponse = GetQueueResponses[keyof GetQueueResponses];
 
+export type AdoptTaskData = {
+    /**
+     * Whether to change anything.
+     */
+    body: KindChangeRequest;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/adopt';
+};
+
+export type AdoptTaskErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type AdoptTaskError = AdoptTaskErrors[keyof AdoptTaskErrors];
+
+export type AdoptTaskResponses = {
+    /**
+     * What the change affects.
+     */
+    200: KindChange;
+};
+
+export type AdoptTaskResponse = AdoptTaskResponses[keyof AdoptTaskResponses];
+
 export type EnsureJobQueueData = {
     /**
      * The definition.
@@ -13522,6 +13661,10 @@ export type EnsureJobQueueErrors = {
      * Request Timeout
      */
     408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Request Entity Too Large
      */
@@ -13805,6 +13948,75 @@ export type GetQueueDepthResponses = {
 };
 
 export type GetQueueDepthResponse = GetQueueDepthResponses[keyof GetQueueDepthResponses];
+
+export type DetachTaskData = {
+    /**
+     * Whether to change anything.
+     */
+    body: KindChangeRequest;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/detach';
+};
+
+export type DetachTaskErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type DetachTaskError = DetachTaskErrors[keyof DetachTaskErrors];
+
+export type DetachTaskResponses = {
+    /**
+     * What the change affects.
+     */
+    200: KindChange;
+};
+
+export type DetachTaskResponse = DetachTaskResponses[keyof DetachTaskResponses];
 
 export type ListQueueOptionsData = {
     body?: never;

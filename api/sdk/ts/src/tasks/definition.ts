@@ -1,4 +1,5 @@
 import type { Caller } from '../core/caller.js';
+import { isLog } from '../core/errors.js';
 import { transient } from '../core/retry.js';
 import { ensureJobQueue } from '../gen/sdk.gen.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
@@ -44,6 +45,7 @@ export class QueueCreator {
       await send(this.succeededOnce ? this.caller.singleAttempts(AbortSignal.timeout(REPEAT_TIMEOUT_MS)) : this.caller);
       this.succeededOnce = true;
     } catch (error) {
+      if (isLog(error)) this.succeededOnce = false;
       if (!this.succeededOnce && !isOutage) throw error;
     }
     if (this.succeededOnce) this.dueAt = performance.now() + ENSURE_INTERVAL_MS;

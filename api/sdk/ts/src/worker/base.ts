@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
+import { isLog } from '../core/errors.js';
 import { retryDelayMs, sleep } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
@@ -33,6 +34,8 @@ export class WorkerBase {
   share?: Share;
   /** Set for a task whose worker has several. */
   idleTasks?: IdleTasks;
+  /** Whether a task that has the name of a log waits for its adoption, because its worker has other work. */
+  awaitsAdoption = false;
   /** The error that run is going to throw. */
   failure?: { error: unknown };
   private hasReachedServer = false;
@@ -65,7 +68,8 @@ export class WorkerBase {
         if (attempt > 1) this.log('reconnected', {});
         return result;
       } catch (error) {
-        if (outage.isFinal(error, attempt, this.hasReachedServer) || signal.aborted || attempt >= (this.caller.tries ?? Infinity)) throw error;
+        const isFinal = outage.isFinal(error, attempt, this.hasReachedServer) || attempt >= (this.caller.tries ?? Infinity);
+        if (signal.aborted || (isFinal && !(this.awaitsAdoption && isLog(error)))) throw error;
         this.report('request failed, retrying', error);
         if (!(await sleep(retryDelayMs(attempt, error), signal))) throw error;
       }

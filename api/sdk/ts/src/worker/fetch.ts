@@ -153,6 +153,7 @@ export class Fetcher {
     const query = {
       consumerGroup: group, subscriptionMode, batch, partitions: 1, leases, leaseAhead: ahead || undefined,
       wait: true, timeout: waitMs, leaseSeconds, worker: name, isolateCrashes: true, conflation: conflation || undefined,
+      refuseJobs: !this.worker.isTask || undefined,
       unorderedBatch: this.worker.batches ? batch : 1, // a job must not wait for another one in its lease
     };
     // After a stop, the pop outlasts the acks, because the messages that they release may go to it.

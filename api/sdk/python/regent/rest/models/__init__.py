@@ -128,6 +128,9 @@ _MODULES = {
     "KafkaMember": "kafka_member",
     "KeptDeadLetter": "kept_dead_letter",
     "KeptDeadLetterResult": "kept_dead_letter_result",
+    "KindChange": "kind_change",
+    "KindChangePreviousKind": "kind_change_previous_kind",
+    "KindChangeRequest": "kind_change_request",
     "KVDeleteRequest": "kv_delete_request",
     "KVEntry": "kv_entry",
     "KVListRequest": "kv_list_request",
@@ -238,6 +241,7 @@ _MODULES = {
     "QueueDefinition": "queue_definition",
     "QueueDepth": "queue_depth",
     "QueueDetail": "queue_detail",
+    "QueueDetailKind": "queue_detail_kind",
     "QueueIdentity": "queue_identity",
     "QueueLagPoint": "queue_lag_point",
     "QueueList": "queue_list",
@@ -246,6 +250,7 @@ _MODULES = {
     "QueueOpsPoint": "queue_ops_point",
     "QueueOption": "queue_option",
     "QueueOptionList": "queue_option_list",
+    "QueueOptionListKind": "queue_option_list_kind",
     "QueueOptionType": "queue_option_type",
     "QueueOptions": "queue_options",
     "QueuePartition": "queue_partition",
@@ -260,6 +265,7 @@ _MODULES = {
     "QueueStatusList": "queue_status_list",
     "QueueStatusTotalsDoc": "queue_status_totals_doc",
     "QueueSummary": "queue_summary",
+    "QueueTask": "queue_task",
     "QueueTotalsList": "queue_totals_list",
     "RateLimitType0": "rate_limit_type_0",
     "RecordResultRequest": "record_result_request",
@@ -551,6 +557,9 @@ __all__ = (
     "KafkaMember",
     "KeptDeadLetter",
     "KeptDeadLetterResult",
+    "KindChange",
+    "KindChangePreviousKind",
+    "KindChangeRequest",
     "KVDeleteRequest",
     "KVEntry",
     "KVListRequest",
@@ -661,6 +670,7 @@ __all__ = (
     "QueueDefinition",
     "QueueDepth",
     "QueueDetail",
+    "QueueDetailKind",
     "QueueIdentity",
     "QueueLagPoint",
     "QueueList",
@@ -669,6 +679,7 @@ __all__ = (
     "QueueOpsPoint",
     "QueueOption",
     "QueueOptionList",
+    "QueueOptionListKind",
     "QueueOptions",
     "QueueOptionType",
     "QueuePartition",
@@ -683,6 +694,7 @@ __all__ = (
     "QueueStatusList",
     "QueueStatusTotalsDoc",
     "QueueSummary",
+    "QueueTask",
     "QueueTotalsList",
     "RateLimitType0",
     "RecordResultRequest",
@@ -974,6 +986,9 @@ if TYPE_CHECKING:
     from .kafka_member import KafkaMember
     from .kept_dead_letter import KeptDeadLetter
     from .kept_dead_letter_result import KeptDeadLetterResult
+    from .kind_change import KindChange
+    from .kind_change_previous_kind import KindChangePreviousKind
+    from .kind_change_request import KindChangeRequest
     from .kv_delete_request import KVDeleteRequest
     from .kv_entry import KVEntry
     from .kv_list_request import KVListRequest
@@ -1084,6 +1099,7 @@ if TYPE_CHECKING:
     from .queue_definition import QueueDefinition
     from .queue_depth import QueueDepth
     from .queue_detail import QueueDetail
+    from .queue_detail_kind import QueueDetailKind
     from .queue_identity import QueueIdentity
     from .queue_lag_point import QueueLagPoint
     from .queue_list import QueueList
@@ -1092,6 +1108,7 @@ if TYPE_CHECKING:
     from .queue_ops_point import QueueOpsPoint
     from .queue_option import QueueOption
     from .queue_option_list import QueueOptionList
+    from .queue_option_list_kind import QueueOptionListKind
     from .queue_option_type import QueueOptionType
     from .queue_options import QueueOptions
     from .queue_partition import QueuePartition
@@ -1106,6 +1123,7 @@ if TYPE_CHECKING:
     from .queue_status_list import QueueStatusList
     from .queue_status_totals_doc import QueueStatusTotalsDoc
     from .queue_summary import QueueSummary
+    from .queue_task import QueueTask
     from .queue_totals_list import QueueTotalsList
     from .rate_limit_type_0 import RateLimitType0
     from .record_result_request import RecordResultRequest

@@ -20,7 +20,6 @@ class DeleteGroupResponse:
         metadata_deleted (bool): Whether deletion of the subscription was requested.
         success (bool):
         queue_name (str | Unset): Only when one queue was named.
-        warning (str | Unset): Names the tasks whose stored jobs run again, because the group was theirs.
     """
 
     consumer_group: str
@@ -28,7 +27,6 @@ class DeleteGroupResponse:
     metadata_deleted: bool
     success: bool
     queue_name: str | Unset = UNSET
-    warning: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -42,8 +40,6 @@ class DeleteGroupResponse:
 
         queue_name = self.queue_name
 
-        warning = self.warning
-
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -56,8 +52,6 @@ class DeleteGroupResponse:
         )
         if queue_name is not UNSET:
             field_dict["queueName"] = queue_name
-        if warning is not UNSET:
-            field_dict["warning"] = warning
 
         return field_dict
 
@@ -74,15 +68,12 @@ class DeleteGroupResponse:
 
         queue_name = d.pop("queueName", UNSET)
 
-        warning = d.pop("warning", UNSET)
-
         delete_group_response = cls(
             consumer_group=consumer_group,
             deleted_partitions=deleted_partitions,
             metadata_deleted=metadata_deleted,
             success=success,
             queue_name=queue_name,
-            warning=warning,
         )
 
         delete_group_response.additional_properties = d

@@ -8,6 +8,7 @@ from uuid import UUID
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..models.queue_detail_kind import QueueDetailKind
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
@@ -15,6 +16,7 @@ if TYPE_CHECKING:
     from ..models.queue_options import QueueOptions
     from ..models.queue_partition import QueuePartition
     from ..models.queue_segments import QueueSegments
+    from ..models.queue_task import QueueTask
 
 
 T = TypeVar("T", bound="QueueDetail")
@@ -45,6 +47,9 @@ class QueueDetail:
         partition_count (int | Unset): The number of partitions, also if maxPartitions leaves them out.
         approximate (bool | Unset): Whether the queue has too many partitions to list. The totals are then from the last
             statistics refresh.
+        as_task (QueueTask | Unset):
+        kind (QueueDetailKind | Unset): A definition or an enqueue makes a queue a task, and a push, numbering or
+            compaction a log.
     """
 
     created_at: datetime.datetime
@@ -64,6 +69,8 @@ class QueueDetail:
     paused_at: datetime.datetime | None | Unset = UNSET
     partition_count: int | Unset = UNSET
     approximate: bool | Unset = UNSET
+    as_task: QueueTask | Unset = UNSET
+    kind: QueueDetailKind | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -114,6 +121,14 @@ class QueueDetail:
 
         approximate = self.approximate
 
+        as_task: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.as_task, Unset):
+            as_task = self.as_task.to_dict()
+
+        kind: str | Unset = UNSET
+        if not isinstance(self.kind, Unset):
+            kind = self.kind.value
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -144,6 +159,10 @@ class QueueDetail:
             field_dict["partitionCount"] = partition_count
         if approximate is not UNSET:
             field_dict["approximate"] = approximate
+        if as_task is not UNSET:
+            field_dict["asTask"] = as_task
+        if kind is not UNSET:
+            field_dict["kind"] = kind
 
         return field_dict
 
@@ -153,6 +172,7 @@ class QueueDetail:
         from ..models.queue_options import QueueOptions  # noqa: PLC0415
         from ..models.queue_partition import QueuePartition  # noqa: PLC0415
         from ..models.queue_segments import QueueSegments  # noqa: PLC0415
+        from ..models.queue_task import QueueTask  # noqa: PLC0415
 
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
@@ -216,6 +236,20 @@ class QueueDetail:
 
         approximate = d.pop("approximate", UNSET)
 
+        _as_task = d.pop("asTask", UNSET)
+        as_task: QueueTask | Unset
+        if isinstance(_as_task, Unset):
+            as_task = UNSET
+        else:
+            as_task = QueueTask.from_dict(_as_task)
+
+        _kind = d.pop("kind", UNSET)
+        kind: QueueDetailKind | Unset
+        if isinstance(_kind, Unset):
+            kind = UNSET
+        else:
+            kind = QueueDetailKind(_kind)
+
         queue_detail = cls(
             created_at=created_at,
             id=id,
@@ -234,6 +268,8 @@ class QueueDetail:
             paused_at=paused_at,
             partition_count=partition_count,
             approximate=approximate,
+            as_task=as_task,
+            kind=kind,
         )
 
         queue_detail.additional_properties = d

@@ -31,6 +31,7 @@ def _get_kwargs(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -65,6 +66,8 @@ def _get_kwargs(
     params["isolateCrashes"] = isolate_crashes
 
     params["unorderedBatch"] = unordered_batch
+
+    params["refuseJobs"] = refuse_jobs
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -160,6 +163,7 @@ def sync_detailed(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -185,6 +189,7 @@ def sync_detailed(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -213,6 +218,7 @@ def sync_detailed(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     )
 
     response = client.get_httpx_client().request(
@@ -243,6 +249,7 @@ def sync(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -268,6 +275,7 @@ def sync(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -297,6 +305,7 @@ def sync(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     ).parsed
 
 
@@ -321,6 +330,7 @@ async def asyncio_detailed(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from one partition
 
@@ -346,6 +356,7 @@ async def asyncio_detailed(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -374,6 +385,7 @@ async def asyncio_detailed(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -402,6 +414,7 @@ async def asyncio(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from one partition
 
@@ -427,6 +440,7 @@ async def asyncio(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -457,5 +471,6 @@ async def asyncio(
             worker=worker,
             isolate_crashes=isolate_crashes,
             unordered_batch=unordered_batch,
+            refuse_jobs=refuse_jobs,
         )
     ).parsed

@@ -30,6 +30,7 @@ def _get_kwargs(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> dict[str, Any]:
     params: dict[str, Any] = {}
 
@@ -64,6 +65,8 @@ def _get_kwargs(
     params["isolateCrashes"] = isolate_crashes
 
     params["unorderedBatch"] = unordered_batch
+
+    params["refuseJobs"] = refuse_jobs
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -157,6 +160,7 @@ def sync_detailed(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -181,6 +185,7 @@ def sync_detailed(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -208,6 +213,7 @@ def sync_detailed(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     )
 
     response = client.get_httpx_client().request(
@@ -237,6 +243,7 @@ def sync(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -261,6 +268,7 @@ def sync(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -289,6 +297,7 @@ def sync(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     ).parsed
 
 
@@ -312,6 +321,7 @@ async def asyncio_detailed(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Response[Any | Error | PopResponse]:
     """Pop messages from a queue
 
@@ -336,6 +346,7 @@ async def asyncio_detailed(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -363,6 +374,7 @@ async def asyncio_detailed(
         worker=worker,
         isolate_crashes=isolate_crashes,
         unordered_batch=unordered_batch,
+        refuse_jobs=refuse_jobs,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -390,6 +402,7 @@ async def asyncio(
     worker: str | Unset = UNSET,
     isolate_crashes: bool | Unset = False,
     unordered_batch: int | Unset = UNSET,
+    refuse_jobs: bool | Unset = False,
 ) -> Any | Error | PopResponse | None:
     """Pop messages from a queue
 
@@ -414,6 +427,7 @@ async def asyncio(
         worker (str | Unset):
         isolate_crashes (bool | Unset):  Default: False.
         unordered_batch (int | Unset):
+        refuse_jobs (bool | Unset):  Default: False.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -443,5 +457,6 @@ async def asyncio(
             worker=worker,
             isolate_crashes=isolate_crashes,
             unordered_batch=unordered_batch,
+            refuse_jobs=refuse_jobs,
         )
     ).parsed

@@ -115,8 +115,8 @@ def sync_detailed(
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While
     there are such workers, the newest definition is applied instead of the last. Changing a limit needs
-    the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the
-    definition needs order and the queue stays unordered, or if conflation changes.
+    the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered,
+    or if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -153,8 +153,8 @@ def sync(
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While
     there are such workers, the newest definition is applied instead of the last. Changing a limit needs
-    the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the
-    definition needs order and the queue stays unordered, or if conflation changes.
+    the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered,
+    or if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -186,8 +186,8 @@ async def asyncio_detailed(
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While
     there are such workers, the newest definition is applied instead of the last. Changing a limit needs
-    the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the
-    definition needs order and the queue stays unordered, or if conflation changes.
+    the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered,
+    or if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -222,8 +222,8 @@ async def asyncio(
      Members that are the same as in the previous definition keep their current value, which an operator
     may have changed. A worker that reports itself to /api/v1/workers/{id} adds ?reports=true. While
     there are such workers, the newest definition is applied instead of the last. Changing a limit needs
-    the role admin, and ordered changes only in a queue that no other program used. Returns 409 if the
-    definition needs order and the queue stays unordered, or if conflation changes.
+    the role admin. Returns 409 for a log, if the definition needs order and the queue stays unordered,
+    or if conflation changes.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

@@ -62,6 +62,11 @@ def _parse_response(
 
         return response_408
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 413:
         response_413 = Error.from_dict(response.json())
 
@@ -108,8 +113,8 @@ def sync_detailed(
     """Create a queue for jobs unless it exists
 
      A new queue gets retries for three hours, crash protection and a day of retention, and then the
-    definition. An existing queue gets the options that nobody has set, unless a task has defined it or
-    another program uses it. Limits need the role admin, and are otherwise left to a worker.
+    definition. An existing queue gets the options that nobody has set, unless a task has defined it.
+    Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -144,8 +149,8 @@ def sync(
     """Create a queue for jobs unless it exists
 
      A new queue gets retries for three hours, crash protection and a day of retention, and then the
-    definition. An existing queue gets the options that nobody has set, unless a task has defined it or
-    another program uses it. Limits need the role admin, and are otherwise left to a worker.
+    definition. An existing queue gets the options that nobody has set, unless a task has defined it.
+    Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -175,8 +180,8 @@ async def asyncio_detailed(
     """Create a queue for jobs unless it exists
 
      A new queue gets retries for three hours, crash protection and a day of retention, and then the
-    definition. An existing queue gets the options that nobody has set, unless a task has defined it or
-    another program uses it. Limits need the role admin, and are otherwise left to a worker.
+    definition. An existing queue gets the options that nobody has set, unless a task has defined it.
+    Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 
     Args:
         queue (str): Name of the queue, percent-encoded.
@@ -209,8 +214,8 @@ async def asyncio(
     """Create a queue for jobs unless it exists
 
      A new queue gets retries for three hours, crash protection and a day of retention, and then the
-    definition. An existing queue gets the options that nobody has set, unless a task has defined it or
-    another program uses it. Limits need the role admin, and are otherwise left to a worker.
+    definition. An existing queue gets the options that nobody has set, unless a task has defined it.
+    Returns 409 for a log. Limits need the role admin, and are otherwise left to a worker.
 
     Args:
         queue (str): Name of the queue, percent-encoded.

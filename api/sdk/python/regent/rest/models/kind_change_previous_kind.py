@@ -1,0 +1,10 @@
+from enum import StrEnum
+
+
+class KindChangePreviousKind(StrEnum):
+    LOG = "log"
+    TASK = "task"
+    UNDECIDED = "undecided"
+
+    def __str__(self) -> str:
+        return str(self.value)

@@ -1,0 +1,77 @@
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, TypeVar
+
+from attrs import define as _attrs_define
+from attrs import field as _attrs_field
+
+T = TypeVar("T", bound="QueueTask")
+
+
+@_attrs_define
+class QueueTask:
+    """
+    Attributes:
+        consumer_group (str): The group that runs its jobs. It cannot be moved or deleted.
+        schedules (int): Its schedules, counted up to 1000. They are deleted with the queue.
+        timers (int): Its delayed jobs, counted up to 1000. They are deleted with the queue.
+    """
+
+    consumer_group: str
+    schedules: int
+    timers: int
+    additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
+
+    def to_dict(self) -> dict[str, Any]:
+        consumer_group = self.consumer_group
+
+        schedules = self.schedules
+
+        timers = self.timers
+
+        field_dict: dict[str, Any] = {}
+        field_dict.update(self.additional_properties)
+        field_dict.update(
+            {
+                "consumerGroup": consumer_group,
+                "schedules": schedules,
+                "timers": timers,
+            }
+        )
+
+        return field_dict
+
+    @classmethod
+    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        d = dict(src_dict)
+        consumer_group = d.pop("consumerGroup")
+
+        schedules = d.pop("schedules")
+
+        timers = d.pop("timers")
+
+        queue_task = cls(
+            consumer_group=consumer_group,
+            schedules=schedules,
+            timers=timers,
+        )
+
+        queue_task.additional_properties = d
+        return queue_task
+
+    @property
+    def additional_keys(self) -> list[str]:
+        return list(self.additional_properties.keys())
+
+    def __getitem__(self, key: str) -> Any:
+        return self.additional_properties[key]
+
+    def __setitem__(self, key: str, value: Any) -> None:
+        self.additional_properties[key] = value
+
+    def __delitem__(self, key: str) -> None:
+        del self.additional_properties[key]
+
+    def __contains__(self, key: str) -> bool:
+        return key in self.additional_properties

@@ -1,0 +1,45 @@
+-- The group of a task is the only record of which jobs have run. These functions refuse the calls that would move it
+-- without running a job.
+
+-- Reports whether a group runs the jobs of a task. The function is inlined, and other names cost no lookup.
+CREATE OR REPLACE FUNCTION queen._is_task_group(p_queue_id uuid, p_group text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_group IN ('__QUEUE_MODE__', 'tasks') THEN (queen._task_group(p_queue_id) = p_group) IS TRUE ELSE false END
+$$;
+
+-- Returns why an operation is refused in a group, or NULL unless the group is that of a task.
+CREATE OR REPLACE FUNCTION queen._task_group_refusal(p_queue_id uuid, p_group text, p_operation text) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c_remedies CONSTANT text := 'to end jobs that wait, use regent job cancel, and to repeat completed ones, regent job rerun';
+    v_name text;
+BEGIN
+    IF NOT queen._is_task_group(p_queue_id, p_group) THEN
+        RETURN NULL;
+    END IF;
+    v_name := (SELECT q.name FROM queen.queues q WHERE q.id = p_queue_id);
+    RETURN format('group %s runs the jobs of task %s, so ', to_json(p_group), to_json(v_name)) || CASE p_operation
+        WHEN 'delete' THEN format('deleting it would run the completed ones again; %s. To make the queue a log, use regent task detach', c_remedies)
+        WHEN 'seek' THEN 'it cannot be moved; ' || c_remedies
+        WHEN 'autoAck' THEN 'autoAck would complete jobs that have not run; pop with a lease, or with another consumer group'
+        WHEN 'refuseJobs' THEN 'a handler of events would complete jobs that have not run; give the handler a consumer group of its own'
+        WHEN 'kafka' THEN 'Kafka clients cannot use it; use another group' END;
+END $$;
+
+-- Raises QN409 with _task_group_refusal.
+CREATE OR REPLACE FUNCTION queen._refuse_in_task_group(p_queue_id uuid, p_group text, p_operation text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_refusal text := queen._task_group_refusal(p_queue_id, p_group, p_operation);
+BEGIN
+    IF v_refusal IS NOT NULL THEN
+        PERFORM queen._raise('QN409', v_refusal, 'consumerGroup');
+    END IF;
+END $$;
+
+-- Reports whether a cursor belongs to the group of a task.
+CREATE OR REPLACE FUNCTION queen._runs_jobs(r_cursor queen.log_consumers) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM queen._owner(r_cursor.partition_id) o WHERE queen._is_task_group(o.queue_id, r_cursor.consumer_group));
+END $$;
