@@ -52,7 +52,7 @@ CREATE OR REPLACE VIEW queen.enqueued_job_v2 AS
 SELECT j.*, false AS canceling FROM queen.enqueued_job j
 WHERE false;
 COMMENT ON VIEW queen.enqueued_job_v2 IS
-'Like enqueued_job. canceling means that the job is a duplicate of a running one that has been canceled, so its work will not be done.';
+'Like enqueued_job. canceling means that the job has the id of a running one that has been canceled, so its work will not be done.';
 
 CREATE OR REPLACE VIEW queen.job_rule_row AS
 SELECT ''::text AS queue, ''::text AS rule, ''::text AS header, ''::text AS warning
@@ -72,7 +72,10 @@ SELECT
     NULL::timestamptz AS deliver_at, -- NULL unless it becomes a timer
     NULL::text AS timer_key,
     NULL::timestamptz AS expires_at,
-    NULL::text AS unique_key
+    NULL::text AS unique_key,
+    NULL::text AS key_role, -- see 095_jobs/held_keys.sql
+    NULL::text AS repeated_job,
+    NULL::text AS predecessor -- the running job from which it takes its unique key
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.canceled_message_row AS

@@ -21,11 +21,14 @@ SELECT
     NULL::uuid AS queue_id,
     NULL::uuid AS hash,
     NULL::bigint AS scope,
-    NULL::timestamptz AS since,  -- as _window_start
+    NULL::timestamptz AS since,  -- as _window_start, or NULL if the item is never a duplicate
     -- Where the job is about to be stored, if that is known.
     NULL::timestamptz AS stored_at,
     NULL::uuid AS partition_id,
-    NULL::bigint AS at
+    NULL::bigint AS at,
+    -- These two are set if the job replaces a scheduled one with its id; see _move_scheduled.
+    NULL::text AS id,
+    NULL::text AS partition      -- Default in the scope 0
 WHERE false;
 
 -- A group with the end of its partition, as read under the lock.

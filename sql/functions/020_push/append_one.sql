@@ -128,8 +128,8 @@ BEGIN
     v_offset := greatest(r_partition.last_offset, v_offset) + 1;
     IF v_is_own THEN
         v_id_hash := queen._id_hash(v_queue_id, p_id);
-        IF NOT queen._insert_one_id(v_id_hash, queen._id_scope(r_partition.id, CASE WHEN p_partition = 'Default' THEN 0 ELSE queen._base_of(v_number) END,
-            p_key), v_queue_id, r_partition.id, v_offset, v_stamp, p_skip_locked) THEN
+        IF NOT queen._insert_one_id(p_id, v_id_hash, queen._id_scope(r_partition.id, v_number IS NOT NULL OR p_partition = 'Default', p_key),
+            v_queue_id, r_partition.id, v_offset, v_stamp, p_skip_locked) THEN
             RETURN NULL;
         END IF;
     END IF;

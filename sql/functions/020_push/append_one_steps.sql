@@ -35,12 +35,12 @@ BEGIN
 END $$;
 
 /*
- * Does what _claim_ids does for one new id. Returns false, having changed nothing, if the id has a row or is busy.
+ * Does what _claim_ids does for one new id. Returns false, having given it no place, if it may have a row or a timer, or is busy.
  *
- * Locks:     the new row.
+ * Locks:     the new rows.
  */
 CREATE OR REPLACE FUNCTION queen._insert_one_id(
-    p_hash uuid, p_scope bigint, p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_skip_locked boolean
+    p_id text, p_hash uuid, p_scope bigint, p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_skip_locked boolean
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -50,12 +50,25 @@ BEGIN
     IF p_skip_locked THEN
         BEGIN
             v_timeout := queen._limit_lock_wait('1ms');
-            v_inserted := queen._insert_one_id(p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp, false);
+            v_inserted := queen._insert_one_id(p_id, p_hash, p_scope, p_queue_id, p_partition_id, p_offset, p_stamp, false);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN v_inserted;
         EXCEPTION WHEN lock_not_available THEN
             RETURN false;
         END;
+    END IF;
+    PERFORM FROM queen.job_ids k WHERE k.hash = p_hash LIMIT 1;
+    IF NOT FOUND THEN
+        PERFORM FROM queen.log_timers t WHERE hashtextextended(t.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0) LIMIT 1;
+    END IF;
+    IF FOUND THEN
+        RETURN false;
+    ELSIF p_scope <> 0 THEN
+        INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, keyed_at)
+        VALUES (p_hash, 0, p_queue_id, p_stamp, clock_timestamp()) ON CONFLICT DO NOTHING;
+        IF NOT FOUND THEN
+            RETURN false;
+        END IF;
     END IF;
     INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, stored_at, partition_id, "offset")
     VALUES (p_hash, p_scope, p_queue_id, p_stamp, p_stamp, p_partition_id, p_offset) ON CONFLICT DO NOTHING;

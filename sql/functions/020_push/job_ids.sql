@@ -1,13 +1,18 @@
 /*
- * In a queue that has or awaits a task, each id that an application has chosen has a row in job_ids, which leads to the job
- * that was last stored with it. An id has a row for each *scope* in which it counts: a priority if the job is for Default and
- * has no message key, and otherwise the partition. There is none in a reserved partition, nor for an id that looks generated in
- * a partition that the caller has named, so jobs without an id pay nothing. Such an id begins with its time, by which it can be
- * found.
+ * In the queue of a task, each id that an application has chosen has a row in job_ids, which leads to the job that was last
+ * stored with it. That job makes others duplicates for the deduplication window, and also until it has ended. There is no row in a
+ * reserved partition, nor for an id that looks generated in a partition that the caller has named, so jobs without an id pay
+ * nothing. Such an id begins with its time, by which it can be found.
+ *
+ * Only two different keys separate equal ids. An id therefore has a row for each *scope*: 0 if the job is for Default and has
+ * no message key, and otherwise its partition. A job in the scope 0 repeats those of every scope, and any job repeats one in
+ * the scope 0. Release 8 gave high and low priority the scopes 3000 and 6000, which count as 0.
  *
  * The row serves three purposes:
  *
  * - It is the id's lock. A push inserts or locks it after its partitions, and so waits for an open transaction with that id.
+ *   A job with a key also writes keyed_at in the scope 0, which excludes a job without one. It skips that if another job has
+ *   done so in the last half of the window, which makes those duplicates anyway. Keys that share an id then rarely wait.
  * - It finds a duplicate in whichever partition the original is, without that partition's lock. The index of the push's own
  *   partition is asked too, because it also has the ids from before the queue recorded them.
  * - It finds a job by its id alone. The hash leaves out the scope, so the newest job is the row with the latest stored_at. A row
@@ -20,11 +25,10 @@ LANGUAGE sql STABLE PARALLEL SAFE AS $$
     SELECT encode(substr(sha256(uuid_send(p_queue_id) || convert_to(p_id, 'UTF8')), 1, 16), 'hex')::uuid
 $$;
 
--- Returns the scope of an id. p_base is that of the job's priority, or NULL if the caller has named a partition other than
--- Default. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._id_scope(p_partition_id uuid, p_base integer, p_key text) RETURNS bigint
+-- Returns the scope of an id. p_is_default tells that the caller has named no partition other than Default. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._id_scope(p_partition_id uuid, p_is_default boolean, p_key text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT coalesce(CASE WHEN p_key IS NULL THEN p_base::bigint END, queen._id_seed(p_partition_id))
+    SELECT CASE WHEN p_is_default AND p_key IS NULL THEN 0 ELSE queen._id_seed(p_partition_id) END
 $$;
 
 -- Returns the time from which an earlier job makes one that is stored now a duplicate. The function is inlined.
@@ -33,15 +37,34 @@ LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN p_window_seconds > 0 THEN clock_timestamp() - make_interval(secs => p_window_seconds::float8) ELSE 'infinity' END
 $$;
 
--- Returns the job that the row of an id leads to, unless its partition has been deleted, which forgets its ids. The function
--- is inlined.
-CREATE OR REPLACE FUNCTION queen._recorded_job(p_hash uuid, p_scope bigint)
-RETURNS TABLE (partition_id uuid, partition text, at bigint, stored_at timestamptz)
+-- Reports whether the job that was stored at an offset has yet to end, as that message or after a redrive.
+CREATE OR REPLACE FUNCTION queen._is_unfinished_job(p_queue_id uuid, p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT
+SET enable_sort = on AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM queen._message_jobs(p_partition_id, p_offset, NULL, coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'), clock_timestamp()) j
+        WHERE j.state IN ('pending', 'running', 'retrying', 'canceling'));
+END $$;
+
+/*
+ * Returns the job that one with an id would repeat: it was stored from p_since on, or is unfinished. A deleted partition forgets
+ * its ids. The function is inlined.
+ *
+ * Bounds:    four index lookups, or in the scope 0 the rows of the id up to the first such job; a status for each before p_since.
+ */
+CREATE OR REPLACE FUNCTION queen._id_holder(p_hash uuid, p_scope bigint, p_since timestamptz) RETURNS TABLE (partition_id uuid, at bigint)
 LANGUAGE sql STABLE AS $$
-    SELECT k.partition_id, p.name, k."offset", k.stored_at FROM queen.job_ids k
-    CROSS JOIN LATERAL (SELECT x.name FROM queen.log_partitions x WHERE x.id = k.partition_id OFFSET 0) p
-    WHERE k.hash = p_hash AND k.scope = p_scope
-    OFFSET 0
+    SELECT k.partition_id, k."offset"
+    FROM (
+        SELECT * FROM queen.job_ids x WHERE p_scope = 0 AND x.hash = p_hash
+        UNION ALL
+        SELECT * FROM queen.job_ids x WHERE p_scope <> 0 AND x.hash = p_hash AND x.scope = ANY (ARRAY[p_scope, 0, 3000, 6000])
+        OFFSET 0
+    ) k
+    WHERE CASE WHEN k.stored_at >= p_since THEN (SELECT true FROM queen.log_partitions p WHERE p.id = k.partition_id)
+        WHEN k.stored_at < p_since THEN queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset") END
+    LIMIT 1
 $$;
 
 -- Reports whether any of the ids needs a row in a partition that the caller has named.
@@ -59,17 +82,17 @@ BEGIN
 END $$;
 
 -- Returns the ids of a push that need a row, without their places, or NULL. p_is_chosen marks the groups whose partition
--- Regent has chosen. The arrays are those of _push_groups.
+-- Regent has chosen. With p_moves, the jobs replace scheduled ones. The arrays are those of _push_groups.
 CREATE OR REPLACE FUNCTION queen._own_ids(
-    p_groups queen._push_group[], p_partitions text[], p_is_chosen boolean[], p_ids text[], p_keys text[], p_deduplicates boolean
+    p_groups queen._push_group[], p_partitions text[], p_is_chosen boolean[], p_ids text[], p_keys text[], p_deduplicates boolean,
+    p_moves boolean DEFAULT false
 ) RETURNS queen._own_id[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_group queen._push_group;
     v_name text;
     v_is_spread boolean;
-    v_base integer;
-    v_since timestamptz;
+    r queen._own_id;
     v_own queen._own_id[];
 BEGIN
     -- Loops, because most pushes for tasks have only generated ids, and then start no statement.
@@ -77,26 +100,49 @@ BEGIN
         v_name := p_partitions[r_group.grp + 1];
         v_is_spread := p_is_chosen[r_group.grp + 1] IS TRUE AND v_name <> 'Default';
         CONTINUE WHEN r_group.task_id IS NULL OR v_is_spread AND queen._is_reserved(v_name);
-        v_since := NULL;
+        r.grp := NULL;
         FOR i IN r_group.first_item .. r_group.last_item LOOP
             CONTINUE WHEN p_ids[i] IS NULL OR NOT v_is_spread AND queen._looks_generated(p_ids[i]);
-            IF v_since IS NULL THEN
-                v_since := queen._window_start(CASE WHEN p_deduplicates THEN r_group.dedup_window_seconds END);
-                v_base := CASE WHEN v_is_spread THEN queen._base_of(queen._number_of(v_name)) WHEN v_name = 'Default' THEN 0 END;
+            IF r.grp IS NULL THEN
+                r.grp := r_group.grp;
+                r.queue_id := r_group.task_id;
+                r.since := CASE WHEN p_deduplicates THEN queen._window_start(r_group.dedup_window_seconds) END;
             END IF;
-            v_own := array_append(v_own, ROW(r_group.grp, i - r_group.first_item, r_group.task_id, queen._id_hash(r_group.task_id, p_ids[i]),
-                queen._id_scope(r_group.partition_id, v_base, p_keys[i]), v_since, NULL, NULL, NULL)::queen._own_id);
+            r.position := i - r_group.first_item;
+            r.hash := queen._id_hash(r_group.task_id, p_ids[i]);
+            r.scope := queen._id_scope(r_group.partition_id, v_is_spread OR v_name = 'Default', p_keys[i]);
+            IF p_moves THEN
+                r.id := p_ids[i];
+                r.partition := CASE WHEN r.scope = 0 THEN 'Default' ELSE v_name END;
+            END IF;
+            v_own := array_append(v_own, r);
         END LOOP;
     END LOOP;
     RETURN v_own;
 END $$;
 
+-- Returns the rows of job_ids that a push must write: those of the ids that are no duplicates, and those for keyed_at. The
+-- function is inlined.
+CREATE OR REPLACE FUNCTION queen._wanted_ids(p_ids queen._own_id[])
+RETURNS TABLE (hash uuid, scope bigint, queue_id uuid, stored_at timestamptz, partition_id uuid, at bigint, keyed_at timestamptz)
+LANGUAGE sql STABLE AS $$
+    WITH free AS MATERIALIZED (
+        SELECT * FROM unnest(p_ids) u WHERE (SELECT h.at FROM queen._id_holder(u.hash, u.scope, u.since) h) IS NULL
+    )
+    SELECT f.hash, f.scope, f.queue_id, f.stored_at, f.partition_id, f.at, NULL::timestamptz FROM free f
+    UNION ALL
+    SELECT DISTINCT f.hash, 0, f.queue_id, NULL::timestamptz, NULL::uuid, NULL::bigint, statement_timestamp() FROM free f
+    WHERE f.scope <> 0 AND (
+        SELECT f.since < k.keyed_at - (clock_timestamp() - k.keyed_at) AND k.keyed_at <= clock_timestamp()
+        FROM queen.job_ids k WHERE k.hash = f.hash AND k.scope = 0) IS NOT TRUE
+$$;
+
 /*
  * Claims ids, and returns one of:
  *
- * - new: none had a row, and each now has one with the given place.
- * - known: some had a row or occur twice. Those that have a row within the window are left unlocked, so that duplicates do
- *   not wait for each other. The others are locked.
+ * - new: none is a duplicate or had a row, and each now has one with the given place.
+ * - known: some are duplicates, had a row or occur twice. Duplicates are left unlocked, so that they do not wait for each other.
+ *   The others are locked, and do not have the given place.
  * - busy: with p_skip_locked, another transaction has one of them. Nothing has changed.
  *
  * Locks:     the new rows in order, then the others in order.
@@ -105,7 +151,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._claim_ids(p_ids queen._own_id[], p_skip_locked boolean) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_inserted integer;
+    v_is_new boolean;
+    v_placed tid[];
     v_timeout text;
     v_result text;
 BEGIN
@@ -120,20 +167,27 @@ BEGIN
             RETURN 'busy';
         END;
     END IF;
-    INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, stored_at, partition_id, "offset")
-    SELECT u.hash, u.scope, u.queue_id, coalesce(u.stored_at, now()), u.stored_at, u.partition_id, u.at
-    FROM unnest(p_ids) u ORDER BY u.hash, u.scope, u.grp, u.position
-    ON CONFLICT DO NOTHING;
-    GET DIAGNOSTICS v_inserted = ROW_COUNT;
-    IF v_inserted = cardinality(p_ids) THEN
+    WITH wanted AS MATERIALIZED (
+        SELECT * FROM queen._wanted_ids(p_ids)
+    ), inserted AS (
+        INSERT INTO queen.job_ids AS k (hash, scope, queue_id, checked_at, stored_at, partition_id, "offset", keyed_at)
+        SELECT w.hash, w.scope, w.queue_id, coalesce(w.stored_at, now()), w.stored_at, w.partition_id, w.at, w.keyed_at
+        FROM wanted w ORDER BY w.hash, w.scope
+        ON CONFLICT DO NOTHING
+        RETURNING k.ctid AS id, k.stored_at, k.keyed_at
+    )
+    SELECT count(*) = (SELECT count(*) FROM wanted) AND count(*) - count(i.keyed_at) = cardinality(p_ids),
+        array_agg(i.id) FILTER (WHERE i.stored_at IS NOT NULL)
+    INTO v_is_new, v_placed FROM inserted i;
+    IF v_is_new THEN
         RETURN 'new';
+    ELSIF v_placed IS NOT NULL THEN
+        UPDATE queen.job_ids k SET stored_at = NULL, partition_id = NULL, "offset" = NULL WHERE k.ctid = ANY (v_placed);
     END IF;
     -- This is an insert too, because maintenance may have deleted a row meanwhile.
-    INSERT INTO queen.job_ids AS k (hash, scope, queue_id, checked_at)
-    SELECT DISTINCT u.hash, u.scope, u.queue_id, now() FROM unnest(p_ids) u
-    WHERE ((SELECT j.stored_at FROM queen._recorded_job(u.hash, u.scope) j) >= u.since) IS NOT TRUE
-    ORDER BY 1, 2
-    ON CONFLICT (hash, scope) DO UPDATE SET scope = k.scope WHERE false; -- only locks the row
+    INSERT INTO queen.job_ids AS k (hash, scope, queue_id, checked_at, keyed_at)
+    SELECT w.hash, w.scope, w.queue_id, now(), max(w.keyed_at) FROM queen._wanted_ids(p_ids) w GROUP BY 1, 2, 3 ORDER BY 1, 2
+    ON CONFLICT (hash, scope) DO UPDATE SET keyed_at = excluded.keyed_at WHERE excluded.keyed_at IS NOT NULL; -- locks the others too
     RETURN 'known';
 END $$;
 
@@ -170,35 +224,79 @@ BEGIN
     END LOOP;
     p_own := ARRAY(
         SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since, v_stamps[u.grp], v_partition_ids[u.grp],
-            v_offsets[u.grp] + u.position)::queen._own_id
+            v_offsets[u.grp] + u.position, u.id, u.partition)::queen._own_id
         FROM unnest(p_own) u WHERE v_offsets[u.grp] IS NOT NULL AND p_stored[v_first_items[u.grp] + u.position] IS NULL);
     v_claim := queen._claim_ids(p_own, p_skip_locked);
     IF v_claim = 'busy' THEN
         RETURN NULL;
     ELSIF v_claim = 'known' THEN
         p_stored := coalesce(p_stored, array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]));
-        -- A row that leads beyond the end of the item's partition is one that this group has just inserted.
-        FOR r IN
-            SELECT u.grp, u.position, k.partition_id, k.at FROM unnest(p_own) u
-            CROSS JOIN LATERAL queen._recorded_job(u.hash, u.scope) k
-            WHERE k.stored_at >= u.since AND NOT (k.partition_id = u.partition_id AND k.at >= u.at - u.position)
-        LOOP
+        v_stored_in := array_fill(NULL::uuid, ARRAY[cardinality(p_ids)]);
+        FOR r IN SELECT u.grp, u.position, k.* FROM unnest(p_own) u CROSS JOIN LATERAL queen._id_holder(u.hash, u.scope, u.since) k LOOP
             p_stored[v_first_items[r.grp] + r.position] := r.at;
             v_stored_in[v_first_items[r.grp] + r.position] := r.partition_id;
         END LOOP;
+        p_own := ARRAY(SELECT u FROM unnest(p_own) u WHERE p_stored[v_first_items[u.grp] + u.position] IS NULL);
+        IF cardinality(p_groups) > 1 AND cardinality(p_own) > 1 THEN
+            FOR r IN SELECT * FROM queen._repeats_across_groups(p_groups, p_own, v_first_items, p_stored, p_ids) LOOP
+                p_stored[r.item] := r.at;
+                v_stored_in[r.item] := r.partition_id;
+            END LOOP;
+        END IF;
     END IF;
     IF p_message_ids IS NULL AND (p_stored IS NOT NULL OR cardinality(p_ids) > cardinality(p_own) AND queen._has_repeats(p_ids)) THEN
         v_rows := queen._write_without_duplicates(p_groups, p_stored, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
             p_headers, v_stored_in);
+        PERFORM queen._place_ids(p_own, v_rows);
     ELSE
         v_rows := queen._write_segments(p_groups, p_payloads, p_ids, p_keys, p_trace_ids, p_producer_subs,
             nullif(p_message_ids, '{}'), p_headers);
-        IF v_claim = 'new' THEN
-            RETURN v_rows;
-        END IF;
+        PERFORM queen._place_ids(p_own, v_rows) WHERE v_claim <> 'new';
     END IF;
-    PERFORM queen._place_ids(p_own, v_rows);
+    IF p_own[1].id IS NOT NULL THEN
+        PERFORM queen._move_scheduled(p_own);
+    END IF;
     RETURN v_rows;
+END $$;
+
+-- Returns the items of a push that repeat the id of an item in another group, with the place that this one will get. p_own has the
+-- ids that are no duplicates of stored jobs, and p_first_items the first item of each group.
+CREATE OR REPLACE FUNCTION queen._repeats_across_groups(
+    p_groups queen._placed_group[], p_own queen._own_id[], p_first_items integer[], p_stored bigint[], p_ids text[]
+) RETURNS TABLE (item integer, partition_id uuid, at bigint)
+LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE
+    v_items integer[];
+    v_originals queen._own_id[];
+    v_offsets bigint[] := array_fill(NULL::bigint, ARRAY[cardinality(p_ids)]); -- by item
+    v_item integer;
+    r_original queen._own_id;
+    r record;
+BEGIN
+    SELECT array_agg(p_first_items[x.grp] + x.position), array_agg(x.first) INTO v_items, v_originals
+    FROM (SELECT u.*, first_value(u) OVER (PARTITION BY u.hash ORDER BY u.grp, u.position) AS first FROM unnest(p_own) u) x
+    WHERE x.since IS NOT NULL AND x.grp <> (x.first).grp AND 0 IN (x.scope, (x.first).scope);
+    IF v_items IS NULL THEN
+        RETURN;
+    END IF;
+    FOREACH v_item IN ARRAY v_items LOOP
+        p_stored[v_item] := -1;
+    END LOOP;
+    FOR r IN SELECT * FROM queen._split_duplicates(p_groups, p_stored, p_ids) LOOP
+        FOR k IN 1..coalesce(cardinality(r.kept), 0) LOOP
+            v_offsets[r.kept[k] + 1] := p_groups[r.n].next_offset + k - 1;
+        END LOOP;
+        FOR k IN 1..coalesce(cardinality(r.duplicates), 0) LOOP
+            v_offsets[p_groups[r.n].first_item + r.duplicates[k]] := r.originals[k];
+        END LOOP;
+    END LOOP;
+    FOR k IN 1..cardinality(v_items) LOOP
+        r_original := v_originals[k];
+        item := v_items[k];
+        partition_id := r_original.partition_id;
+        at := v_offsets[p_first_items[r_original.grp] + r_original.position];
+        RETURN NEXT;
+    END LOOP;
 END $$;
 
 -- Gives the rows of claimed ids the places at which a push with the result p_rows has stored their jobs.

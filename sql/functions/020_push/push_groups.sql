@@ -84,7 +84,8 @@ BEGIN
         v_tids := queen._all_parts_or_none(v_groups, v_later, v_tids, p_is_spread);
     END IF;
     IF v_task_ids IS NOT NULL AND p_ids IS NOT NULL THEN
-        v_own := queen._own_ids(v_groups || v_later, p_partitions, coalesce(p_is_chosen, p_is_spread), p_ids, p_keys, p_message_ids IS NULL);
+        v_own := queen._own_ids(v_groups || v_later, p_partitions, coalesce(p_is_chosen, p_is_spread), p_ids, p_keys, p_message_ids IS NULL,
+            p_moves => p_message_ids IS NULL AND NOT p_of_timers);
     END IF;
     -- The ids of several passes are claimed together, so that they are locked in order, and no later pass has to wait.
     IF v_own IS NOT NULL AND v_later IS NOT NULL THEN

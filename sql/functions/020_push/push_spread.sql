@@ -52,7 +52,7 @@ BEGIN
         END IF;
         IF r_spread.is_spread[v_part] AND r_row.partition_id IS NOT NULL THEN
             v_name := CASE WHEN r_row.status = 'queued' THEN r_spread.partitions[v_part] ELSE queen._partition_name(r_row.partition_id) END;
-            r_row.referenced_partition := CASE WHEN queen._is_in_id_pool(v_name) THEN v_name END;
+            r_row.referenced_partition := CASE WHEN queen._is_in_id_pool(v_name) THEN v_name ELSE r_row.referenced_partition END;
         END IF;
         v_rows := array_append(v_rows, r_row);
     END LOOP;

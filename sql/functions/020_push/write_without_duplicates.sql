@@ -25,7 +25,7 @@ DECLARE
     v_groups queen._placed_group[] := '{}';
     v_kept integer[] := '{}';   -- positions in the item arrays, from 0
     v_starts integer[];         -- by group, the position of its first item; only for groups with duplicates
-    v_duplicates queen.push_row[] := '{}';
+    v_duplicates queen.push_row[] := '{}'; -- first_item is the position of the group's first item
     v_rows queen.push_row[] := '{}';
     v_done integer := 0;
     v_item integer;
@@ -36,7 +36,7 @@ BEGIN
         IF r.duplicates IS NOT NULL THEN
             v_starts[r_group.grp] := r_group.first_item - 1;
             v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
-                NULL, 0, 0, r.duplicates, NULL, r.originals, NULL, NULL, NULL)::queen.push_row);
+                NULL, 0, r_group.first_item - 1, r.duplicates, NULL, r.originals, NULL, NULL, NULL)::queen.push_row);
         END IF;
         CONTINUE WHEN r.kept IS NULL;
         r_group.first_item := cardinality(v_kept) + 1;
@@ -58,16 +58,15 @@ BEGIN
         v_done := v_done + r_row.frames;
         v_rows := array_append(v_rows, r_row);
     END LOOP;
-    FOREACH r_row IN ARRAY v_duplicates LOOP
-        v_rows := v_rows || ARRAY(
-            SELECT ROW(r_row.grp, 'duplicate', d.partition_id, -1, NULL, NULL, 0, 0, array_agg(d.item),
-                array_agg(queen._message_id_at(d.partition_id, d.at)), array_agg(d.at), NULL, NULL, NULL)::queen.push_row
-            FROM (
-                SELECT u.item, u.at, coalesce(p_stored_in[v_starts[r_row.grp] + u.item + 1], r_row.partition_id) AS partition_id
-                FROM unnest(r_row.items, r_row.item_offsets) u (item, at) ORDER BY 3, 1) d
-            GROUP BY d.partition_id);
-    END LOOP;
-    RETURN v_rows;
+    RETURN v_rows || ARRAY(
+        SELECT ROW(d.grp, 'duplicate', d.stored_in, -1, NULL, NULL, 0, 0, array_agg(d.item), array_agg(queen._message_id_at(d.stored_in, d.at)),
+            array_agg(d.at), NULL, NULL, CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END)::queen.push_row
+        FROM (
+            SELECT g.ordinality, g.grp, g.partition_id, u.item, u.at, coalesce(p_stored_in[g.first_item + u.item + 1], g.partition_id) AS stored_in
+            FROM unnest(v_duplicates) WITH ORDINALITY g, unnest(g.items, g.item_offsets) u (item, at)
+            ORDER BY g.ordinality, stored_in, u.item) d
+        GROUP BY d.ordinality, d.stored_in, d.grp, d.partition_id
+        ORDER BY d.ordinality, d.stored_in);
 END $$;
 
 -- Returns for the nth group the positions of the items to store, counted from 0 in the call, and those of its

@@ -21,7 +21,7 @@ DECLARE
     r_out queen.timer_fire_row;
 BEGIN
     SELECT d.timers, d.more INTO v_timers, r_out.more FROM queen._lock_due_timers(p_tenant_id, p_limit, p_now) d;
-    v_timers := queen._settle_debounced(p_tenant_id, v_timers, p_now);
+    v_timers := queen._settle_debounced(p_tenant_id, queen._settle_held_keys(p_tenant_id, v_timers, p_now), p_now);
     IF v_timers IS NULL THEN
         RETURN;
     END IF;

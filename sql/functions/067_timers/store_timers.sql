@@ -60,7 +60,8 @@ $$;
 /*
  * Creates or replaces a timer. Its message id is a UUIDv7 of deliver_at and p_sequence, so ids sort in firing order.
  * If an earlier job with its id had the same time, it is due a millisecond later, so that their references differ.
- * A debounced job keeps its first id, so that all of its references lead to the one that runs.
+ * A debounced job keeps its first id, so that all of its references lead to the one that runs. A timer that repeats a
+ * job is examined at once, whatever its time; see 095_jobs/held_keys.sql.
  *
  * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
  * Raises:    as _check_timer.
@@ -82,10 +83,12 @@ BEGIN
     END LOOP;
     r.message_id := queen._id_base(r.deliver_at, p_sequence);
     INSERT INTO queen.log_timers AS t (tenant_id, queue, timer_key, partition, message_id, transaction_id, payload,
-        encrypted, producer_sub, deliver_at, fire_at, created_at, updated_at, headers, expires_at, from_definition)
+        encrypted, producer_sub, deliver_at, fire_at, created_at, updated_at, headers, expires_at, from_definition, key_role, unique_key,
+        repeated_job)
     VALUES (r.tenant_id, r.queue, r.timer_key, r.partition, r.message_id,
         coalesce(r.transaction_id, r.message_id::text), r.payload, r.encrypted IS TRUE, r.producer_sub, r.deliver_at,
-        r.deliver_at, v_now, v_now, r.headers, r.expires_at, r.from_definition)
+        CASE WHEN r.repeated_job IS NULL THEN r.deliver_at ELSE v_now END, v_now, v_now, r.headers, r.expires_at, r.from_definition,
+        r.key_role, r.unique_key, r.repeated_job)
     ON CONFLICT (tenant_id, queue, timer_key) DO UPDATE
     SET partition = excluded.partition, message_id = excluded.message_id,
         transaction_id = CASE WHEN v_keeps_id THEN t.transaction_id ELSE excluded.transaction_id END,
@@ -94,6 +97,7 @@ BEGIN
         earlier_times = CASE WHEN v_keeps_id OR (t.transaction_id, t.partition) = (excluded.transaction_id, excluded.partition)
             THEN (array_remove(queen._timer_times(t), date_trunc('milliseconds', excluded.deliver_at)))[: 1000] END,
         expires_at = excluded.expires_at, from_definition = excluded.from_definition,
+        key_role = excluded.key_role, unique_key = excluded.unique_key, repeated_job = excluded.repeated_job,
         headers = excluded.headers, updated_at = greatest(v_now, t.created_at + interval '1 microsecond')
     RETURNING CASE WHEN t.updated_at = t.created_at THEN 'scheduled' ELSE 'rescheduled' END, t.queue, t.timer_key,
         t.transaction_id, t.message_id, t.deliver_at

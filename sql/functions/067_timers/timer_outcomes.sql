@@ -86,3 +86,19 @@ BEGIN
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;
 END $$;
+
+-- Deletes a timer that the caller holds, and lets its references lead to the message that has replaced it. Without
+-- scheduled_at, they do not change when that was requested.
+CREATE OR REPLACE FUNCTION queen._replace_timer(p_timer tid, p_partition_id uuid, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.log_timers;
+    v_hash bigint;
+BEGIN
+    DELETE FROM queen.log_timers t WHERE t.ctid = p_timer RETURNING * INTO r;
+    v_hash := queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id);
+    INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+    SELECT v_hash, unnest(queen._timer_times(r)), 'fired', p_partition_id, p_offset
+    ON CONFLICT DO NOTHING;
+    PERFORM queen._follow_fired(ARRAY[v_hash], ARRAY[p_partition_id], ARRAY[p_offset]);
+END $$;

@@ -1,7 +1,7 @@
 /*
  * Creates a timer with the message of a schedule, due now. The schedule itself is neither locked nor changed.
  *
- * Locks:     as _reserve_keys, if the schedule is unique; waits at most 5 s.
+ * Locks:     as _reserve_schedule_key, if the schedule is unique; waits at most 5 s.
  * Raises:    QN400; QN404; QN409 if its unique key is held; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.fire_schedule_v1(p_queue text, p_name text, p_tenant_id uuid DEFAULT NULL)
@@ -14,6 +14,8 @@ DECLARE
     v_sequence bigint := nextval('queen.log_timers_id_seq');
     v_timeout text := queen._limit_lock_wait();
     v_key text;
+    v_is_held boolean;
+    v_predecessor text;
     r queen.schedules;
     r_out queen.timer_result_row;
 BEGIN
@@ -24,12 +26,12 @@ BEGIN
     END IF;
     v_key := queen._unique_key(r.headers::text);
     IF v_key IS NOT NULL THEN
-        PERFORM queen._raise('QN409', 'the schedule is unique, and its previous job is unfinished')
-        FROM queen._reserve_keys(v_tenant, r.queue, ARRAY[v_key], queen._outdated_by_schedule(queen._schedule_timer(r, now(), v_sequence), v_key));
+        SELECT k.* INTO v_is_held, v_predecessor FROM queen._reserve_schedule_key(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_key) k;
+        PERFORM queen._raise('QN409', 'the schedule is unique, and its previous job is unfinished') WHERE v_is_held;
     END IF;
     r_out := queen._store_timer(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_sequence);
     PERFORM queen._assign_keys(v_tenant, r.queue, ARRAY[v_key],
-        ARRAY[queen.reference_v1(r.queue, r.partition, r_out.transaction_id, p_deliver_at => r_out.deliver_at)])
+        ARRAY[queen.reference_v1(r.queue, r.partition, r_out.transaction_id, p_deliver_at => r_out.deliver_at)], ARRAY[v_predecessor])
     WHERE v_key IS NOT NULL;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN NEXT r_out;

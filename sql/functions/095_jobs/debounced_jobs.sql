@@ -1,4 +1,5 @@
--- A debounced job is a timer until it is due. Two things can then keep it from being stored:
+-- A debounced job is a timer until it is due, and so is one that follows a running job; see held_keys.sql. Two things can then
+-- keep it from being stored:
 --
 -- - With one_run_per, a later request for its key replaces it, whether that is still waiting or has run.
 -- - If it has taken its unique key from a running job, it waits until that predecessor has ended, so that the two never run at once.
@@ -8,15 +9,11 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT strpos(p_timer_key, queen._debounce_prefix()) > 0
 $$;
 
--- Returns the reference of the job with a unique key that a worker has, or NULL.
-CREATE OR REPLACE FUNCTION queen._running_holder(p_tenant_id uuid, p_queue text, p_key text) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (
-        SELECT h.reference FROM queen.unique_keys k, unnest(ARRAY[k.reference, k.predecessor]) h (reference)
-        WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = p_key AND queen._has_worker(p_tenant_id, h.reference)
-        LIMIT 1);
-END $$;
+-- Reports whether, with one_run_per, a later request replaces the job of a timer.
+CREATE OR REPLACE FUNCTION queen._is_replaceable(r queen.log_timers) RETURNS boolean
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT queen._is_debounced(r.timer_key) OR r.key_role IS NOT DISTINCT FROM 'follows'
+$$;
 
 /*
  * Makes sure that only a job which can see the changes of a debounced job's caller counts as a later request. The time of the
@@ -46,11 +43,10 @@ BEGIN
 END $$;
 
 /*
- * Applies these rules to due timers, and returns those that are to fire now, or NULL. One that must wait is looked at again
- * after a tenth of the time for which it has been due, and at most a minute.
+ * Applies these rules to due timers, and returns those that are to fire now, or NULL.
  *
  * Locks:     the caller holds the timers. With one_run_per, their partitions, SKIP LOCKED.
- * Bounds:    for each debounced job, as _holder_state and _later_request.
+ * Bounds:    for each such job, as _holder_state and _later_request.
  */
 CREATE OR REPLACE FUNCTION queen._settle_debounced(p_tenant_id uuid, p_timers tid[], p_now timestamptz) RETURNS tid[]
 LANGUAGE plpgsql VOLATILE AS $$
@@ -60,7 +56,9 @@ DECLARE
     v_offset bigint;
     v_removed tid[] := '{}';
 BEGIN
-    IF NOT EXISTS (SELECT FROM queen.log_timers t WHERE t.ctid = ANY (p_timers) AND queen._is_debounced(t.timer_key)) THEN
+    IF NOT EXISTS (
+        SELECT FROM queen.log_timers t
+        WHERE t.ctid = ANY (p_timers) AND (queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)) THEN
         RETURN p_timers;
     END IF;
     -- A loop, because each job has one of several fates.
@@ -68,13 +66,14 @@ BEGIN
         SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
             SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p WHERE d.has_one_run) AS partition_id
         FROM (
-            SELECT t.ctid AS id, t.queue, t.partition, t.transaction_id, t.timer_key, t.updated_at, queen._unique_key(t.headers) AS unique_key,
-                queen._is_debounced(t.timer_key) AND (t.expires_at <= p_now) IS NOT TRUE AND NOT queen._is_default_or_spread(t.partition)
+            SELECT t.ctid AS id, t.queue, t.partition, t.updated_at, queen._unique_key(t.headers) AS unique_key,
+                queen._is_replaceable(t) AND (t.expires_at <= p_now) IS NOT TRUE AND NOT queen._is_default_or_spread(t.partition)
                     AND queen._has_one_run_per(p_tenant_id, t.queue) AS has_one_run,
                 max(t.updated_at) OVER (PARTITION BY t.queue, t.partition ORDER BY t.message_id) AS latest_before
             FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)
         ) d
-        WHERE queen._is_debounced(d.timer_key) AND (d.has_one_run OR d.unique_key IS NOT NULL)
+        WHERE d.has_one_run OR (
+            SELECT k.predecessor FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = d.queue AND k.key = d.unique_key) IS NOT NULL
     LOOP
         IF r.follows_later THEN
             v_removed := array_append(v_removed, r.id); -- it stays due, and the next step finds that request stored
@@ -86,16 +85,9 @@ BEGIN
             WHERE k.tenant_id = p_tenant_id AND k.queue = r.queue AND k.key = r.unique_key AND queen._holds_key(p_tenant_id, k.predecessor));
         v_offset := CASE WHEN NOT v_must_wait THEN queen._later_request(r.partition_id, r.updated_at) END;
         IF v_must_wait THEN
-            UPDATE queen.log_timers t SET fire_at = p_now + least(greatest((p_now - t.deliver_at) / 10, '100 ms'), '1 minute') WHERE t.ctid = r.id;
+            UPDATE queen.log_timers t SET fire_at = queen._next_look(t.deliver_at, p_now) WHERE t.ctid = r.id;
         ELSIF v_offset IS NOT NULL THEN
-            -- Its references lead to that message from now on. Without scheduled_at, they do not change when that was requested.
-            WITH replaced AS (DELETE FROM queen.log_timers t WHERE t.ctid = r.id RETURNING t AS timer, t.transaction_id)
-            INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
-            SELECT queen._job_hash(p_tenant_id, r.queue, r.partition, x.transaction_id), unnest(queen._timer_times(x.timer)), 'fired',
-                r.partition_id, v_offset
-            FROM replaced x
-            ON CONFLICT DO NOTHING;
-            PERFORM queen._follow_fired(ARRAY[queen._job_hash(p_tenant_id, r.queue, r.partition, r.transaction_id)], ARRAY[r.partition_id], ARRAY[v_offset]);
+            PERFORM queen._replace_timer(r.id, r.partition_id, v_offset);
         ELSE
             CONTINUE;
         END IF;

@@ -23,9 +23,8 @@ BEGIN
             ORDER BY CASE WHEN r_ref."offset" IS NULL THEN (u.part).id IS DISTINCT FROM (
                     SELECT k.partition_id FROM queen.job_ids k
                     WHERE k.hash = queen._id_hash(p_queue_id, v_id)
-                      AND k.scope = ANY (CASE r_ref.partition WHEN 'Default' THEN '{0,3000,6000}' ELSE ARRAY[queen._number_of(r_ref.partition || '-0')] END)
-                      AND k.stored_at IS NOT NULL
-                    ORDER BY k.scope LIMIT 1)
+                      AND k.scope = ANY ('{0,3000,6000}') AND k.stored_at IS NOT NULL
+                    ORDER BY k.stored_at DESC LIMIT 1)
                 ELSE queen._is_in_id_pool((u.part).name) END, u.n);
     END IF;
     -- Each way is tried in all partitions before a more expensive one.

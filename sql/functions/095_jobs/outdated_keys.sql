@@ -3,12 +3,12 @@
 -- partition, so they never run at the same time.
 
 -- Returns the jobs of a call, without the unique keys that a later one of them takes in this way.
-CREATE OR REPLACE FUNCTION queen._keys_of_last_requests(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS queen._new_job[]
+CREATE OR REPLACE FUNCTION queen._keys_of_last_requests(p_jobs queen._new_job[]) RETURNS queen._new_job[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     i integer;
 BEGIN
-    IF cardinality(p_jobs) < 3 OR NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
+    IF cardinality(p_jobs) < 3 THEN
         RETURN p_jobs;
     END IF;
     FOR i IN
@@ -26,15 +26,14 @@ BEGIN
     RETURN p_jobs;
 END $$;
 
--- Returns the references of the stored jobs whose unique keys the jobs of a call take in this way, or NULL. Only with
--- p_or_running do they take that of a running job, because a unique schedule is meant to skip its times during a run.
-CREATE OR REPLACE FUNCTION queen._outdated_holders(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_or_running boolean DEFAULT false)
-RETURNS text[]
+-- Returns the references of the stored jobs whose unique keys the jobs of a call take in this way, or NULL. A redrive is no new
+-- request, so only with p_or_running do they take that of a running job. With p_or_waiting they also take that of another
+-- transaction's waiting message, which could start before they commit. Otherwise they replace it, as any later request does.
+CREATE OR REPLACE FUNCTION queen._outdated_holders(
+    p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_or_running boolean DEFAULT false, p_or_waiting boolean DEFAULT false
+) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF NOT queen._has_one_run_per(p_tenant_id, p_queue) THEN
-        RETURN NULL;
-    END IF;
     RETURN (
         SELECT array_agg(k.reference)
         FROM (
@@ -43,12 +42,14 @@ BEGIN
             FROM unnest(p_jobs) x ORDER BY x.unique_key, x.item
         ) j
         CROSS JOIN LATERAL (
-            SELECT h.reference, queen._parse_reference(h.reference) AS parts
+            SELECT h.reference, queen._parse_reference(h.reference) AS parts,
+                h.reference = x.reference AND (x.taken_by = pg_current_xact_id_if_assigned()) IS NOT TRUE AS is_foreign
             FROM queen.unique_keys x, unnest(ARRAY[x.reference, x.predecessor]) h (reference)
             WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = j.unique_key AND h.reference IS NOT NULL OFFSET 0) k
         WHERE (k.parts).partition = j.partition AND NOT queen._is_default_or_spread(j.partition)
           AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()), j.timer_key)
-            OR p_or_running AND queen._has_worker(p_tenant_id, k.reference)));
+            OR p_or_running AND queen._has_worker(p_tenant_id, k.reference)
+            OR p_or_waiting AND k.is_foreign AND j.deliver_at IS NULL AND (queen._find_job(p_tenant_id, k.parts)).partition_id IS NOT NULL));
 END $$;
 
 /*
@@ -64,7 +65,7 @@ DECLARE
     v_prefix text := replace(replace(r_ref.partition, '%', '%25'), '/', '%2F');
     v_requested_at timestamptz := coalesce((r.timer).updated_at, (queen._request_times(r.partition_id, r."offset")).requested_at);
 BEGIN
-    IF queen._is_debounced((r.timer).timer_key) AND EXISTS (
+    IF queen._is_replaceable(r.timer) AND EXISTS (
         SELECT FROM queen._named_queue(p_tenant_id, r_ref.queue) q, queen._named_partition(q.id, r_ref.partition) p
         WHERE queen._later_request(p.id, v_requested_at) IS NOT NULL) THEN
         RETURN true;

@@ -83,9 +83,8 @@ BEGIN
             WHEN r.partition = '' OR queen._is_bad_name(r.partition) THEN 'partition must have 1 to 255 characters and no control character'
             WHEN v_debounce_key IS NOT NULL AND r.deliver_at IS NULL THEN 'debounceKey needs delayMs or deliverAt' END;
         IF r.deliver_at IS NOT NULL AND coalesce(v_debounce_key, r.id) IS NOT NULL THEN
-            -- As with pushes, an id counts only within its partition. The client libraries build the same key.
-            r.timer_key := coalesce(replace(replace(p_options ->> 'partition', '%', '%25'), '/', '%2F') || '/', '')
-                || coalesce(queen._debounce_prefix() || v_debounce_key, r.id);
+            -- As with pushes, different keys separate equal ids.
+            r.timer_key := queen._timer_key_prefix(p_options ->> 'partition') || coalesce(queen._debounce_prefix() || v_debounce_key, r.id);
             v_problem := coalesce(v_problem, CASE
                 WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512
                     THEN 'debounceKey must have 1 to 512 bytes and no control character'

@@ -42,6 +42,11 @@ BEGIN
     r.deliver_at := r_job.deliver_at;
     r.expires_at := r_job.expires_at;
     r.updated_at := p_requested_at;
+    IF r_job.key_role IS NOT NULL THEN
+        r.key_role := r_job.key_role;
+        r.unique_key := r_job.unique_key;
+        r.repeated_job := r_job.repeated_job;
+    END IF;
     r_stored := queen._store_timer(r, p_sequence);
     v_reference := queen._encode_reference(p_queue, r.partition, r_stored.transaction_id, NULL, r_stored.deliver_at);
     IF r_job.id IS NOT NULL THEN

@@ -1,23 +1,24 @@
--- Returns the messages that delayed or unique jobs repeat by their id. A push finds those of the other jobs. A delayed
--- job is a duplicate only if the message will still be within the deduplication window when the job is due.
+-- Returns the jobs that delayed, unique or replacing jobs repeat by their id. A push finds those of the other jobs. A delayed job
+-- repeats a finished one only if that will still be within the deduplication window when the job is due. A job that is a timer
+-- only because of its unique key has no time to be moved, so it is repeated too.
 CREATE OR REPLACE FUNCTION queen._stored_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_request text := queen._debounce_request_key(p_queue, p_jobs[1].timer_key, p_jobs[1].id); -- such a job is alone
     v_reference text := CASE WHEN v_request IS NOT NULL THEN queen._job_value(p_tenant_id, v_request) #>> '{}' END;
-    v_digits text;
     r_job queen._new_job;
 BEGIN
     IF v_reference IS NOT NULL THEN
         RETURN NEXT ROW(1, v_reference, true, (queen._parse_reference(v_reference)).transaction_id)::queen.enqueued_job;
         RETURN;
     END IF;
-    -- A job can have both results, of which the second counts. The first is needed for ids that job_ids lacks.
+    -- A job can have several results, of which the last counts. The first is needed for ids that job_ids lacks.
     RETURN QUERY
     SELECT j.item, queen.reference_v1(p_queue, t.name, j.id, f.at), true, j.id
     FROM queen._named_queue(p_tenant_id, p_queue) q
     CROSS JOIN LATERAL (
-        SELECT * FROM unnest(p_jobs) x WHERE x.id IS NOT NULL AND num_nonnulls(x.deliver_at, x.unique_key) > 0 AND q.dedup_window_seconds > 0
+        SELECT * FROM unnest(p_jobs) x WHERE x.id IS NOT NULL AND num_nonnulls(x.deliver_at, x.unique_key, x.timer_key) > 0
+          AND q.dedup_window_seconds > 0
         OFFSET 0) j
     CROSS JOIN LATERAL (SELECT * FROM queen._timer_partition(p_tenant_id, p_queue, j.partition, j.id, j.headers) OFFSET 0) t
     CROSS JOIN LATERAL (
@@ -27,14 +28,83 @@ BEGIN
         <= (SELECT s.created_at FROM queen._segment_at(f.id, f.at) s) + make_interval(secs => q.dedup_window_seconds);
     -- A loop, because most of these jobs have a generated id, and then start no statement.
     FOREACH r_job IN ARRAY p_jobs LOOP
-        CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key) = 0 OR r_job.partition <> 'Default';
-        v_digits := coalesce(v_digits, queen._queue_digits(p_queue));
-        CONTINUE WHEN right(r_job.id, 3) = v_digits AND queen._looks_generated(r_job.id);
+        CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key, r_job.timer_key) = 0;
+        CONTINUE WHEN NOT queen._is_own_id(p_queue, r_job);
         RETURN QUERY
-        SELECT r_job.item, queen.reference_v1(p_queue, k.partition, r_job.id, k.at), true, r_job.id
+        SELECT r_job.item, queen._encode_reference(p_queue, t.partition, r_job.id, NULL, t.deliver_at), true, r_job.id
+        FROM queen._scheduled_with_id(p_tenant_id, p_queue, r_job.partition, r_job.id) t WHERE t.key_role IS NOT NULL
+        UNION ALL
+        SELECT r_job.item, queen.reference_v1(p_queue, queen._partition_name(k.partition_id), r_job.id, k.at), true, r_job.id
         FROM queen._named_queue(p_tenant_id, p_queue) q
-        CROSS JOIN LATERAL queen._recorded_job(queen._id_hash(q.id, r_job.id), CASE WHEN q.ordered THEN 0 ELSE queen._priority_base(r_job.headers) END) k
-        WHERE q.dedup_window_seconds > 0 AND queen._message_key(r_job.headers) IS NULL
-          AND greatest(r_job.deliver_at, clock_timestamp()) <= k.stored_at + make_interval(secs => q.dedup_window_seconds);
+        CROSS JOIN LATERAL (
+            SELECT queen._id_hash(q.id, r_job.id) AS hash,
+                CASE WHEN r_job.partition = 'Default' THEN 0
+                    ELSE coalesce((SELECT queen._id_seed(p.id) FROM queen._named_partition(q.id, r_job.partition) p), -1) END AS scope,
+                queen._window_start(q.dedup_window_seconds) + greatest(r_job.deliver_at - clock_timestamp(), '0') AS since
+            OFFSET 0) i
+        CROSS JOIN LATERAL queen._id_holder(i.hash, i.scope, i.since) k
+        WHERE queen._message_key(r_job.headers) IS NULL;
     END LOOP;
+END $$;
+
+-- Reports whether a job has an id that an application has chosen; see 020_push/job_ids.sql. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_own_id(p_queue text, r_job queen._new_job) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN queen._looks_generated(r_job.id) THEN r_job.partition = 'Default' AND right(r_job.id, 3) <> queen._queue_digits(p_queue)
+        ELSE r_job.id IS NOT NULL END
+$$;
+
+-- Returns the jobs, and gives those that are not delayed the key of the timer that they replace by their id, if there is one.
+CREATE OR REPLACE FUNCTION queen._with_replaced_timers(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS queen._new_job[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN
+        SELECT j.item, t.timer_key FROM (SELECT * FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL AND queen._is_own_id(p_queue, x) OFFSET 0) j
+        CROSS JOIN LATERAL queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t
+    LOOP
+        p_jobs[r.item].timer_key := r.timer_key;
+    END LOOP;
+    RETURN p_jobs;
+END $$;
+
+/*
+ * Cancels the scheduled jobs that delayed ones replace by their id although their timers have other keys, because only one of
+ * the two has a partition key. Returns the positions of the replacing jobs.
+ *
+ * Locks:     as _delete_timer.
+ */
+CREATE OR REPLACE FUNCTION queen._cancel_under_other_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS integer[]
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN ARRAY(
+        SELECT o.item FROM (
+            SELECT j.item, t.timer_key
+            FROM (
+                SELECT * FROM unnest(p_jobs) x
+                WHERE x.deliver_at IS NOT NULL AND queen._is_own_id(p_queue, x) AND NOT queen._is_debounced(x.timer_key) OFFSET 0) j
+            CROSS JOIN LATERAL queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t
+            WHERE t.timer_key <> j.timer_key ORDER BY t.timer_key OFFSET 0) o
+        WHERE (queen._delete_timer(p_tenant_id, p_queue, o.timer_key)).status <> 'absent');
+END $$;
+
+/*
+ * Locks the ids of the jobs that become timers, so that such a job and a push with its id cannot miss each other. A job with a key
+ * only inserts a missing row, so that keys which share an id do not wait for each other. Reports whether it has locked any.
+ *
+ * Locks:     the rows of the scope 0, in order.
+ * Raises:    40001 as _claim_ids.
+ */
+CREATE OR REPLACE FUNCTION queen._claim_delayed_ids(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[]) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_ids AS k (hash, scope, queue_id, checked_at)
+    SELECT DISTINCT queen._id_hash(q.id, j.id), 0, q.id, now() FROM queen.queues q, unnest(p_jobs) j
+    WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND q.kind = 'task'
+      AND j.deliver_at IS NOT NULL AND queen._is_own_id(p_queue, j) AND (j.partition = 'Default'
+        OR (SELECT true FROM queen.job_ids x WHERE x.hash = queen._id_hash(q.id, j.id) AND x.scope = 0) IS NULL)
+    ORDER BY 1
+    ON CONFLICT (hash, scope) DO UPDATE SET keyed_at = k.keyed_at; -- a new version, which an older snapshot notices
+    RETURN FOUND;
 END $$;

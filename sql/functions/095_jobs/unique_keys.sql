@@ -1,6 +1,6 @@
 -- A row in unique_keys names the job that last took a key, and that job holds the key for as long as its status says that
 -- it is unfinished. No ending of a job therefore has to know about keys. The message carries its key in the header
--- regent-unique-key, where a redrive finds it. The row's predecessor holds the key in the same way; see debounced_jobs.sql.
+-- regent-unique-key, where a redrive finds it. The row's predecessor holds the key in the same way; see held_keys.sql.
 
 CREATE OR REPLACE FUNCTION queen._is_bad_key(p_key text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -66,77 +66,123 @@ BEGIN
         SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued');
 END $$;
 
--- Reports whether a job keeps its key only until its handler has stopped, so that it will not do the work of a duplicate.
--- The function is inlined.
+-- Reports whether a job is running and canceled, so that it will not do the work of a duplicate. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_canceling(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT queen._holder_state(p_tenant_id, p_reference) IS NOT DISTINCT FROM 'canceling'
 $$;
 
+-- Returns the first job that waits for a key to become free; see held_keys.sql. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._first_waiter(p_tenant_id uuid, p_queue text, p_key text) RETURNS SETOF queen.log_timers
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.log_timers t
+    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.unique_key = p_key AND t.key_role = 'awaits'
+      AND (t.expires_at <= clock_timestamp()) IS NOT TRUE
+    ORDER BY t.message_id LIMIT 1
+$$;
+
+-- Returns the unfinished job that holds the key of a row, or NULLs. The flags leave out the row's job or its predecessor.
+CREATE OR REPLACE FUNCTION queen._key_holder(k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean, OUT reference text, OUT state text)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    FOREACH reference IN ARRAY ARRAY[CASE WHEN NOT p_skips_job THEN k.reference END, CASE WHEN NOT p_skips_predecessor THEN k.predecessor END] LOOP
+        CONTINUE WHEN reference IS NULL;
+        state := queen._holder_state(k.tenant_id, reference);
+        IF queen._is_holding(state) THEN
+            RETURN;
+        END IF;
+    END LOOP;
+    reference := NULL;
+    state := NULL;
+END $$;
+
 /*
- * Returns those of the given keys that are held, with their jobs, and reserves the others for _assign_keys. A key that is
- * held is not locked, so the transactions that enqueue duplicates do not wait for each other. p_ended has references of
- * jobs that give up their key, or that the caller knows to have ended.
+ * Returns the job that keeps a new one from starting with the key of a row, or NULLs. It is the key's holder, or else a due job
+ * that waits for the key. is_predecessor means that the new job takes the key and starts after that one: with p_follows
+ * 'canceling' if that is its state, and with 'running' whenever a worker has it.
+ */
+CREATE OR REPLACE FUNCTION queen._key_rival(
+    k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean, p_follows text,
+    OUT reference text, OUT state text, OUT is_predecessor boolean
+)
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    SELECT h.reference, h.state INTO reference, state FROM queen._key_holder(k, p_skips_job, p_skips_predecessor) h;
+    IF reference IS NULL THEN
+        SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at), 'scheduled' INTO reference, state
+        FROM queen._first_waiter(k.tenant_id, k.queue, k.key) t WHERE t.deliver_at <= clock_timestamp();
+    END IF;
+    is_predecessor := CASE WHEN p_follows IS NULL OR reference IS NULL THEN false WHEN state = 'canceling' THEN true
+        WHEN p_follows = 'running' THEN queen._has_worker(k.tenant_id, reference) ELSE false END;
+END $$;
+
+/*
+ * Returns those of the given keys that have a _key_rival, and reserves for _assign_keys the others and those whose rival is a
+ * predecessor. A key that is held is not locked, so the transactions that enqueue duplicates do not wait for each other. p_ended
+ * has references of jobs that give up their key, or that the caller knows to have ended. is_own means that this transaction has
+ * stored the rival.
  *
- * Locks:     the free keys in order, before any timer or partition.
+ * Locks:     the reserved keys in order, before any timer or partition.
  * Isolation: any. Above READ COMMITTED, the snapshot decides whether a job has ended, and a key that another transaction
  *            has taken since causes 40001.
  * Bounds:    as get_job_v2 without a group, for each key that has a row.
  */
-CREATE OR REPLACE FUNCTION queen._reserve_free_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
-RETURNS TABLE (key text, reference text, state text)
+CREATE OR REPLACE FUNCTION queen._reserve_unique_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[], p_follows text)
+RETURNS TABLE (key text, reference text, state text, is_predecessor boolean, is_own boolean)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_free text[];
-    v_ended text[];
-    v_predecessor text;
+    v_seen text[]; -- the references in the rows of the free keys
+    v_reference text;
 BEGIN
     -- One statement reads the keys and the states of their jobs, so that both are from the same snapshot.
-    FOR key, reference, state, v_predecessor IN
-        SELECT u.key, k.reference, k.state, k.predecessor
-        FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
-            SELECT x.reference, x.predecessor, CASE WHEN p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended)) THEN NULL
-                ELSE queen._holder_state(p_tenant_id, x.reference) END AS state
-            FROM queen.unique_keys x
+    FOR key, v_reference, reference, state, is_predecessor, is_own IN
+        SELECT u.key, k.* FROM (SELECT DISTINCT unnest(p_keys) COLLATE "C") u (key) LEFT JOIN LATERAL (
+            SELECT x.reference, h.*, h.reference = x.reference AND x.taken_by = pg_current_xact_id_if_assigned()
+            FROM queen.unique_keys x CROSS JOIN LATERAL queen._key_rival(x,
+                (p_ended IS NOT NULL AND x.reference IN (SELECT unnest(p_ended))) IS TRUE,
+                (x.predecessor IS NOT NULL AND x.predecessor = ANY (p_ended)) IS TRUE, p_follows) h
             WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key OFFSET 0) k ON true
     LOOP
-        IF v_predecessor IS NOT NULL AND NOT queen._is_holding(state) AND (v_predecessor = ANY (p_ended)) IS NOT TRUE THEN
-            state := queen._holder_state(p_tenant_id, v_predecessor);
-            reference := CASE WHEN queen._is_holding(state) THEN v_predecessor ELSE reference END;
-        END IF;
-        IF queen._is_holding(state) THEN
+        IF reference IS NOT NULL AND NOT is_predecessor THEN
             RETURN NEXT;
         ELSE
             v_free := array_append(v_free, key);
-            v_ended := array_append(v_ended, coalesce(reference, ''));
+            v_seen := array_append(v_seen, CASE WHEN is_predecessor THEN '' ELSE coalesce(v_reference, '') END);
         END IF;
     END LOOP;
     IF v_free IS NULL THEN
         RETURN;
     END IF;
-    -- This finds the jobs that have taken a key since the first statement. Only a later one can see their state.
-    FOR key, reference IN
+    -- This finds the predecessors again, and the jobs that have taken a key since the first statement. Only a later one can see
+    -- their state.
+    is_own := false;
+    FOR key IN
         WITH locked AS (
             INSERT INTO queen.unique_keys AS k (tenant_id, queue, key, check_at)
             SELECT p_tenant_id, p_queue, f.key, clock_timestamp() + interval '5 minutes'
             FROM unnest(v_free) f (key) ORDER BY f.key COLLATE "C"
             ON CONFLICT ON CONSTRAINT unique_keys_pkey DO UPDATE SET check_at = excluded.check_at, checks = 0
-            RETURNING k.key, k.reference
+            RETURNING k.key, k.reference, k.predecessor
         )
-        SELECT l.key, l.reference FROM locked l WHERE l.reference IS NOT NULL AND l.reference NOT IN (SELECT unnest(v_ended))
+        SELECT l.key FROM locked l
+        WHERE l.reference NOT IN (SELECT unnest(v_seen)) OR l.reference IS NULL AND l.predecessor IS NOT NULL
     LOOP
-        state := queen._holder_state(p_tenant_id, reference);
-        CONTINUE WHEN NOT queen._is_holding(state);
+        SELECT h.* INTO reference, state, is_predecessor
+        FROM queen.unique_keys x CROSS JOIN LATERAL queen._key_rival(x, (x.reference = ANY (p_ended)) IS TRUE,
+            (x.predecessor = ANY (p_ended)) IS TRUE, p_follows) h
+        WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = _reserve_unique_keys.key;
+        CONTINUE WHEN reference IS NULL;
         RETURN NEXT;
     END LOOP;
 END $$;
 
--- Is _reserve_free_keys without the states.
+-- Is _reserve_unique_keys for jobs that follow no other.
 CREATE OR REPLACE FUNCTION queen._reserve_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
 RETURNS TABLE (key text, reference text)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    RETURN QUERY SELECT h.key, h.reference FROM queen._reserve_free_keys(p_tenant_id, p_queue, p_keys, p_ended) h;
+    RETURN QUERY SELECT h.key, h.reference FROM queen._reserve_unique_keys(p_tenant_id, p_queue, p_keys, p_ended, NULL) h;
 END $$;
 
 -- Calls _reserve_keys for a caller that already holds later locks, and so must not wait. Returns the keys that are held,
@@ -156,12 +202,12 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
 END $$;
 
 -- Gives keys that the caller has reserved to the jobs with these references.
-CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[], p_predecessor text DEFAULT NULL)
+CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[], p_predecessors text[] DEFAULT NULL)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    UPDATE queen.unique_keys k SET reference = u.reference, predecessor = p_predecessor
-    FROM unnest(p_keys, p_references) u (key, reference)
+    UPDATE queen.unique_keys k SET reference = u.reference, predecessor = u.predecessor, taken_at = clock_timestamp(), taken_by = pg_current_xact_id()
+    FROM unnest(p_keys, p_references, p_predecessors) u (key, reference, predecessor)
     WHERE k.ctid = (SELECT x.ctid FROM queen.unique_keys x WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key);
 END $$;
 
@@ -179,7 +225,7 @@ DECLARE
 BEGIN
     IF v_rows <> '{}' THEN
         DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.reference)
-            AND NOT queen._holds_key(k.tenant_id, k.predecessor);
+            AND NOT queen._holds_key(k.tenant_id, k.predecessor) AND NOT EXISTS (SELECT FROM queen._first_waiter(k.tenant_id, k.queue, k.key));
         UPDATE queen.unique_keys k
         SET checks = least(k.checks + 1, 10), check_at = now() + least(interval '10 minutes' * 2 ^ k.checks, interval '1 day')
         WHERE k.ctid = ANY (v_rows);

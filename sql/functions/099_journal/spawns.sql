@@ -97,6 +97,18 @@ LANGUAGE sql STABLE AS $$
     SELECT * FROM above LIMIT 101
 $$;
 
+-- Reports whether a job or one of its ancestors has the unique key of one of its children in a queue.
+CREATE OR REPLACE FUNCTION queen._ancestor_has_key(j queen._held_job, p_queue_id uuid, p_jobs queen._new_job[]) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_keys text[] := ARRAY(SELECT c.unique_key FROM unnest(p_jobs) c WHERE c.unique_key IS NOT NULL);
+BEGIN
+    RETURN v_keys <> '{}' AND EXISTS (
+        SELECT FROM queen._ancestors(j.partition_id, j."offset") a
+        WHERE CASE WHEN (SELECT o.queue_id FROM queen._owner(a.partition_id) o) = p_queue_id THEN
+            (SELECT queen._unique_key(s.headers[queen._frame_position(s, a.at)]) FROM queen._segment_at(a.partition_id, a.at) s) = ANY (v_keys) END);
+END $$;
+
 /*
  * Records stored jobs as the next children of a spawn, and watches them and their parent. A duplicate is awaited too, but
  * belongs to another caller, and may be ending.
@@ -135,7 +147,7 @@ BEGIN
     )
     SELECT bool_or(c.at = a.at OR r_queue.ordered AND (c.at < a.at) IS NOT TRUE) INTO v_is_blocked
     FROM children c JOIN above a ON a.partition_id = c.partition_id;
-    IF v_is_blocked THEN
+    IF v_is_blocked OR queen._ancestor_has_key(j, r_queue.id, p_jobs) THEN
         PERFORM queen._raise('QN400', format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
             to_json(s.name)), 'jobs');
     END IF;

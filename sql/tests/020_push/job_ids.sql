@@ -35,27 +35,41 @@ DECLARE
 BEGIN
     PERFORM queen.define_job_queue_v1(q, '{}') FROM unnest('{scope,other,window,batch,reused,ordered,forget,gone,sealed}'::text[]) q;
 
-    -- Each priority, key, task and tenant has its own ids.
-    PERFORM pg_temp.is(concat_ws(' ', pg_temp.x('scope', 1), pg_temp.x('scope', 2, '{"priority": "high"}'), pg_temp.x('scope', 3, '{"priority": "low"}'),
-        pg_temp.x('scope', 4, '{"partition": "a"}'), pg_temp.x('scope', 5, '{"partition": "Default-1"}'), pg_temp.x('scope', 6, '{"partition": "Default-2"}'),
-        pg_temp.x('other', 7)), '1 2 3 4 5 6 7', 'scopes');
-    PERFORM pg_temp.is(concat_ws(' ', pg_temp.x('scope', 11, '{"priority": "normal"}'), pg_temp.x('scope', 12, '{"priority": "high", "unique": true}'),
-        pg_temp.x('scope', 13, '{"priority": "low", "delayMs": 60000}'), pg_temp.x('scope', 14, '{"partition": "a"}'),
-        pg_temp.x('scope', 15, '{"partition": "Default-1"}')), '11=1 12=2 13=3 14=4 15=5', 'duplicates in each scope');
+    -- Each key, task and tenant has its own ids. A priority or the lack of a key separates none.
+    PERFORM pg_temp.is(concat_ws(' ', pg_temp.x('scope', 1, '{"partition": "a"}'), pg_temp.x('scope', 2, '{"partition": "b"}'),
+        pg_temp.x('scope', 3, '{"partition": "b", "unique": true}'), pg_temp.x('other', 4, '{"priority": "low"}')), '1 2 3=2 4', 'keys');
+    ASSERT pg_temp.x('scope', 5) IN ('5=1', '5=2'), 'a job without a key';
+    PERFORM pg_temp.is(concat_ws(' ', pg_temp.x('other', 11), pg_temp.x('other', 12, '{"priority": "high", "unique": true}'),
+        pg_temp.x('other', 13, '{"priority": "high", "delayMs": 60000}'), pg_temp.x('other', 14, '{"partition": "a"}'),
+        pg_temp.x('other', 15, '{"partition": "b", "delayMs": 60000}')), '11=4 12=4 13=4 14=4 15=4', 'priorities and a key');
+    SELECT * INTO r FROM queen.log_push_v1('{other}', '{a}', '{1}', '{1}', '{x}');
+    PERFORM pg_temp.is(queen.reference_v1('other', r.referenced_partition, 'x', r.item_offsets[1]), (pg_temp.job('other', 4)).reference, 'a server''s push');
+    UPDATE queen.job_ids k SET scope = 6000 WHERE k.partition_id = r.partition_id;
+    PERFORM pg_temp.is(concat_ws(' ', pg_temp.x('other', 16), pg_temp.x('other', 17, '{"partition": "a"}'), pg_temp.x('other', 18, '{"unique": true}')),
+        '16=4 17=4 18=4', 'the row of release 8 for a low priority');
+    PERFORM pg_temp.is(pg_temp.enqueue('other', 20, '[{"transactionId": "x"}, {"transactionId": "y", "priority": "high"}, {"transactionId": "y"},
+        {"transactionId": "z"}, {"transactionId": "z", "partition": "a"}, {"transactionId": "w", "partition": "a"}, {"transactionId": "w", "partition": "b"}]')
+        ~ '^20=4 21 22=21 (23 24=23|23=\? 24) 25 26$', true, 'one call');
+    PERFORM pg_temp.is((pg_temp.job('other', 23)).reference, (pg_temp.job('other', 24)).reference, 'the original in the same call');
+    PERFORM pg_temp.is(ARRAY(
+        SELECT count(*) FILTER (WHERE p.status = 'queued') || ' ' || count(DISTINCT (p.partition, p."offset"))
+        FROM queen.push_many_v2('other', '{30,31,32}', NULL, '{v,v,v}', NULL, ARRAY['{"regent-priority": "high"}', NULL, '{"regent-priority": "low"}']::jsonb[]) p),
+        '{"1 1"}', 'one push');
     PERFORM queen.define_job_queue_v1('scope', '{}', true, '00000000-0000-0000-0000-000000000002');
     ASSERT (SELECT p.status FROM queen.log_push_v1('{scope}', '{Default}', '{1}', '{1}', '{x}', p_tenant_id => '00000000-0000-0000-0000-000000000002') p) = 'queued';
     PERFORM pg_temp.is(pg_temp.enqueue('scope', 20, (SELECT jsonb_agg(jsonb_build_object('transactionId', repeat('é', 32000) || c)) FROM unnest('{a,b,a}'::text[]) c)),
         '20 21 22=20', 'the longest ids');
 
     -- A duplicate does not extend the window, and a change of the window applies to earlier jobs.
-    PERFORM pg_temp.x('window', 1), pg_temp.age_ids('window', '59 minutes');
+    PERFORM pg_temp.x('window', 1), pg_temp.run_all('window'), pg_temp.age_ids('window', '59 minutes');
     PERFORM pg_temp.is(pg_temp.x('window', 2), '2=1', 'within the window');
     PERFORM pg_temp.age_ids('window', '2 minutes');
     PERFORM pg_temp.is(pg_temp.x('window', 3) || ' ' || pg_temp.x('window', 4), '3 4=3', 'after the window');
-    PERFORM pg_temp.age_ids('window', '2 hours'), queen.configure_queue_v1('window', '{"dedupWindowSeconds": 86400}');
+    PERFORM pg_temp.run_all('window'), pg_temp.age_ids('window', '2 hours'), queen.configure_queue_v1('window', '{"dedupWindowSeconds": 86400}');
     ASSERT pg_temp.x('window', 5) IN ('5=1', '5=3'), 'a longer window';
     PERFORM queen.configure_queue_v1('window', '{"dedupWindowSeconds": 0}');
-    PERFORM pg_temp.is(pg_temp.x('window', 6) || ' ' || pg_temp.enqueue('window', 7, '[{"transactionId": "x"}, {"transactionId": "x"}]'), '6 7 8=7', 'no window');
+    PERFORM pg_temp.is(pg_temp.x('window', 6) || ' ' || pg_temp.x('window', 7), '6 7=6', 'no window');
+    PERFORM pg_temp.run_all('window'), pg_temp.is(pg_temp.enqueue('window', 8, '[{"transactionId": "x"}, {"transactionId": "x"}]'), '8 9=8', 'no window');
 
     -- One call has new ids, repeated ones, and duplicates of jobs in two partitions. Its duplicates shift the offsets of the rest.
     PERFORM pg_temp.enqueue('batch', 1, '[{"transactionId": "a"}, {"transactionId": "b", "delayMs": 0}]'), pg_temp.pass('1 second');
@@ -94,6 +108,49 @@ BEGIN
                 '{"transactionId": "x"}', true, NULL, -1, NULL) j), '{f,t}', 'an encrypted task');
 END $$;
 
+-- An id is also taken until its job has ended.
+DO $$
+DECLARE
+    q text;
+    v_repeats jsonb := '[{"transactionId": "x", "unique": true}, {"transactionId": "x", "partition": "a", "delayMs": 86400000}]';
+BEGIN
+    FOREACH q IN ARRAY ARRAY['{}', '{"partition": "a"}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.x(q, 1, q::jsonb), pg_temp.age_ids(q, '3 days'), pg_temp.forget();
+        PERFORM pg_temp.is(pg_temp.x(q, 2) || ' ' || pg_temp.enqueue(q, 3, v_repeats), '2=1 3=1 4=1', 'waiting');
+        PERFORM pg_temp.take(q), pg_temp.is(pg_temp.x(q, 5, '{"partition": "a"}'), '5=1', 'running');
+        PERFORM pg_temp.end_job(q, 1, 'failed'), pg_temp.is(pg_temp.x(q, 6, '{"priority": "high"}'), '6=1', 'retrying');
+        PERFORM pg_temp.pass('1 hour'), pg_temp.take(q), pg_temp.end_job(q, 1, 'dlq'), queen.redrive_dead_letters_step_v1(q);
+        PERFORM pg_temp.is(pg_temp.x(q, 7), '7=1', 'redriven'), pg_temp.is(pg_temp.run_all(q), '1', q);
+        PERFORM pg_temp.is(pg_temp.x(q, 8, q::jsonb) || ' ' || pg_temp.x(q, 9), '8 9=8', 'ended');
+    END LOOP;
+END $$;
+
+-- A job without a time moves a scheduled one with its id to now, whatever their keys and options.
+DO $$
+DECLARE
+    v_old jsonb;
+    v_new jsonb;
+    q text;
+BEGIN
+    FOR v_old, v_new IN
+        SELECT o, n FROM jsonb_array_elements('[{}, {"partition": "a"}, {"uniqueKey": "k"}]') o,
+            jsonb_array_elements('[{"priority": "high"}, {"partition": "a"}, {"uniqueKey": "k"}]') n
+    LOOP
+        q := concat(v_old, v_new);
+        PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.x(q, 1, v_old || '{"delayMs": 86400000}'), pg_temp.is(pg_temp.x(q, 2, v_new), '2', q);
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'pending pending', q), pg_temp.is(pg_temp.run_all(q), '2', q), pg_temp.age_ids(q, '2 days');
+        PERFORM pg_temp.pass('2 days'), pg_temp.is(pg_temp.run_all(q), '', q), pg_temp.is(pg_temp.job_states(q), 'completed completed', q);
+    END LOOP;
+
+    q := 'moved';
+    PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.x(q, 1, '{"delayMs": 60000, "uniqueKey": "k"}');
+    PERFORM pg_temp.is(pg_temp.x(q, 2, '{"delayMs": 60000, "partition": "a", "uniqueKey": "k"}'), '2=?', 'a time and a key');
+    PERFORM pg_temp.is(pg_temp.x(q, 3, '{"delayMs": 60000, "partition": "b"}') || ' ' || pg_temp.x(q, 4, '{"partition": "c"}'), '3 4', 'other keys');
+    DELETE FROM queen.job_ids k USING queen.queues x WHERE x.id = k.queue_id AND x.name = q AND k.scope = 0; -- as in release 8
+    PERFORM queen.push_v1(q, '5', 'a', 'x'), pg_temp.is(pg_temp.job_states(q), 'canceled pending scheduled pending', 'a push');
+    PERFORM pg_temp.is(pg_temp.enqueue(q, 6, '[{"uniqueKey": "k"}]'), '6', 'the unique key of the replaced job');
+END $$;
+
 -- The ids from before a queue was a task's, or from before the upgrade, have no row.
 DO $$
 BEGIN
@@ -117,7 +174,7 @@ BEGIN
         PERFORM pg_temp.is(concat_ws(' ', pg_temp.x(v_queue, 2), pg_temp.x(v_queue, 3, '{"unique": true}'), pg_temp.x(v_queue, 4, '{"transactionId": "y"}')),
             '2=1 3=1 4', v_queue);
         ASSERT (SELECT p.status FROM queen.push_v1(v_queue, '1', 'Default', 'x') p) = 'duplicate';
-        PERFORM pg_temp.age_ids(v_queue, '20 minutes');
+        PERFORM pg_temp.run_all(v_queue), pg_temp.age_ids(v_queue, '20 minutes');
         UPDATE queen.schema_functions SET applied_at = now() - interval '70 minutes';
         PERFORM pg_temp.is(pg_temp.x(v_queue, 5, '{"transactionId": "y"}') || ' ' || pg_temp.x(v_queue, 6), '5=4 6', v_queue || ', a window later');
         ASSERT (pg_temp.job(v_queue, 6)).partition = 'Default-2400';
@@ -155,7 +212,7 @@ BEGIN
     PERFORM queen.define_job_queue_v1('restored', '{}');
     PERFORM pg_temp.is(ARRAY(
         SELECT j.duplicate FROM queen.enqueue_many_v2('restored', '{4,5,6,7}',
-            '[{"transactionId": "x"}, {"transactionId": "y"}, {"transactionId": "z", "priority": "high"}, {"transactionId": "z"}]') j),
+            '[{"transactionId": "x"}, {"transactionId": "y"}, {"transactionId": "z"}, {"transactionId": "new"}]') j),
         '{t,t,t,f}', 'restored ids');
 END $$;
 
@@ -169,7 +226,7 @@ BEGIN
     FROM queen.queues q WHERE q.name = 'clock' AND k.queue_id = q.id AND k."offset" = 1;
     PERFORM queen.repair_clock_v1();
     PERFORM pg_temp.is(pg_temp.x('clock', 3) || ' ' || pg_temp.x('clock', 4, '{"transactionId": "y"}'), '3=1 4=2', 'duplicates after the repair');
-    PERFORM pg_temp.age_ids('clock', '2 hours');
+    PERFORM pg_temp.run_all('clock'), pg_temp.age_ids('clock', '2 hours');
     PERFORM pg_temp.is(pg_temp.x('clock', 5, '{"transactionId": "y"}'), '5', 'a window after the repair');
     PERFORM pg_temp.run_all('clock'), pg_temp.delete_messages('clock'), pg_temp.age_ids('clock', '2 days'), pg_temp.forget();
     PERFORM pg_temp.is(pg_temp.recorded('clock'), '0', 'rows after the repair');

@@ -8,23 +8,20 @@ DO $$
 DECLARE
     q text;
     k jsonb := '{"uniqueKey": "k", "partition": "p"}';
-    v_during jsonb;
     v_letter uuid;
 BEGIN
     FOREACH q IN ARRAY ARRAY['{}', '{"ordered": true}', '{"ordered": true, "conflation": true}'] LOOP
         PERFORM queen.define_job_queue_v1(q, q::jsonb);
         PERFORM pg_temp.is(pg_temp.enqueue(q, 0, jsonb_build_array(k, k || '{"partition": "other", "delayMs": 1}')), '0 1=0', q);
         PERFORM pg_temp.take(q);
-        -- With one_run_per, a request for the same key would follow the run; see job_last_request.sql.
-        v_during := jsonb_build_array(CASE WHEN q LIKE '%conflation%' THEN k || '{"partition": "other"}' ELSE k END);
-        PERFORM pg_temp.is(pg_temp.enqueue(q, 2, v_during), '2=0', q || ' running');
+        -- With one_run_per, a request would follow the run; see job_last_request.sql.
+        PERFORM pg_temp.is(pg_temp.enqueue(q, 2, jsonb_build_array(k)), '2=0', q || ' running') WHERE q NOT LIKE '%conflation%';
         PERFORM pg_temp.end_job(q, 0, 'failed'), pg_temp.is(pg_temp.enqueue(q, 3, jsonb_build_array(k)), '3=0', q || ' retrying');
         PERFORM pg_temp.pass('1 minute'), pg_temp.is(pg_temp.run_all(q), '0', q);
         PERFORM pg_temp.is(pg_temp.enqueue(q, 4, jsonb_build_array(k || '{"delayMs": 60000}')), '4', q || ' completed');
         PERFORM pg_temp.is(pg_temp.enqueue(q, 5, jsonb_build_array(k)), '5=4', q || ' scheduled');
         PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.enqueue(q, 6, jsonb_build_array(k)), '6=4', q || ' fired');
         PERFORM pg_temp.take(q), queen.cancel_job_v1((pg_temp.job(q, 4)).reference);
-        PERFORM pg_temp.is(pg_temp.enqueue(q, 7, v_during), '7=4', q || ' canceling');
         PERFORM pg_temp.end_job(q, 4, 'failed'), pg_temp.is(pg_temp.enqueue(q, 8, jsonb_build_array(k || '{"expiresMs": 60000}')), '8', q || ' canceled');
         PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.enqueue(q, 9, jsonb_build_array(k || '{"expiresMs": 60000}')), '9', q || ' expired');
         PERFORM pg_temp.is(pg_temp.take(q), '9', q), pg_temp.end_job(q, 9, 'dlq');

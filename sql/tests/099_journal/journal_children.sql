@@ -101,14 +101,45 @@ BEGIN
     PERFORM pg_temp.cancel_job(v_ref), pg_temp.run_checks(), pg_temp.is(pg_temp.children(v_ref), 'canceled', 'canceled');
 END $$;
 
--- Duplicates are awaited, but not canceled; a child that could never run is refused.
+-- Children with one unique key are jobs of their own, which run one at a time after the job that has the key.
+DO $$
+DECLARE
+    v_first text := pg_temp.start('one parent');
+    v_second text := pg_temp.start('another parent');
+    k jsonb := '{"uniqueKey": "k"}';
+    v_runs text;
+    v_got text;
+BEGIN
+    PERFORM queen.define_job_queue_v1('sole', '{}'), pg_temp.enqueue('sole', 0, jsonb_build_array(k)), pg_temp.take('sole');
+    PERFORM pg_temp.is(pg_temp.spawn('one parent', 'sole', '{1,2,3}', k), 3, 'first'), pg_temp.await('one parent', 'child_wait', 'parts');
+    PERFORM pg_temp.is(pg_temp.spawn('another parent', 'sole', '{4}', k), 1, 'second'), pg_temp.await('another parent', 'child_wait', 'parts');
+    PERFORM pg_temp.pass('1 second'), pg_temp.is(pg_temp.take('sole'), '', 'the key is held');
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'sole' AND t.fire_at < now() + interval '50 s'), 1, 'only one looks often');
+    PERFORM pg_temp.cancel_job(v_second), pg_temp.run_checks(), pg_temp.end_job('sole', 0);
+    PERFORM pg_temp.is(pg_temp.enqueue('sole', 9, jsonb_build_array(k)), '9=?', 'no other job overtakes them');
+    FOR i IN 1..4 LOOP
+        PERFORM pg_temp.pass('5 seconds'), pg_temp.pass('5 seconds');
+        v_got := pg_temp.take('sole');
+        v_runs := concat_ws('|', v_runs, v_got);
+        PERFORM pg_temp.pass('5 seconds'), pg_temp.is(pg_temp.take('sole'), '', 'during a run');
+        PERFORM pg_temp.return('sole', v_got::integer, v_got::json) WHERE v_got <> '';
+    END LOOP;
+    PERFORM pg_temp.is(v_runs, '1|2|3|', 'the runs'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_first) || ', ' || pg_temp.children(v_second), 'completed=1 completed=2 completed=3, canceled', 'the children');
+
+    PERFORM pg_temp.start('free'), pg_temp.is(pg_temp.spawn('free', 'sole', '{5,6}', k), 2, 'a free key'), pg_temp.pass('5 seconds');
+    PERFORM pg_temp.is(pg_temp.run_all('sole'), '5', 'the first'), pg_temp.pass('5 seconds'), pg_temp.is(pg_temp.run_all('sole'), '6', 'the next');
+END $$;
+
+-- A child with the id of another job is awaited, but not canceled; one that could never run is refused.
 DO $$
 DECLARE
     v_first text := pg_temp.start('first');
     v_second text := pg_temp.start('second');
     q text;
 BEGIN
-    PERFORM pg_temp.is(pg_temp.spawn(p, 'shared', '{1}', '{"unique": true}'), (p = 'first')::integer, p), pg_temp.await(p, 'child_wait', 'parts')
+    PERFORM queen.define_job_queue_v1('shared', '{}');
+    PERFORM pg_temp.is(pg_temp.spawn(p, 'shared', '{1}', '{"transactionId": "x"}'), (p = 'first')::integer, p), pg_temp.await(p, 'child_wait', 'parts')
     FROM unnest('{first,second}'::text[]) p;
     PERFORM pg_temp.cancel_job(v_second), pg_temp.run_checks(), pg_temp.take('shared'), pg_temp.return('shared', 1, '5'), pg_temp.run_checks();
     PERFORM pg_temp.is(pg_temp.children(v_first) || ' ' || pg_temp.children(v_second), 'completed=5 completed=5', 'shared');

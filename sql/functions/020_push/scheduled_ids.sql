@@ -1,0 +1,62 @@
+-- A delayed job has taken its id too. A later job with that id replaces it, whether that is delayed or not.
+
+-- Returns what precedes the id in the key of a delayed job's timer. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._timer_key_prefix(p_partition text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT coalesce(replace(replace(p_partition, '%', '%25'), '/', '%2F') || '/', '')
+$$;
+
+/*
+ * Returns the timer of the scheduled job that one with an id and a partition repeats, preferring the same partition. The function
+ * is inlined.
+ *
+ * Bounds:    three index lookups; for Default also the timers with the id, up to the first of the queue.
+ */
+CREATE OR REPLACE FUNCTION queen._scheduled_with_id(p_tenant_id uuid, p_queue text, p_partition text, p_id text)
+RETURNS TABLE (timer_key text, partition text, deliver_at timestamptz, key_role text)
+LANGUAGE sql STABLE AS $$
+    SELECT t.timer_key, t.partition, t.deliver_at, t.key_role
+    FROM (
+        SELECT x.* FROM unnest(ARRAY[queen._timer_key_prefix(p_partition) || p_id, p_id, 'Default/' || p_id]) k (key)
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_timers y WHERE y.tenant_id = p_tenant_id AND y.queue = p_queue AND y.timer_key = k.key OFFSET 0) x
+        UNION ALL
+        SELECT * FROM queen.log_timers y
+        WHERE p_partition = 'Default' AND hashtextextended(y.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0)
+        OFFSET 0 -- keeps the other conditions from selecting the primary key
+    ) t
+    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.transaction_id = p_id AND (p_partition = 'Default' OR t.partition IN (p_partition, 'Default'))
+      AND queen._deduplicates(t.headers) AND strpos(t.timer_key, '%debounce/') = 0
+    LIMIT 1
+$$;
+
+/*
+ * Lets the jobs that a push has stored replace the scheduled ones with their ids, whose references then lead to them.
+ *
+ * Locks:     the timers and their unique keys, SKIP LOCKED. A locked timer is being fired, which makes it a duplicate, or being
+ *            canceled or replaced.
+ */
+CREATE OR REPLACE FUNCTION queen._move_scheduled(p_ids queen._own_id[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+    r_timer record;
+BEGIN
+    -- A loop, because few jobs replace one.
+    FOR r IN
+        SELECT q.tenant_id, q.name AS queue, t.timer_key, u.id, u.hash, u.scope
+        FROM unnest(p_ids) u
+        CROSS JOIN LATERAL (SELECT x.tenant_id, x.name FROM queen.queues x WHERE x.id = u.queue_id OFFSET 0) q
+        CROSS JOIN LATERAL queen._scheduled_with_id(q.tenant_id, q.name, u.partition, u.id) t
+    LOOP
+        SELECT t.ctid AS id, queen._unique_key(t.headers) AS key INTO r_timer FROM queen.log_timers t
+        WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key FOR UPDATE SKIP LOCKED;
+        CONTINUE WHEN NOT FOUND;
+        UPDATE queen.unique_keys k SET reference = NULL
+        WHERE k.ctid = (
+            SELECT x.ctid FROM queen.unique_keys x
+            WHERE x.tenant_id = r.tenant_id AND x.queue = r.queue AND x.key = r_timer.key
+              AND CASE WHEN x.reference IS NOT NULL THEN (queen._parse_reference(x.reference)).transaction_id = r.id END
+            FOR UPDATE SKIP LOCKED);
+        PERFORM queen._replace_timer(r_timer.id, k.partition_id, k."offset") FROM queen.job_ids k WHERE k.hash = r.hash AND k.scope = r.scope;
+    END LOOP;
+END $$;

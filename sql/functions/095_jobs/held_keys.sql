@@ -1,0 +1,250 @@
+/*
+ * A job whose unique key is held is usually a duplicate, and nothing is stored. In three cases it becomes a timer instead, which
+ * is decided when it is due. Timers fire under READ COMMITTED, and only after the enqueue has committed. The timer's key_role
+ * tells the case:
+ *
+ * - follows. The holder is running, and cannot do the new job's work, because it has been canceled, or because the new job is
+ *   debounced or has one_run_per. The new job takes the key at once, and the holder becomes its predecessor. No timer fires
+ *   while the predecessor of its key is unfinished, so a job that is delayed anyway needs no role.
+ * - awaits. The caller wants a job of its own, as a parent does. Any number of such jobs wait for the key, and take it in turn.
+ *   Only the first looks at the key often.
+ * - repeats_waiting and repeats_running. The job is a duplicate in an application's transaction, but the holder may start before
+ *   the commit, or above READ COMMITTED may have ended already. If a job with the key still waits after the commit, the timer is
+ *   deleted. Otherwise it follows the holder. Each transaction has its own timer, so duplicates wait for nothing, and nothing waits
+ *   for them.
+ */
+
+/*
+ * Reserves the unique keys of jobs, and returns a row for each job. One that repeats an earlier job of the call has that job's
+ * position in same, and another duplicate has the reference of the holder. Any other job is to be stored as it is returned.
+ * With p_awaits, no job is a duplicate.
+ *
+ * Locks:     as _reserve_unique_keys, then new timers.
+ */
+CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_in_transaction boolean, p_awaits boolean)
+RETURNS TABLE (job queen._new_job, same integer, holder text)
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'canceling' END; -- such a job is alone
+    v_outdated text[];
+    r record;
+BEGIN
+    IF queen._has_one_run_per(p_tenant_id, p_queue) THEN
+        v_follows := 'running';
+        p_jobs := queen._keys_of_last_requests(p_jobs);
+        v_outdated := queen._outdated_holders(p_tenant_id, p_queue, p_jobs, p_or_running => true, p_or_waiting => p_in_transaction);
+    END IF;
+    FOR r IN
+        SELECT j.job, j.first, h.*
+        FROM (
+            SELECT x AS job, x.item, x.unique_key COLLATE "C" AS key,
+                CASE WHEN x.unique_key IS NOT NULL THEN nullif(min(x.item) OVER (PARTITION BY x.unique_key COLLATE "C"), x.item) END AS first
+            FROM unnest(p_jobs) x) j
+        FULL JOIN queen._reserve_unique_keys(p_tenant_id, p_queue,
+            ARRAY(SELECT x.unique_key FROM unnest(p_jobs) x WHERE x.unique_key IS NOT NULL), v_outdated, v_follows) h
+            ON h.key COLLATE "C" = j.key -- FULL rules out a nested loop
+        ORDER BY j.item
+    LOOP
+        job := r.job;
+        same := NULL;
+        holder := NULL;
+        IF r.first IS NULL AND r.reference IS NULL THEN
+            NULL;
+        ELSIF r.first IS NULL AND r.is_predecessor THEN
+            job.predecessor := r.reference;
+            job := CASE WHEN job.deliver_at IS NULL THEN queen._as_key_timer(job, 'follows') ELSE job END;
+        ELSIF p_awaits THEN
+            job := queen._as_key_timer(job, 'awaits');
+        ELSIF r.first IS NOT NULL THEN
+            same := r.first;
+        ELSE
+            holder := r.reference;
+            IF p_in_transaction AND r.is_own IS NOT TRUE
+               AND (r.state <> 'running' OR current_setting('transaction_isolation') <> 'read committed') THEN
+                PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r.reference, r.state);
+            END IF;
+        END IF;
+        RETURN NEXT;
+    END LOOP;
+END $$;
+
+-- Returns a job as a timer with a role, which is due at once unless the job is delayed.
+CREATE OR REPLACE FUNCTION queen._as_key_timer(r queen._new_job, p_role text) RETURNS queen._new_job
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    r.key_role := p_role;
+    IF r.deliver_at IS NULL THEN
+        r.deliver_at := clock_timestamp();
+        r.headers := (r.headers::jsonb || '{"regent-deduplicate": "true"}')::text;
+        r.timer_key := coalesce(r.timer_key, queen._timer_key_prefix(nullif(r.partition, 'Default')) || coalesce(r.id, gen_random_uuid()::text));
+        r.timer_key := CASE WHEN octet_length(r.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r.timer_key END;
+    END IF;
+    RETURN r;
+END $$;
+
+-- Stores the timer of a duplicate in an application's transaction, unless the transaction has one for that holder.
+CREATE OR REPLACE FUNCTION queen._store_repeat(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_holder text, p_state text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    r_job.timer_key := concat('%repeat/', pg_current_xact_id(), '/', queen._hash_uuid(p_holder));
+    PERFORM FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key;
+    IF NOT FOUND THEN
+        r_job.id := NULL; -- a duplicate does not take its id
+        r_job.repeated_job := p_holder;
+        r_job := queen._as_key_timer(r_job, CASE WHEN p_state = 'running' THEN 'repeats_running' ELSE 'repeats_waiting' END);
+        PERFORM queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq'));
+    END IF;
+END $$;
+
+-- Returns when a timer that has waited for a job since p_since is examined again: after a tenth of that time, and at most a minute.
+CREATE OR REPLACE FUNCTION queen._next_look(p_since timestamptz, p_now timestamptz) RETURNS timestamptz
+LANGUAGE sql STABLE AS $$
+    SELECT p_now + least(greatest((p_now - p_since) / 10, '100 ms'), '1 minute')
+$$;
+
+/*
+ * Decides those of the due timers that await or repeat a job. Returns the timers that may fire, or NULL.
+ *
+ * Locks:     the caller holds the timers. Their keys as _try_lock_key, and the next waiter of each SKIP LOCKED.
+ * Bounds:    a few statuses for each of them, except for those that wait behind another.
+ */
+CREATE OR REPLACE FUNCTION queen._settle_held_keys(p_tenant_id uuid, p_timers tid[], p_now timestamptz) RETURNS tid[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_undecided queen.log_timers[];
+    v_ready tid[];
+    v_decision text;
+    v_id tid;
+    t queen.log_timers;
+BEGIN
+    IF NOT EXISTS (SELECT FROM queen.log_timers x WHERE x.ctid = ANY (p_timers) AND x.key_role <> 'follows') THEN
+        RETURN p_timers;
+    END IF;
+    -- A waiter that has expired is stored without the key, and never starts.
+    SELECT array_agg(d.timer ORDER BY d.message_id) FILTER (WHERE d.is_undecided), array_agg(d.id) FILTER (WHERE NOT d.is_undecided)
+    INTO v_undecided, v_ready
+    FROM (
+        SELECT x AS timer, x.ctid AS id, x.message_id,
+            (x.repeated_job IS NOT NULL OR x.key_role = 'awaits' AND (x.expires_at <= p_now) IS NOT TRUE) IS TRUE AS is_undecided
+        FROM queen.log_timers x WHERE x.ctid = ANY (p_timers)) d;
+    -- A loop, because each decision depends on the earlier ones for its key.
+    FOREACH t IN ARRAY coalesce(v_undecided, '{}') LOOP
+        v_decision := queen._key_decision(t);
+        IF v_decision = 'take' THEN
+            v_decision := CASE WHEN queen._try_lock_key(p_tenant_id, t.queue, t.unique_key) THEN queen._key_decision(t) ELSE 'wait' END;
+        END IF;
+        IF v_decision = 'drop' THEN
+            DELETE FROM queen.log_timers x WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key;
+        ELSIF v_decision = 'take' THEN
+            v_id := queen._take_key(t, p_now);
+            v_ready := CASE WHEN v_id IS NULL THEN v_ready ELSE array_append(v_ready, v_id) END;
+        ELSE
+            UPDATE queen.log_timers x
+            SET fire_at = CASE WHEN v_decision = 'queue' THEN p_now + interval '1 minute' ELSE queen._next_look(greatest(t.updated_at, (
+                SELECT k.taken_at FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = t.queue AND k.key = t.unique_key)), p_now) END
+            WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key;
+        END IF;
+    END LOOP;
+    RETURN v_ready;
+END $$;
+
+-- Returns what a timer that awaits or repeats a job does next: take the key, wait for it, queue behind another waiter, or drop.
+CREATE OR REPLACE FUNCTION queen._key_decision(t queen.log_timers) RETURNS text
+LANGUAGE plpgsql STABLE
+SET enable_sort = on AS $$
+DECLARE
+    r_first queen.log_timers;
+    v_holder text;
+    j queen.job_row_v2;
+BEGIN
+    SELECT * INTO r_first FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key);
+    IF t.key_role = 'awaits' AND r_first.timer_key <> t.timer_key THEN
+        RETURN 'queue';
+    END IF;
+    v_holder := (
+        SELECT h.reference FROM queen.unique_keys k, queen._key_holder(k, false, false) h
+        WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key);
+    IF t.key_role = 'awaits' THEN
+        RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
+    ELSIF r_first.deliver_at <= clock_timestamp() THEN
+        RETURN 'drop';
+    ELSIF v_holder IS NOT NULL AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
+        RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) THEN 'wait' ELSE 'drop' END;
+    END IF;
+    -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
+    -- request during a run is dropped at every isolation level.
+    j := queen._job_status(t.tenant_id, t.repeated_job, NULL);
+    RETURN CASE WHEN t.created_at <= coalesce((
+            SELECT max(x.canceled_at) FROM queen.log_cancellations x
+            WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" AND x.consumer_group IN ('', j.consumer_group)),
+            CASE WHEN j.state = 'canceled' AND NOT j.expired THEN j.finished_at END) THEN 'drop'
+        WHEN t.key_role = 'repeats_running' AND j.state IN ('running', 'completed', 'dead_letter')
+            AND t.created_at BETWEEN j.started_at AND coalesce(j.finished_at, 'infinity') THEN 'drop'
+        ELSE 'take' END;
+END $$;
+
+-- Reports whether an open transaction may have popped a job that seems to wait, and may be running it already. Such a transaction
+-- has changed the cursor, or is making a first delivery. The caller must have a transaction id.
+CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    j queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, NULL);
+    v_age integer := (SELECT age(c.xmax) FROM queen.log_consumers c WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group);
+    v_own bigint := pg_current_xact_id()::text;
+BEGIN
+    IF j.partition_id IS NULL OR j.run_at IS NOT NULL THEN
+        RETURN false;
+    ELSIF v_age IS NULL THEN
+        RETURN (SELECT queen._is_locked(queen._first_delivery_lock(o.queue_id)) FROM queen._owner(j.partition_id) o);
+    END IF;
+    RETURN CASE WHEN v_age BETWEEN 1 AND least(v_own - 3, 10000000) THEN pg_xact_status((v_own - v_age)::text::xid8) = 'in progress' ELSE v_age < 0 END;
+END $$;
+
+/*
+ * Locks the row of a key, which it creates if necessary, unless another transaction has it. Reports whether it did.
+ *
+ * Locks:     the row, without waiting.
+ */
+CREATE OR REPLACE FUNCTION queen._try_lock_key(p_tenant_id uuid, p_queue text, p_key text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+    v_inserted boolean;
+BEGIN
+    PERFORM FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = p_key FOR UPDATE SKIP LOCKED;
+    IF FOUND OR EXISTS (SELECT FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = p_queue AND k.key = p_key) THEN
+        RETURN FOUND;
+    END IF;
+    BEGIN
+        v_timeout := queen._limit_lock_wait('1ms');
+        INSERT INTO queen.unique_keys (tenant_id, queue, key, check_at)
+        VALUES (p_tenant_id, p_queue, p_key, clock_timestamp() + interval '5 minutes') ON CONFLICT DO NOTHING;
+        v_inserted := FOUND;
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN v_inserted;
+    EXCEPTION WHEN lock_not_available THEN
+        RETURN false;
+    END;
+END $$;
+
+-- Gives a key that the caller has locked to the job of a timer, and lets the next waiter watch it. Returns the timer if it is due.
+CREATE OR REPLACE FUNCTION queen._take_key(t queen.log_timers, p_now timestamptz) RETURNS tid
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_id tid;
+BEGIN
+    PERFORM queen._assign_keys(t.tenant_id, t.queue, ARRAY[t.unique_key],
+        ARRAY[queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at)], ARRAY[h.reference])
+    FROM queen.unique_keys k, queen._key_holder(k, false, false) h WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
+    UPDATE queen.log_timers x
+    SET key_role = NULL, unique_key = NULL, repeated_job = NULL, fire_at = CASE WHEN t.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
+    WHERE x.tenant_id = t.tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key
+    RETURNING CASE WHEN x.fire_at <= p_now THEN x.ctid END INTO v_id;
+    UPDATE queen.log_timers x SET fire_at = least(x.fire_at, greatest(x.deliver_at, queen._next_look(p_now, p_now)))
+    WHERE x.ctid = (
+        SELECT y.ctid FROM queen.log_timers y
+        WHERE y.tenant_id = t.tenant_id AND y.queue = t.queue
+          AND y.timer_key = (SELECT w.timer_key FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key) w)
+        FOR UPDATE SKIP LOCKED);
+    RETURN v_id;
+END $$;
