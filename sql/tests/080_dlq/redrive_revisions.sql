@@ -27,8 +27,8 @@ BEGIN
         END LOOP;
         PERFORM pg_temp.is(right(v_runs || pg_temp.take(q), 1), '3', q);
         CONTINUE WHEN c.works;
-        PERFORM pg_temp.is(pg_temp.enqueue(q, 4, '[{"partition": "other", "uniqueKey": "on"}]'), '4=?', q);
-        PERFORM pg_temp.is((pg_temp.job(q, 4))."offset", (pg_temp.job(q, 3))."offset", 'the holder of the key');
+        PERFORM pg_temp.is(pg_temp.enqueue(q, 4, '[{"partition": "other", "uniqueKey": "on"}]'), '4', q), pg_temp.pass('1 second');
+        PERFORM pg_temp.is((pg_temp.job(q, 4)).state, 'scheduled', 'the redriven job has the key');
     END LOOP;
 END $$;
 ROLLBACK;

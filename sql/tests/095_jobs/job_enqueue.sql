@@ -8,7 +8,7 @@ DO $$
 BEGIN
     PERFORM queen.define_job_queue_v1('q');
     PERFORM pg_temp.is(pg_temp.enqueue('q', 0, '[{}, {"priority": "high", "headers": {"a": "b", "regent-unique-key": "forwarded"}},
-        {"transactionId": "x"}, {"partition": "p", "transactionId": "x"}, {"delayMs": 60000}, {"transactionId": "x"}, null,
+        {"transactionId": "x"}, {"partition": "p", "transactionId": "w"}, {"delayMs": 60000}, {"transactionId": "x"}, null,
         {"delayMs": 60000, "transactionId": "y", "partition": "a/b"}, {"delayMs": 1, "transactionId": "y", "partition": "a/b"}]'),
         '0 1 2 3 4 5=2 6 7 8=7', 'a mixed call');
     PERFORM pg_temp.is(pg_temp.job_states('q'), 'pending pending pending pending scheduled pending pending scheduled scheduled', 'its states');

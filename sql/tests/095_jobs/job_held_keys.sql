@@ -27,7 +27,8 @@ BEGIN
 
     -- A delayed job waits for both its time and the old handler, even after it has been moved. Other jobs of the call do not wait.
     q := 'delayed';
-    PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.enqueue(q, 0, k), pg_temp.take(q), queen.cancel_job_v1((pg_temp.job(q, 0)).reference);
+    PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.enqueue(q, 0, k), pg_temp.take(q);
+    PERFORM queen.cancel_job_v1((pg_temp.job(q, 0)).reference);
     PERFORM pg_temp.is(pg_temp.enqueue(q, 1, '[{"uniqueKey": "k", "transactionId": "x", "delayMs": 60000}, {"uniqueKey": "l"}, {}]'), '1 2 3', q);
     PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all(q), '2 3', q);
     PERFORM pg_temp.enqueue(q, 4, '[{"uniqueKey": "k", "transactionId": "x"}]'), pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.take(q), '', 'moved');

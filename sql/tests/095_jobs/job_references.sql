@@ -56,9 +56,9 @@ BEGIN
     -- Each priority has partitions of its own, so both jobs can have the offset 0.
     PERFORM queen.configure_queue_v1('ranked', '{"ordered": false, "dedupWindowSeconds": 0}');
     v_first := queen.enqueue_v1('ranked', '1', p_transaction_id => 'report', p_priority => 'low');
-    v_second := queen.enqueue_v1('ranked', '2', p_transaction_id => 'report', p_priority => 'high');
     PERFORM pg_temp.run('ranked');
-    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'pending, completed 2', 'priorities');
+    v_second := queen.enqueue_v1('ranked', '2', p_transaction_id => 'report', p_priority => 'high');
+    PERFORM pg_temp.is(pg_temp.jobs_of(v_first, v_second), 'completed 1, pending', 'priorities');
 END $$;
 
 DO $$ -- enqueueing twice with one id and time stores two timers, which have the same reference

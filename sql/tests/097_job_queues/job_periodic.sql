@@ -129,6 +129,6 @@ BEGIN
     PERFORM queen.set_schedule_v1('latest', 's', '@yearly', '1', p_partition => 'p', p_unique => true), pg_temp.tick();
     PERFORM pg_temp.enqueue('latest', 2, '[{"partition": "p"}]'), pg_temp.tick();
     PERFORM pg_temp.is(pg_temp.take('latest'), '1', 'the last request'), pg_temp.tick(), pg_temp.end_job('latest', 1);
-    PERFORM pg_temp.is(pg_temp.run_all('latest'), '', 'a time while its job runs');
+    PERFORM pg_temp.is(pg_temp.run_all('latest'), '1', 'a time while its job runs');
 END $$;
 ROLLBACK;

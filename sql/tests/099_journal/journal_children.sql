@@ -122,7 +122,8 @@ BEGIN
         v_got := pg_temp.take('sole');
         v_runs := concat_ws('|', v_runs, v_got);
         PERFORM pg_temp.pass('5 seconds'), pg_temp.is(pg_temp.take('sole'), '', 'during a run');
-        PERFORM pg_temp.return('sole', v_got::integer, v_got::json) WHERE v_got <> '';
+        CONTINUE WHEN v_got = '';
+        PERFORM pg_temp.return('sole', v_got::integer, v_got::json);
     END LOOP;
     PERFORM pg_temp.is(v_runs, '1|2|3|', 'the runs'), pg_temp.run_checks();
     PERFORM pg_temp.is(pg_temp.children(v_first) || ', ' || pg_temp.children(v_second), 'completed=1 completed=2 completed=3, canceled', 'the children');
