@@ -119,7 +119,8 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.x(q, 2) || ' ' || pg_temp.enqueue(q, 3, v_repeats), '2=1 3=1 4=1', 'waiting');
         PERFORM pg_temp.take(q), pg_temp.is(pg_temp.x(q, 5, '{"partition": "a"}'), '5=1', 'running');
         PERFORM pg_temp.end_job(q, 1, 'failed'), pg_temp.is(pg_temp.x(q, 6, '{"priority": "high"}'), '6=1', 'retrying');
-        PERFORM pg_temp.pass('1 hour'), pg_temp.take(q), pg_temp.end_job(q, 1, 'dlq'), queen.redrive_dead_letters_step_v1(q);
+        PERFORM pg_temp.pass('1 hour'), pg_temp.take(q), pg_temp.end_job(q, 1, 'dlq');
+        PERFORM queen.redrive_dead_letters_step_v1(q);
         PERFORM pg_temp.is(pg_temp.x(q, 7), '7=1', 'redriven'), pg_temp.is(pg_temp.run_all(q), '1', q);
         PERFORM pg_temp.is(pg_temp.x(q, 8, q::jsonb) || ' ' || pg_temp.x(q, 9), '8 9=8', 'ended');
     END LOOP;

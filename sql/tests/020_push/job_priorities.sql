@@ -33,7 +33,7 @@ BEGIN
         PERFORM queen.log_subscribe_v1(q, 'g', 'all');
         PERFORM queen.enqueue_v1(q, '"l"', p_priority => 'low'), queen.enqueue_v1(q, '"n"', 'a customer', p_priority => 'normal'),
             queen.enqueue_v1(q, '"h"', p_priority => 'high'), queen.enqueue_v1(q, '"h"', p_priority => 'high', p_deliver_at => now());
-        PERFORM queen.push_many_v2(q, ARRAY['"l"', '"n"', '"h"', '"l"', '"h"', '"n"']::json[], p_transaction_ids => '{NULL,NULL,NULL,a,a,a}',
+        PERFORM queen.push_many_v2(q, ARRAY['"l"', '"n"', '"h"', '"l"', '"h"', '"n"']::json[], p_transaction_ids => '{NULL,NULL,NULL,a,b,c}',
             p_headers => ARRAY(SELECT jsonb_build_object('regent-priority', p) FROM unnest('{low,normal,high,low,high,normal}'::text[]) p));
         PERFORM queen.log_fire_timers_step_v1();
         PERFORM pg_temp.is(pg_temp.order_of(q, q), 'hhhhnnnlll', q);

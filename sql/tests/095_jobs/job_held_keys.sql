@@ -48,7 +48,8 @@ BEGIN
 
     -- So does a time of a schedule, which is skipped only while a job waits.
     PERFORM queen.set_schedule_v1(q, 's', '@yearly', '4', p_partition => 'a', p_unique_key => 'k');
-    PERFORM queen.fire_schedule_v1(q, 's'), pg_temp.pass('1 minute'), pg_temp.is(pg_temp.take(q), '4', 'a schedule');
+    PERFORM queen.fire_schedule_v1(q, 's');
+    PERFORM pg_temp.pass('1 minute'), pg_temp.is(pg_temp.take(q), '4', 'a schedule');
     UPDATE queen.schedules SET next_at = date_trunc('second', now()), fire_at = now();
     PERFORM pg_temp.pass('1 minute'), pg_temp.end_job(q, 4), pg_temp.pass('1 minute');
     PERFORM pg_temp.is(pg_temp.run_all(q), '4', 'a time during a run');
