@@ -16,8 +16,7 @@ import (
 // pairChange is a setting of a queue or an action of an operator. It is harmless to jobs unless it has a request.
 type pairChange struct {
 	name string
-	// sql has $group for the task's group, and $middle for a time between the earlier and the later jobs. It finds the jobs by
-	// their names in the table jobs, and the dead letter in the view letter.
+	// sql has $group for the task's group. It finds the jobs by their names in the table jobs, and the dead letter in the view letter.
 	sql string
 	// undo runs before the workers return.
 	undo string
@@ -35,7 +34,7 @@ const (
 	mayBeRefused  changeTraits = 1 << iota // it does not suit every task, and is then refused with an error
 	mayEndFewer                            // it ends only some of the jobs that it names
 	early                                  // it can also come before the definition
-	earlyWithJob                           // likewise, but only after a job, because it suggests another program otherwise
+	isRefused                              // every task refuses it
 	movesKeyless                           // it gives the jobs without a key other partitions, or one order
 	addsOrder                              // it gives the later jobs without a key one order
 	forgetsIDs                             // it asks for that
@@ -46,7 +45,6 @@ const (
 	endsWaits                              // it can turn retrying jobs into pending ones
 	encrypts                               // it makes the queue refuse plaintext
 	storesPayload                          // it stores a payload, which only a server can encrypt
-	dependsOnKind                          // it meets every kind of task even in CI
 )
 
 func configure(options string) string {
@@ -93,6 +91,12 @@ var pairChanges = []pairChange{
 	{name: "switches and quotas", sql: `SELECT queen.set_kv_switches_v1(false, false), queen.set_kv_quota_v1(p_max_timers => 1)`,
 		undo: `SELECT queen.set_kv_switches_v1(true, true)`},
 	{name: "a subscription time", sql: `SELECT queen.update_subscription_v1($group, (now() + '1 minute')::text)`},
+	{name: "a seek to the beginning", sql: `SELECT queen.seek_consumer_group_v1('q', $group, p_timestamp => '2000-01-01')`, traits: isRefused},
+	{name: "a seek to the end", traits: isRefused,
+		sql: `SELECT queen.continue_group_reset_v1(queen.seek_consumer_group_v1('q', $group, true, p_in_steps => true))`},
+	{name: "deleting the group", sql: `SELECT queen.delete_consumer_group_v1($group, 'q')`, traits: isRefused},
+	{name: "autoAck", sql: `SELECT queen.pop_v2('q', 100, $group, p_auto_ack => true)`, traits: isRefused},
+	{name: "changes of the kind", sql: `SELECT queen.adopt_task_v1('q'), queen.detach_task_v1('q', p_dry_run => true)`},
 	{name: "a seek of another group", sql: `SELECT queen.seek_consumer_group_v1('q', 'audit', true)`},
 	{name: "deleting another group", sql: `SELECT queen.delete_consumer_group_v1('audit')`},
 	{name: "a cancellation for another group", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "consumerGroup": "audit", "state": "pending"}')`},
@@ -110,8 +114,6 @@ var pairChanges = []pairChange{
 	{name: "a redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q"}')`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by id", sql: `SELECT queen.replay_dead_letter_v1(id) FROM letter`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by message", sql: `SELECT queen.retry_message_v1(partition_id, transaction_id) FROM letter`, repeats: is("failed"), traits: storesPayload},
-	{name: "a seek to the beginning", sql: `SELECT queen.seek_consumer_group_v1('q', $group, p_timestamp => '2000-01-01')`, repeats: isAnyJob},
-	{name: "deleting the group", sql: `SELECT queen.delete_consumer_group_v1($group, 'q')`, repeats: isAnyJob},
 
 	{name: "a cancellation", sql: `SELECT queen.cancel_job_v1(reference) FROM jobs WHERE name IN ('retrying', 'delayed')`,
 		request: "a cancellation", ends: is("retrying", "delayed")},
@@ -126,17 +128,12 @@ var pairChanges = []pairChange{
 	{name: "deleting a message", sql: `SELECT queen.delete_message_v1(partition_id, transaction_id) FROM letter`, request: "deleting dead letters", ends: is("failed")},
 	{name: "deleting dead letters", sql: `SELECT queen.delete_dead_letters_v1('q')`, request: "deleting dead letters", ends: is("failed")},
 	{name: "deleting dead letters in steps", sql: `SELECT queen.delete_dead_letters_step_v1('q')`, request: "deleting dead letters", ends: is("failed")},
-	{name: "retentionSeconds", sql: configure(`"retentionEnabled": true, "retentionSeconds": 2592000`), request: "`retentionSeconds`", ends: isWaiting, traits: earlyWithJob},
+	{name: "retentionSeconds", sql: configure(`"retentionEnabled": true, "retentionSeconds": 2592000`), request: "`retentionSeconds`", ends: isWaiting, traits: early},
 	{name: "maxWaitTimeSeconds", sql: configure(`"maxWaitTimeSeconds": 2592000`), request: "`retentionSeconds`", ends: isWaiting, traits: early},
 	{name: "a limit on size", sql: configure(`"retentionEnabled": true, "retentionMessages": 1, "retentionBytes": 1`), request: "`retentionSeconds`",
-		ends: func(j *sceneJob) bool { return j.state != "dead_letter" }, traits: earlyWithJob | mayEndFewer},
-	{name: "a seek to the end", sql: `SELECT queen.continue_group_reset_v1(queen.seek_consumer_group_v1('q', $group, true, p_in_steps => true))`,
-		request: "a seek forward", ends: isWaiting},
-	{name: "a seek to the middle", sql: `SELECT queen.seek_consumer_group_v1('q', $group, p_timestamp => $middle)`, request: "a seek forward", traits: dependsOnKind,
-		ends:    func(j *sceneJob) bool { return j.state == "pending" && j.storedAt == 0 && !j.staysStarted },
-		repeats: func(j *sceneJob) bool { return j.storedAt >= time.Hour }},
+		ends: func(j *sceneJob) bool { return j.state != "dead_letter" }, traits: early | mayEndFewer},
 	{name: "deleting the queue", sql: `SELECT queen.delete_queue_v1('q')`, request: "deleting the queue", traits: mayBeRefused | forgetsIDs,
-		ends: isStored},
+		ends: isAnyJob},
 }
 
 // isWaiting reports whether a job is stored and unfinished.

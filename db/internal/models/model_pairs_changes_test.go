@@ -70,7 +70,7 @@ func sceneCases(rng *rand.Rand, exploring bool) (cases []sceneCase) {
 			cases = append(cases, sceneCase{kind, sceneStarts[rng.IntN(len(sceneStarts))], slices.Clone(some)})
 		}
 		for i, c := range others {
-			if exploring || c.traits&dependsOnKind != 0 || i%len(sceneKinds) == k {
+			if exploring || i%len(sceneKinds) == k {
 				cases = append(cases, sceneCase{kind, sceneStarts[(i+k)%len(sceneStarts)], []pairChange{harmless[i], c}})
 			}
 		}
@@ -95,9 +95,7 @@ func sceneCases(rng *rand.Rand, exploring bool) (cases []sceneCase) {
 // sceneJob is a request, with the state that it had when the changes began.
 type sceneJob struct {
 	name, state, reference string
-	storedAt               time.Duration
-	expires, hasStep       bool
-	staysStarted           bool // it is pending again, but a seek back leaves it alone
+	hasStep                bool
 	options                map[string]any
 	runs                   int // since the workers have returned
 }
@@ -111,9 +109,8 @@ type sceneTask struct {
 type scene struct {
 	*modelRun
 	sceneCase
-	db     *pairsDatabase
-	now    time.Duration
-	middle time.Time
+	db  *pairsDatabase
+	now time.Duration
 }
 
 func (s *scene) run() {
@@ -130,7 +127,6 @@ func (s *scene) run() {
 	s.enqueue(other, "delayed", map[string]any{"delayMs": 86_400_000}).state = "scheduled"
 	parent := s.addParent(other, task)
 	s.wait(time.Hour)
-	s.middle = s.db.clock.Now().Add(-30 * time.Minute)
 	s.finishAttempt(task, s.enqueue(task, "later", nil), "completed", nil)
 	s.enqueue(task, "newest", nil)
 	for _, c := range late {
@@ -178,13 +174,10 @@ func (s *scene) wait(d time.Duration) {
 
 // begin does what precedes the definition, and returns the changes that are left.
 func (s *scene) begin(task *sceneTask) (late []pairChange) {
-	comesEarly := early | earlyWithJob
+	comesEarly := early
 	switch s.start {
 	case "definition first":
 		comesEarly = 0
-	case "change first":
-		excuse(s.t, "A queue that another program seems to use")
-		comesEarly = early
 	case "job first":
 		s.enqueue(task, "first", map[string]any{"partition": "first"})
 	case "restore first":
@@ -233,7 +226,7 @@ func (s *scene) keyOf(name string) string {
 }
 
 func (s *scene) enqueue(task *sceneTask, name string, options map[string]any) *sceneJob {
-	j := &sceneJob{name: name, state: "pending", storedAt: s.now, expires: options["expiresMs"] != nil,
+	j := &sceneJob{name: name, state: "pending",
 		options: map[string]any{"partition": s.keyOf(name), "transactionId": name}}
 	maps.Copy(j.options, options)
 	require.NoError(s.t, s.conn.QueryRow(s.ctx, `SELECT reference FROM queen.enqueue_v2($1, to_json($2::text), $3)`, task.queue, name, j.options).Scan(&j.reference))
@@ -261,10 +254,14 @@ func (s *scene) finishAttempt(task *sceneTask, j *sceneJob, status string, delay
 }
 
 func (s *scene) apply(task *sceneTask, c pairChange) {
-	sql := strings.NewReplacer("$group", "'"+s.group()+"'", "$middle", "'"+s.middle.Format(time.RFC3339)+"'", "$definition", "'"+s.definition()+"'").Replace(c.sql)
+	sql := strings.NewReplacer("$group", "'"+s.group()+"'", "$definition", "'"+s.definition()+"'").Replace(c.sql)
 	_, err := s.conn.Exec(s.ctx, sql)
 	s.note("%s: %v", c.name, err)
 	state := enginetest.SQLState(err)
+	if c.traits&isRefused != 0 {
+		require.Equal(s.t, "QN409", state)
+		return
+	}
 	if c.traits&storesPayload != 0 && task.has(encrypts) && (err == nil || state == "QN409") {
 		if c.repeats != nil {
 			excuse(s.t, "Dead letters that stay")
@@ -278,7 +275,7 @@ func (s *scene) apply(task *sceneTask, c pairChange) {
 	task.applied = append(task.applied, c)
 	for _, j := range task.jobs {
 		if c.traits&endsWaits != 0 && j.state == "retrying" && jobStatuses(s.t, s.conn, []string{j.reference}, "")[0].State == "pending" {
-			j.state, j.staysStarted = "pending", true
+			j.state = "pending"
 		}
 	}
 }
@@ -349,12 +346,7 @@ func (s *scene) checkJobs(task *sceneTask) {
 		switch {
 		case isEnded && last.traits&mayEndFewer != 0:
 		case isEnded:
-			if last.repeats != nil {
-				excuse(s.t, "A seek back past a backlog")
-			}
 			require.Zero(s.t, j.runs, what)
-		case isRepeated && j.expires:
-			excuse(s.t, "Expiry of repeated jobs")
 		case strings.HasPrefix(j.name, "user"):
 			require.Positive(s.t, j.runs, what)
 		case isRepeated || j.state != "completed" && j.state != "dead_letter":

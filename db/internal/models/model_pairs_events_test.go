@@ -2,7 +2,6 @@ package models
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -177,43 +176,11 @@ func (r *pairsRun) resume() {
 	}
 }
 
-const endOfTime = time.Duration(math.MaxInt64)
-
-// seekSince seeks to the first job that was stored in a given hour or later.
-func (r *pairsRun) seekSince(hour time.Duration) {
-	if len(r.logs) == 0 {
-		r.runningJob() // a seek needs a partition
-	}
+// trySeeks tries to skip every job, and to repeat every job.
+func (r *pairsRun) trySeeks() {
 	r.startWorker()
-	r.hasSoughtBack = r.hasSoughtBack || hour != endOfTime
-	targets := map[string]int{}
-	for partition, log := range r.logs {
-		targets[partition] = slices.IndexFunc(log, func(m *storedMessage) bool { return m.storedAt >= hour && !m.deleted })
-		if targets[partition] < 0 {
-			targets[partition] = len(log)
-		}
-	}
-	if hour == endOfTime {
-		r.seekTo(r.main, targets, `p_to_end => true`)
-	} else {
-		r.seekTo(r.main, targets, `p_timestamp => $3`, r.began.Add(hour-30*time.Minute).Format(time.RFC3339))
-	}
-}
-
-// repeatLastHour seeks back over a completed job, while an earlier one has started and is unfinished.
-func (r *pairsRun) repeatLastHour() {
-	if r.chance(50) {
-		r.postpone()
-	}
-	r.runningJob()
-	r.wait(1)
-	p := r.enqueueBystander().message.in(r.main)
-	for r.claim(r.main, "separate") && !r.isLeased(p) {
-	}
-	if r.isLeased(p) { // otherwise a limit holds it back, and the seek repeats nothing
-		r.acknowledgeAs(p, "completed", nil)
-	}
-	r.seekSince(r.now)
+	r.refuseSeek(`p_to_end => true`)
+	r.refuseSeek(`p_timestamp => '2000-01-01'`)
 }
 
 // requestDuringRun asks for the work of a running job again.

@@ -16,7 +16,7 @@ import (
 // This file adds steps, waits, signals and children to TestModelPairs. A child is an ordinary job of the same task, so all
 // later events can happen to it too.
 
-// jobJournal is what a job has recorded. It belongs to the job that has stored the first message, and so survives redrives and seeks.
+// jobJournal is what a job has recorded. It belongs to the job that has stored the first message, and so survives redrives.
 type jobJournal struct {
 	id     string
 	step   string // the value of its only step
@@ -332,15 +332,11 @@ func (r *pairsRun) runChecks() {
 		return
 	}
 	r.passCheckDelay()
-	if r.hasSoughtBack { // that can end a child without an outcome, which the next pop or a repeated check finds
-		r.exec(`UPDATE queen.job_checks SET due_at = now() WHERE item > 0 AND isfinite(due_at)`)
-	}
 	r.runDueChecks()
 	r.noteCheckDelay()
 	for _, j := range r.jobs { // a parent precedes its children
 		for _, s := range r.journalOf(j).spawns {
 			for i, child := range s.children {
-				// A child that a seek repeats after its end no longer follows its parent.
 				if r.childState(child) == "unfinished" && s.states[i] != "completed" && s.states[i] != "canceled" && r.expect(j, r.main).states[0] == "canceled" {
 					r.note("%s follows its canceled parent %s", child, j)
 					r.cancelJob(child, "")

@@ -96,7 +96,6 @@ type pairsRun struct {
 	requestedAt                        map[*enqueued]int    // the step of each request
 	startedAt                          map[*progress]int    // the step of each message's last delivery
 	isSubscribed, isPaused, isDeployed bool
-	hasSoughtBack                      bool
 	orderedFrom                        int // the first job that was enqueued with the current order_by
 	hooks                              int // the jobs for on_failure
 	journals                           map[*enqueued]*jobJournal
@@ -164,10 +163,7 @@ func (r *pairsRun) checkGuarantees(p *progress) {
 		if other == p {
 			continue
 		}
-		if p.key != "" && m.key == p.key && r.isLeased(other) {
-			require.True(r.t, r.hasSoughtBack, "%s and %s have the same unique key", p, other)
-			excuse(r.t, "Unique keys after a seek back")
-		}
+		require.False(r.t, p.key != "" && m.key == p.key && r.isLeased(other), "%s and %s have the same unique key", p, other)
 		if m.partition != p.partition || m.offset > p.offset || !r.isUnfinished(other) || other.lease == p.lease {
 			continue
 		}
@@ -241,7 +237,7 @@ func (r *pairsRun) finishJobs() {
 
 // lastAttempt returns the message whose attempt has ended a job, or nil if the job has ended without one.
 func (r *pairsRun) lastAttempt(j *enqueued) *progress {
-	if p := r.expect(j, r.main).progress; p != nil && p.ending != nil && p.ending.leased && !r.isCanceled(p) && p.ending.state != "skipped" {
+	if p := r.expect(j, r.main).progress; p != nil && p.ending != nil && p.ending.leased && !r.isCanceled(p) {
 		return p.ending.of
 	}
 	return nil

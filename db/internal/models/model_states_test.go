@@ -76,6 +76,8 @@ func newStatesRun(t *testing.T, seed uint64) *statesRun {
 	}
 	if r.isTask {
 		r.exec(`SELECT queen.ensure_job_queue_v1('q', jsonb_build_object('conflation', $1::boolean))`, r.conflates)
+	} else { // the first enqueue would make the queue a task
+		r.exec(`SELECT queen.configure_queue_v1('q'); UPDATE queen.queues SET kind = 'log'`)
 	}
 	options := map[string]any{
 		"ordered": r.chance(40), "retryLimit": r.rng.IntN(3), "retryBackoffMs": r.rng.IntN(2) * 3_600_000, "retryBackoffMaxMs": 3_600_000,
