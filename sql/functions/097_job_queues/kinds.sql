@@ -1,5 +1,5 @@
--- A queue is undecided until a definition or an enqueue makes it a task, or a push, numbering or compaction makes it a log.
--- After that, only adopt_task_v1 and detach_task_v1 change its kind.
+-- A queue is undecided until a definition or an enqueue makes it a task, or a push, numbering or compaction makes it a log
+-- (_decide_logs). After that, only adopt_task_v1 and detach_task_v1 change its kind.
 
 /*
  * Makes a queue a task if it is undecided, as an enqueue does. Creates a missing queue, and leaves a log as it is.
@@ -22,27 +22,6 @@ BEGIN
     IF FOUND THEN
         PERFORM queen._make_task(r_queue);
     END IF;
-END $$;
-
-/*
- * Makes those of the queues logs that are undecided, and reports whether there were any. A push must not wait for a
- * transaction that writes to another partition. It therefore leaves a locked queue to its holder, or else to the next push.
- *
- * Locks:     the undecided queues FOR NO KEY UPDATE SKIP LOCKED.
- */
-CREATE OR REPLACE FUNCTION queen._decide_logs(p_queue_ids uuid[]) RETURNS boolean
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_id uuid;
-    v_decided boolean := false;
-BEGIN
-    FOREACH v_id IN ARRAY p_queue_ids LOOP
-        PERFORM FROM queen.queues q WHERE q.id = v_id AND q.kind = 'undecided' FOR NO KEY UPDATE SKIP LOCKED;
-        CONTINUE WHEN NOT FOUND;
-        UPDATE queen.queues q SET kind = 'log' WHERE q.id = v_id;
-        v_decided := true;
-    END LOOP;
-    RETURN v_decided;
 END $$;
 
 /*

@@ -10,6 +10,7 @@ BEGIN
     END LOOP;
     ASSERT pg_temp.run_jobs('identified') = array_fill('1'::text, '{12}'), 'each id has one job';
 
+    ASSERT (SELECT bool_and(kind = 'task') FROM queen.queues WHERE name IN ('undefined', 'identified')), 'the kinds of tasks';
     PERFORM queen.define_job_queue_v1('undefined', '{"jobs": {}}');
     ASSERT (SELECT NOT ordered FROM queen.queues WHERE name = 'undefined'), 'the first worker takes over the queue';
     ASSERT pg_temp.run_jobs('undefined') = '{1}', 'and runs its job';
@@ -41,7 +42,8 @@ $$;
 DO $$
 BEGIN
     PERFORM queen.log_reclaim_step_v1() FROM generate_series(1, 10);
-    ASSERT pg_temp.run_jobs('repeated') = '{2}', 'the seek repeats the finished job';
+    ASSERT NOT EXISTS (SELECT FROM queen.group_resets), 'the seek of a task ends';
+    ASSERT pg_temp.run_jobs('repeated') = '{}', 'it does not repeat the finished job';
     ASSERT (SELECT j.state FROM repeated r, LATERAL queen.get_job_v2(r.reference) j WHERE r.i = 1) = 'retrying', 'and leaves the started one alone';
 END
 $$;
