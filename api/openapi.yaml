@@ -2068,10 +2068,10 @@ components:
     ExtendLeasesRequest:
       properties:
         alive:
-          description: "With alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message."
+          description: "For a message that is to run alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message."
           type: boolean
         alone:
-          description: "For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message."
+          description: "For a lease taken with isolateCrashes: nothing else runs in the process, so an expiry may dead-letter its message."
           type: boolean
         consumerGroup:
           description: Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
@@ -2093,6 +2093,9 @@ components:
           maximum: 2147483647
           minimum: 1
           type: integer
+        shared:
+          description: Takes back alone, before other handlers start in the process.
+          type: boolean
         stopping:
           description: The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
           type: boolean
@@ -2358,10 +2361,10 @@ components:
             - integer
             - "null"
         expired:
-          description: Whether it is canceled because it had not started by expiresAt.
+          description: Whether it is canceled because expiresAt has passed.
           type: boolean
         expiresAt:
-          description: The time by which it must have started.
+          description: The time after which no attempt starts.
           format: date-time
           type: string
         finishedAt:
@@ -2410,7 +2413,7 @@ components:
           description: Whether the payload is longer than its preview.
           type: boolean
         postponed:
-          description: Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+          description: Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
           type: boolean
         progress:
           description: The JSON value that its handler has last reported as its progress.
@@ -2888,10 +2891,10 @@ components:
           $ref: "#/components/schemas/JobDetails"
           description: Only with explain, and if the job was found.
         expired:
-          description: Whether it is canceled because it had not started by expiresAt.
+          description: Whether it is canceled because expiresAt has passed.
           type: boolean
         expiresAt:
-          description: The time by which it must have started.
+          description: The time after which no attempt starts.
           format: date-time
           type: string
         finishedAt:
@@ -2928,6 +2931,9 @@ components:
           type:
             - string
             - "null"
+        postponed:
+          description: Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+          type: boolean
         progress:
           description: The JSON value that its handler has last reported as its progress.
         queue:
@@ -3319,13 +3325,13 @@ components:
           format: int64
           type: integer
         changed:
-          description: Those whose back-off it has ended, or that it has canceled or redriven. The others were due, had finished meanwhile, or are kept.
+          description: Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept.
           examples:
             - 1000
           format: int64
           type: integer
         kept:
-          description: The dead letters that could not be redriven.
+          description: The jobs that could not be redriven or enqueued again.
           examples:
             - 0
           format: int64
@@ -4185,6 +4191,9 @@ components:
       type: object
     LeaseExtension:
       properties:
+        exclusive:
+          description: Its message must run alone to its end, because a crash has interrupted it in a shared run.
+          type: boolean
         expiresAt:
           description: When the lease now ends.
           format: date-time
@@ -4295,10 +4304,10 @@ components:
           $ref: "#/components/schemas/JobDetails"
           description: Only with explain, and if the job was found.
         expired:
-          description: Whether it is canceled because it had not started by expiresAt.
+          description: Whether it is canceled because expiresAt has passed.
           type: boolean
         expiresAt:
-          description: The time by which it must have started.
+          description: The time after which no attempt starts.
           format: date-time
           type: string
         finishedAt:
@@ -4335,6 +4344,9 @@ components:
           type:
             - string
             - "null"
+        postponed:
+          description: Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+          type: boolean
         progress:
           description: The JSON value that its handler has last reported as its progress.
         queue:
@@ -8385,7 +8397,7 @@ components:
           minimum: 0
           type: integer
         waitsFor:
-          description: "Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop."
+          description: "Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone to find the cause of crashes) or stop."
           maxLength: 32
           type: string
       required:
@@ -18829,7 +18841,7 @@ paths:
       x-access-level: write-only
   /api/v1/jobs/cancel:
     post:
-      description: Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+      description: Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: cancel-jobs
       requestBody:
         content:
@@ -19328,7 +19340,7 @@ paths:
       x-access-level: read-only
   /api/v1/jobs/redrive:
     post:
-      description: Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+      description: Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: redrive-jobs
       requestBody:
         content:
@@ -19463,9 +19475,146 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/rerun:
+    post:
+      description: Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+      operationId: rerun-jobs
+      requestBody:
+        content:
+          application/json:
+            example:
+              task: emails
+              error: timeout
+            schema:
+              $ref: "#/components/schemas/JobStepRequest"
+        description: The filter and position.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                before: "2026-07-30T09:12:44.011204Z"
+                canceling: 0
+                changed: 12
+                kept: 0
+                matched: 12
+                queues:
+                  - jobs: 12
+                    queue: emails
+                    state: completed
+              schema:
+                $ref: "#/components/schemas/JobStep"
+          description: OK
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Enqueue matching jobs again
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/jobs/retry:
     post:
-      description: Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+      description: Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: retry-jobs
       requestBody:
         content:

@@ -336,7 +336,7 @@ func (q *Queries) ExtendLease(ctx context.Context, arg ExtendLeaseParams) (Lease
 }
 
 const extendLeases = `-- name: ExtendLeases :many
-SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
+SELECT item, renewed, expires_at, locked, exclusive FROM queen.log_extend_leases_v1(
     p_lease_ids => $1::text[],
     p_seconds => $2::integer,
     p_tenant_id => $3::uuid,
@@ -345,7 +345,8 @@ SELECT item, renewed, expires_at, locked FROM queen.log_extend_leases_v1(
     p_unstarted => $6::integer[],
     p_consumer_group => $7::text,
     p_alive => $8::boolean,
-    p_stopping => $9::boolean)
+    p_stopping => $9::boolean,
+    p_shared => $10::boolean)
 `
 
 type ExtendLeasesParams struct {
@@ -358,6 +359,7 @@ type ExtendLeasesParams struct {
 	ConsumerGroup *string
 	Alive         bool
 	Stopping      bool
+	Shared        bool
 }
 
 // ExtendLeases extends the given leases without waiting for locks.
@@ -372,6 +374,7 @@ func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]E
 		arg.ConsumerGroup,
 		arg.Alive,
 		arg.Stopping,
+		arg.Shared,
 	)
 	if err != nil {
 		return nil, err
@@ -385,6 +388,7 @@ func (q *Queries) ExtendLeases(ctx context.Context, arg ExtendLeasesParams) ([]E
 			&i.Renewed,
 			&i.ExpiresAt,
 			&i.Locked,
+			&i.Exclusive,
 		); err != nil {
 			return nil, err
 		}

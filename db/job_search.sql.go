@@ -275,6 +275,40 @@ func (q *Queries) RedriveJobsStep(ctx context.Context, arg RedriveJobsStepParams
 	return result, err
 }
 
+const rerunJobsStep = `-- name: RerunJobsStep :one
+SELECT queen.rerun_jobs_step_v1(
+    p_filter => $1::jsonb,
+    p_after => $2::text,
+    p_dry_run => $3::boolean,
+    p_before => $4::timestamptz,
+    p_limit => $5::integer,
+    p_tenant_id => $6::uuid)::json AS result
+`
+
+type RerunJobsStepParams struct {
+	Filter   json.RawMessage
+	After    *string
+	DryRun   bool
+	Before   *time.Time
+	MaxRows  int32
+	TenantID *uuid.UUID
+}
+
+// RerunJobsStep enqueues the next completed jobs that match Filter again, or only counts them.
+func (q *Queries) RerunJobsStep(ctx context.Context, arg RerunJobsStepParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, rerunJobsStep,
+		arg.Filter,
+		arg.After,
+		arg.DryRun,
+		arg.Before,
+		arg.MaxRows,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const retryJobsStep = `-- name: RetryJobsStep :one
 SELECT queen.retry_jobs_step_v1(
     p_filter => $1::jsonb,

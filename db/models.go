@@ -160,7 +160,7 @@ type EncryptedTargetRow struct {
 	PartitionID *uuid.UUID
 }
 
-// Like enqueued_job. canceling means that the job is a duplicate of a running one that has been canceled, so its work will not be done.
+// Like enqueued_job. canceling means that the job has the id of a running one that has been canceled, so its work will not be done.
 type EnqueuedJobV2 struct {
 	Item          int32
 	Reference     string
@@ -169,12 +169,13 @@ type EnqueuedJobV2 struct {
 	Canceling     bool
 }
 
-// The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which it was extended. locked means that another transaction prevented this in at least one.
+// The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which it was extended. locked means that another transaction prevented this in at least one. exclusive means that its message must run alone to its end, however long that takes.
 type ExtensionRow struct {
 	Item      int32
 	Renewed   int32
 	ExpiresAt *time.Time
 	Locked    bool
+	Exclusive bool
 }
 
 // A queue with the option feedQueue, and the consumer group that copies its messages.
@@ -257,7 +258,7 @@ type JobRow struct {
 	Output        []byte
 }
 
-// What has become of a message. state is scheduled, pending, running, retrying, canceling, canceled, completed, dead_letter or unknown. run_at is the time of a timer or of the next retry, and started_at that of the last delivery. limited means that a limit of its partition holds the job back. Except on the queue of a task, a completed job has no times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled because it had not started by expires_at. output_pending means that its handler has completed it in a transaction, and the worker has yet to store the result.
+// What has become of a message. state is scheduled, pending, running, retrying, canceling, canceled, completed, dead_letter or unknown. run_at is the time of a timer or of the next retry, and started_at that of the last delivery. limited means that a limit of its partition holds the job back. Except on the queue of a task, a completed job has no times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled because expires_at has passed. output_pending means that its handler has completed it in a transaction, and the worker has yet to store the result.
 type JobRowV2 struct {
 	State         string
 	Queue         string

@@ -544,6 +544,8 @@ type Querier interface {
 	RequestAnnouncements(ctx context.Context, arg RequestAnnouncementsParams) (AnnouncementRow, error)
 	// RequestHints asks that pushes send a notification during the next seconds, and reports whether they can.
 	RequestHints(ctx context.Context, seconds int32) (bool, error)
+	// RerunJobsStep enqueues the next completed jobs that match Filter again, or only counts them.
+	RerunJobsStep(ctx context.Context, arg RerunJobsStepParams) ([]byte, error)
 	// ReserveOutput lets the holder of a lease store an output after it has completed the job.
 	ReserveOutput(ctx context.Context, arg ReserveOutputParams) error
 	// Restore stores a batch of archived messages exactly once and returns the position in their source.

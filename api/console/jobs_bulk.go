@@ -38,6 +38,13 @@ var (
 			return []resultCount{{"Redriven", s.Changed}, {"Kept", s.Kept}, {"Gone", max(s.Matched-s.Changed-s.Kept, 0)}}
 		},
 	}
+	rerunJobs = jobVerb{
+		name: "rerun", button: "Rerun all", submit: "Rerun", noun: "Rerun", tone: ui.Danger, states: []string{"completed"},
+		effect: "These jobs have completed, and will run once more as new jobs. Doing this twice enqueues them twice.",
+		counts: func(s wire.JobStep) []resultCount {
+			return []resultCount{{"Enqueued", s.Changed}, {"Left out", s.Kept}, {"Duplicates", max(s.Matched-s.Changed-s.Kept, 0)}}
+		},
+	}
 	cancelJobs = jobVerb{
 		name: "cancel", button: "Cancel all", submit: "Cancel the jobs", noun: "Cancellation", tone: ui.Danger,
 		states: []string{"scheduled", "pending", "running", "retrying", "postponed"},
@@ -63,6 +70,9 @@ func bulkJobButtons(r *request) ui.Node {
 			buttons = append(buttons, r.button(v.tone, v.button, v.name+"-jobs", r.filters(append(jobFilters.names(), "group")...)))
 		}
 	}
+	if r.jobState() == "completed" {
+		buttons = append(buttons, r.button(ui.Neutral, rerunJobs.button, "rerun-jobs", r.filters(append(jobFilters.names(), "group")...)))
+	}
 	return ui.Inline(ui.Inline(selected...), ui.Inline(buttons...))
 }
 
@@ -70,6 +80,9 @@ func bulkJobButtons(r *request) ui.Node {
 func jobSubject(r *request) string {
 	return ui.DisplayName(cmp.Or(r.query.Get("task"), r.queue(), "all tasks"))
 }
+
+// isSelection reports whether the verb is to be applied to selected jobs. No route reruns a single job.
+func (v jobVerb) isSelection(r *request) bool { return r.query.Has("selected") && v.name != "rerun" }
 
 // confirmJobs asks for no name if the user has selected each job.
 func confirmJobs(r *request) string {
@@ -123,7 +136,7 @@ func largestFirst(jobs map[wire.JobStateCount]int64) (counts []wire.JobStateCoun
 
 // dialog counts the matches and fixes the time, so that later jobs are left alone.
 func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
-	if r.query.Has("selected") {
+	if v.isSelection(r) {
 		return v.selectionDialog(r)
 	}
 	query, err := jobQuery(r)
@@ -171,7 +184,7 @@ func previewTable(counts []wire.JobStateCount) ui.Node {
 }
 
 func (v jobVerb) step(r *request) (outcome, error) {
-	if r.query.Has("selected") {
+	if v.isSelection(r) {
 		return v.applyToSelection(r)
 	}
 	query, err := jobQuery(r)

@@ -54,7 +54,11 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 	counts, others := map[wire.JobStateCount]int64{}, len(r.query["id"])-len(jobs)
 	query := params("selected", "true")
 	for _, j := range slices.Backward(jobs) {
-		counts[wire.JobStateCount{Queue: j.Queue, State: j.State}]++
+		state := j.State
+		if j.Postponed {
+			state = "postponed"
+		}
+		counts[wire.JobStateCount{Queue: j.Queue, State: state}]++
 		query.Add("id", selectionValue(j))
 	}
 	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),

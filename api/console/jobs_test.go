@@ -61,6 +61,20 @@ func TestRetryingLeavesOutPostponedJobs(t *testing.T) {
 	require.Contains(t, s.text("jobs?queue=mail&panel=counts"), "Retrying 0 Postponed 1")
 }
 
+func TestRerunEnqueuesTheCompletedJobsAgain(t *testing.T) {
+	s := newSite(t)
+	s.sql(`SELECT queen.define_job_queue_v1('mail', '{}')`)
+	s.sql(`SELECT queen.enqueue_v1('mail', to_json(n)) FROM generate_series(1, 2) n`)
+	s.sql(`SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id) FROM queen.pop_v2('mail', 2, p_max_partitions => 0) p`)
+	require.NotContains(t, s.text("jobs?queue=mail"), "Rerun all")
+	require.Contains(t, s.text("jobs?queue=mail&state=completed"), "Rerun all")
+
+	dialog := s.get("rerun-jobs?queue=mail&state=completed")
+	require.Regexp(t, "Rerun 2 jobs .*job rerun", dialog.text())
+	s.submit(dialog, "confirm", "mail")
+	require.Regexp(t, "Pending 2 .*Completed 2", s.text("jobs?queue=mail&panel=counts"))
+}
+
 func TestSearchMatchesAFieldExactly(t *testing.T) {
 	s := newSite(t)
 	for id, payload := range map[string]any{"wanted": object{"order": 102, "note": "a"}, "longer": object{"order": 1028}, "text": object{"order": "102"}, "nul": "\x00"} {

@@ -98,6 +98,7 @@ func actions() map[string]action {
 		"retry-jobs":          {needs: readWrite, dialog: retryJobs.dialog, apply: retryJobs.step},
 		"cancel-jobs":         {needs: readWrite, confirm: confirmJobs, dialog: cancelJobs.dialog, apply: cancelJobs.step},
 		"redrive-jobs":        {needs: readWrite, dialog: redriveJobs.dialog, apply: redriveJobs.step},
+		"rerun-jobs":          {needs: readWrite, confirm: jobSubject, dialog: rerunJobs.dialog, apply: rerunJobs.step},
 		"replay":              {needs: readWrite, dialog: replayDialog, apply: replaySelected},
 		"delete-dead-letters": {needs: readWrite, confirm: confirmDelete, dialog: deleteSelectedDialog, apply: deleteSelected},
 		"redrive":             {needs: readWrite, dialog: redriveDialog, apply: redriveStep},

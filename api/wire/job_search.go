@@ -30,7 +30,6 @@ type FoundJob struct {
 	PayloadTruncated bool    `json:"payloadTruncated" doc:"Whether the payload is longer than its preview."`
 	IsEncrypted      bool    `json:"isEncrypted" doc:"Whether the payload is stored encrypted."`
 	DurationMs       *int64  `json:"durationMs" nullable:"true" doc:"How long it has been running, or how long its last attempt took if it is finished."`
-	Postponed        bool    `json:"postponed,omitempty" doc:"Whether it is retrying because its handler has asked for a later time, and not because it has failed."`
 }
 
 // LocatedJobs lists the jobs that have an id.
@@ -63,9 +62,9 @@ type JobStepRequest struct {
 // JobStep is the result of one step of a bulk action.
 type JobStep struct {
 	Matched   int64           `json:"matched" doc:"The jobs that this step has found." example:"1000"`
-	Changed   int64           `json:"changed" doc:"Those whose back-off it has ended, or that it has canceled or redriven. The others were due, had finished meanwhile, or are kept." example:"1000"`
+	Changed   int64           `json:"changed" doc:"Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept." example:"1000"`
 	Canceling int64           `json:"canceling" doc:"Those of the canceled jobs that a consumer has." example:"0"`
-	Kept      int64           `json:"kept" doc:"The dead letters that could not be redriven." example:"0"`
+	Kept      int64           `json:"kept" doc:"The jobs that could not be redriven or enqueued again." example:"0"`
 	Reason    string          `json:"reason,omitempty" doc:"Why the first of those is kept."`
 	Queues    []JobStateCount `json:"queues" doc:"The jobs that it has found, by queue and state."`
 	Before    string          `json:"before" doc:"The time from which on later jobs are left alone." example:"2026-07-30T09:12:44.011204Z"`

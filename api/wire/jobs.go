@@ -27,10 +27,11 @@ type Job struct {
 	ReplacedBy    *int64          `json:"replacedBy,omitempty" doc:"The offset of the message that a conflating group has received instead. The job shares its state, error and output."`
 	OutputError   *string         `json:"outputError,omitempty" doc:"Why the result of its handler could not be stored as the output."`
 	Progress      json.RawMessage `json:"progress,omitempty" doc:"The JSON value that its handler has last reported as its progress."`
-	ExpiresAt     *time.Time      `json:"expiresAt,omitempty" doc:"The time by which it must have started."`
-	Expired       bool            `json:"expired,omitempty" doc:"Whether it is canceled because it had not started by expiresAt."`
+	ExpiresAt     *time.Time      `json:"expiresAt,omitempty" doc:"The time after which no attempt starts."`
+	Expired       bool            `json:"expired,omitempty" doc:"Whether it is canceled because expiresAt has passed."`
 	Why           *JobWait        `json:"why,omitempty" doc:"Only with explain, and while it is scheduled, pending or retrying."`
 	OutputPending bool            `json:"outputPending,omitempty" doc:"Its handler has completed it in a transaction, and the worker has yet to store the result."`
+	Postponed     bool            `json:"postponed,omitempty" doc:"Whether it is retrying because it waits for a time, a signal or children, and not because it has failed."`
 	Details       *JobDetails     `json:"details,omitempty" doc:"Only with explain, and if the job was found."`
 }
 

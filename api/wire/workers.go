@@ -14,7 +14,7 @@ type ReportedTask struct {
 	Queue      string          `json:"queue" maxLength:"255"`
 	Definition QueueDefinition `json:"definition"`
 	Running    int32           `json:"running" minimum:"0" doc:"Jobs whose handlers are running."`
-	WaitsFor   string          `json:"waitsFor,omitempty" maxLength:"32" doc:"Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop."`
+	WaitsFor   string          `json:"waitsFor,omitempty" maxLength:"32" doc:"Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone to find the cause of crashes) or stop."`
 }
 
 // ReportedSchedule names a schedule of a worker.

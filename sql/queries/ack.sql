@@ -71,7 +71,8 @@ SELECT * FROM queen.log_extend_leases_v1(
     p_unstarted => @unstarted::integer[],
     p_consumer_group => sqlc.narg('consumer_group')::text,
     p_alive => @alive::boolean,
-    p_stopping => @stopping::boolean);
+    p_stopping => @stopping::boolean,
+    p_shared => @shared::boolean);
 
 -- name: ExtendLease :one
 -- ExtendLease extends all active leases with the given lease id.

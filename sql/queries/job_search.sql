@@ -47,6 +47,16 @@ SELECT queen.redrive_jobs_step_v1(
     p_limit => @max_rows::integer,
     p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
 
+-- name: RerunJobsStep :one
+-- RerunJobsStep enqueues the next completed jobs that match Filter again, or only counts them.
+SELECT queen.rerun_jobs_step_v1(
+    p_filter => @filter::jsonb,
+    p_after => sqlc.narg('after')::text,
+    p_dry_run => @dry_run::boolean,
+    p_before => sqlc.narg('before')::timestamptz,
+    p_limit => @max_rows::integer,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
+
 -- name: ListNewestJobs :one
 -- ListNewestJobs is SearchJobs with the newest jobs first.
 SELECT queen.list_newest_jobs_v1(

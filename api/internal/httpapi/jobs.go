@@ -141,16 +141,26 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 	}
 	tenant := auth.Tenant(ctx)
 	var row db.JobRowV2
+	var details wire.JobDetails
 	err := run(ctx, func(ctx context.Context, q db.Querier) (err error) {
 		args := db.GetJobV2Params{Reference: in.Reference, ConsumerGroup: codec.NilIfEmpty(in.ConsumerGroup), TenantID: &tenant}
-		if row, err = q.GetJobV2(ctx, args); err != nil || act == nil {
+		if row, err = q.GetJobV2(ctx, args); err != nil {
 			return err
 		}
 		args.Reference = row.Reference // one with only an id may name another job after the action
-		if _, err = act(ctx, q, args); err == nil {
-			row, err = q.GetJobV2(ctx, args)
+		if act != nil {
+			if _, err = act(ctx, q, args); err == nil {
+				row, err = q.GetJobV2(ctx, args)
+			}
 		}
-		return err
+		if err != nil || row.State != "retrying" || row.RunAt == nil {
+			return err
+		}
+		text, err := q.DescribeJob(ctx, db.DescribeJobParams(args))
+		if err != nil {
+			return err
+		}
+		return json.Unmarshal(text, &details)
 	})
 	if err != nil {
 		return nil, h.fail(ctx, what, err)
@@ -158,7 +168,9 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 	if err := h.dropUnreadable(ctx, &row); err != nil {
 		return nil, h.fail(ctx, what, err)
 	}
-	return &typedReply[wire.Job]{jobOf(h.keyring.For(tenant), row)}, nil
+	job := jobOf(h.keyring.For(tenant), row)
+	job.Postponed = details.Postponed
+	return &typedReply[wire.Job]{job}, nil
 }
 
 // dropUnreadable removes an output or progress that no key of this server decrypts, because a client would take the envelope for it.

@@ -25,7 +25,7 @@ import (
 // previewLength is the number of characters that search_jobs_v1 shows of a payload.
 const previewLength = 200
 
-// jobSearchHandler finds the jobs that match a filter, and retries, cancels or redrives them.
+// jobSearchHandler finds the jobs that match a filter, and retries, cancels, redrives or reruns them.
 type jobSearchHandler struct {
 	*base
 	keyring  *encryption.Keyring
@@ -81,17 +81,20 @@ func (h *jobSearchHandler) register(api *router) {
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.LocatedJobs](api, "Their references.",
 			wire.LocatedJobs{References: []string{wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}})},
 	}, h.locate)
+	const repeatable = " It is safe to repeat a step."
 	for _, action := range []struct{ name, summary, description string }{
-		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs, which include the postponed ones unless excludePostponed is set."},
+		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs, which include the postponed ones unless excludePostponed is set." + repeatable},
 		{"cancel", "Cancel matching jobs", "Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to " +
-			"scheduled ones only if state names them, because they are canceled for all groups."},
-		{"redrive", "Redrive matching jobs", "Applies to dead letters. Only the group that failed receives the new message."},
+			"scheduled ones only if state names them, because they are canceled for all groups." + repeatable},
+		{"redrive", "Redrive matching jobs", "Applies to dead letters. Only the group that failed receives the new message." + repeatable},
+		{"rerun", "Enqueue matching jobs again", "Applies to the completed jobs of tasks. Each gets a new job without an id, under " +
+			"the rules of its task. A step that is repeated enqueues its jobs again."},
 	} {
 		route(api, auth.ReadWrite, huma.Operation{
 			OperationID: action.name + "-jobs", Method: http.MethodPost, Path: "/api/v1/jobs/" + action.name, Tags: tags,
 			Errors: []int{http.StatusNotFound, http.StatusConflict}, Summary: action.summary,
 			Description: action.description + " Repeat the request with after set to next until next is absent. Jobs that are " +
-				"enqueued after the first step are left alone. It is safe to repeat a step.",
+				"enqueued after the first step are left alone.",
 			RequestBody:      requiredBody("The filter and position.", wire.JobStepRequest{JobFilter: wire.JobFilter{Task: "emails", Error: "timeout"}}),
 			SkipValidateBody: true,
 		}, func(ctx context.Context, in *jobStepInput) (*typedReply[wire.JobStep], error) {
@@ -214,6 +217,8 @@ func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepI
 			return q.RetryJobsStep(ctx, db.RetryJobsStepParams(args))
 		case "redrive":
 			return q.RedriveJobsStep(ctx, db.RedriveJobsStepParams(args))
+		case "rerun":
+			return q.RerunJobsStep(ctx, db.RerunJobsStepParams(args))
 		}
 		return q.CancelJobsStep(ctx, args)
 	})
@@ -221,7 +226,7 @@ func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepI
 		return reply, blameMatch(err)
 	}
 	h.waiting.Poke()
-	if action == "redrive" {
+	if action == "redrive" || action == "rerun" {
 		h.notifier.Pushed(auth.Tenant(ctx), reply.Body.Queues[0].Queue) // a step changes one queue
 	}
 	return reply, nil

@@ -69,14 +69,16 @@ func (h *leaseHandler) extendLeases(ctx context.Context, in *extendLeasesInput) 
 	}
 	rows, err := h.consumer.ExtendLeases(ctx, db.ExtendLeasesParams{
 		LeaseIds: in.Body.LeaseIDs, Seconds: in.Body.Seconds, Alone: in.Body.Alone, Alive: in.Body.Alive, TimedOut: in.Body.TimedOut,
-		Stopping: in.Body.Stopping, Unstarted: in.Body.Unstarted, ConsumerGroup: codec.NilIfEmpty(in.Body.ConsumerGroup), TenantID: auth.Tenant(ctx),
+		Shared: in.Body.Shared, Stopping: in.Body.Stopping,
+		Unstarted: in.Body.Unstarted, ConsumerGroup: codec.NilIfEmpty(in.Body.ConsumerGroup), TenantID: auth.Tenant(ctx),
 	})
 	if err != nil {
 		return nil, h.fail(ctx, "extend leases", err)
 	}
 	results := make([]wire.LeaseExtension, len(rows))
 	for i, row := range rows {
-		results[i] = wire.LeaseExtension{LeaseID: in.Body.LeaseIDs[i], Success: row.Renewed > 0 && !row.Locked, Locked: row.Locked, ExpiresAt: inUTC(row.ExpiresAt)}
+		results[i] = wire.LeaseExtension{LeaseID: in.Body.LeaseIDs[i], Success: row.Renewed > 0 && !row.Locked, Locked: row.Locked,
+			ExpiresAt: inUTC(row.ExpiresAt), Exclusive: row.Exclusive}
 	}
 	return &typedReply[wire.ExtendLeasesResponse]{wire.ExtendLeasesResponse{Results: results}}, nil
 }

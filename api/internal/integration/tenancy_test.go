@@ -190,6 +190,7 @@ var routeBodies = map[string]string{
 	"cancel-jobs":           `{"all":true,"before":"2020-01-01T00:00:00Z"}`,
 	"query-jobs":            `{"task":"{queue}"}`,
 	"count-matching-jobs":   `{"task":"{queue}"}`,
+	"rerun-jobs":            `{"all":true}`,
 	"redrive-jobs":          `{"queue":"{queue}"}`,
 	"register-stream-query": `{"name":"{name}","source_queue":"{queue}","config_hash":"v2","reset":true}`,
 	"get-stream-state":      `{"query_id":"{queryId}","partition_id":"{partitionId}"}`,

@@ -57,7 +57,7 @@ type JobStatus[R any] struct {
 	Progress string
 	// ExpiresAt is the time after which it no longer starts, if any.
 	ExpiresAt time.Time
-	// Expired means that it was canceled because it had not started by then.
+	// Expired means that it was canceled because that time has passed.
 	Expired bool
 	// OutputPending means that the handler has completed the job in its own transaction, and its result has yet to be stored.
 	OutputPending bool
@@ -142,6 +142,9 @@ func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
 		State: job.State, Attempts: int(orZero(job.Attempts)), LastError: orZero(job.LastError), RunAt: orZero(job.RunAt), Worker: orZero(job.Worker),
 		StartedAt: orZero(job.StartedAt), FinishedAt: orZero(job.FinishedAt), OutputError: orZero(job.OutputError),
 		Progress: string(job.Progress), ExpiresAt: orZero(job.ExpiresAt), Expired: orZero(job.Expired), OutputPending: orZero(job.OutputPending),
+	}
+	if orZero(job.Postponed) {
+		status.State = JobPostponed
 	}
 	if _, none := any(status.Output).(*NoOutput); none || job.Output == nil {
 		return status, nil

@@ -70,7 +70,7 @@ type TaskOptions[P any] struct {
 	Unique bool
 	// UniqueBy is Unique with a key of up to 1024 bytes in place of the payload.
 	UniqueBy func(P) string
-	// Expires cancels a job that has not started this long after it became due. One that has started is retried as usual.
+	// Expires is the time after a job became due from which no attempt starts. A job that has failed is then a dead letter, and any other canceled.
 	Expires time.Duration
 	// Steps lets the handler, and OnFailure, use [Step], [Sleep], [WaitForSignal] and [Task.Spawn]. After each retry or wait,
 	// the handler runs again from the top, and the calls that are in the job's journal return their recorded results. It cannot

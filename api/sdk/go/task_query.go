@@ -15,8 +15,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// JobPostponed is the state of a job whose handler has asked for a later time. Queries and [Job.Watch] report it, and for
-// them rest.JobRetrying means that a job has failed. [Job.Status] calls both retrying.
+// JobPostponed is the state of a job that waits for a time, a signal or children. rest.JobRetrying means that it has failed.
 const JobPostponed rest.JobState = "postponed"
 
 var listedStates = []rest.JobState{

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"net/http"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -50,24 +49,11 @@ func (j *Job[R]) look(ctx context.Context, isFirst bool) (JobStatus[R], error) {
 			return JobStatus[R]{}, err
 		}
 	}
-	status, err := j.call(ctx, watchedJob)
+	status, err := j.call(ctx, func(c *Client, ctx context.Context, reference, group string) (rest.Job, error) {
+		return c.once().JobStatus(ctx, reference, group)
+	})
 	if err != nil && (ctx.Err() != nil || transient(err)) {
 		return JobStatus[R]{}, nil
 	}
 	return status, err
-}
-
-// watchedJob is Client.JobStatus without retries, and with the state JobPostponed.
-func watchedJob(c *Client, ctx context.Context, reference, group string) (rest.Job, error) {
-	job, err := c.once().JobStatus(ctx, reference, group)
-	if err != nil || job.State != rest.JobRetrying {
-		return job, err
-	}
-	job, err = c.once().job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
-		return c.GetJob(ctx, reference, &rest.GetJobParams{ConsumerGroup: optional(group), Explain: new(true)})
-	})
-	if job.State == rest.JobRetrying && orZero(orZero(job.Details).Postponed) {
-		job.State = JobPostponed
-	}
-	return job, err
 }

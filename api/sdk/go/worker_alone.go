@@ -2,20 +2,26 @@ package regent
 
 import (
 	"context"
+	"math"
 	"sync"
 	"time"
 )
+
+const forever time.Duration = math.MaxInt64
 
 // process is shared by all workers, because a crash ends them all.
 var process = gate{changed: make(chan struct{})}
 
 // gate finds the message that crashes a process. A suspect is a message that the server has marked "alone". One suspect at
-// a time has the turn, until its ack is answered, and a crash in that time is blamed on it.
+// a time has the turn, until its ack is answered. A crash is blamed on it only while nothing else runs.
 //
-// To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
-// handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
-// calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process has
-// had no suspect for as long. The Python and TypeScript clients have the same rules.
+// The gate therefore closes when a suspect arrives: no ordinary call starts, and no worker pops. But a handler can run for
+// hours, so all suspects together keep it closed for only one lease time, and wait for the running calls for only the first
+// half. The time is granted again when the process has had no suspect for as long.
+//
+// A suspect that runs alone holds the gate, which then stays closed until the server knows that it must not blame the suspect.
+// If a crash interrupts such a shared run, the server makes the next one exclusive: the suspect holds the gate from before the
+// running calls have ended until its own end. The Python and TypeScript clients have the same rules.
 type gate struct {
 	mu       sync.Mutex
 	suspects []*pass       // the first has the turn, and the others wait for it
@@ -28,7 +34,7 @@ type gate struct {
 }
 
 // pass is the place of one lease in the gate.
-type pass struct{ inside bool }
+type pass struct{ inside, holds bool }
 
 // enter reports whether a call may start. One that has the turn always may.
 func (g *gate) enter(p *pass, hasTurn bool) bool {
@@ -67,7 +73,10 @@ func (g *gate) blocks() bool {
 func (g *gate) awaitOpen(ctx context.Context) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.await(ctx, g.limit, g.isOpen)
+	for !g.isOpen() && ctx.Err() == nil {
+		g.await(ctx, g.limit, g.isOpen)
+		g.await(ctx, forever, func() bool { return !g.isHeld() })
+	}
 }
 
 // takeTurn waits until a suspect may start. It fails if another one outlasts the closed gate. Otherwise call endTurn afterward.
@@ -91,6 +100,31 @@ func (g *gate) takeTurn(ctx context.Context, p *pass, leaseTime time.Duration) b
 	return true
 }
 
+// hold keeps the gate closed for the suspect that has the turn, and reports whether no call is running. It waits for that if the
+// run is exclusive, and otherwise declines if one is or the time is up.
+func (g *gate) hold(ctx context.Context, p *pass, exclusive bool) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	p.holds = exclusive || g.running == 0 && !g.isTimeUp()
+	g.await(ctx, forever, func() bool { return !p.holds || g.running == 0 })
+	return p.holds && g.running == 0
+}
+
+// share ends a hold.
+func (g *gate) share(p *pass) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	p.holds = false
+	g.announce()
+}
+
+// wantsToOpen reports whether only a hold keeps the gate closed.
+func (g *gate) wantsToOpen() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.isHeld() && g.isTimeUp()
+}
+
 func (g *gate) endTurn(p *pass) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -98,9 +132,14 @@ func (g *gate) endTurn(p *pass) {
 }
 
 // isOpen needs the mutex held, as do the remaining methods.
-func (g *gate) isOpen() bool { return len(g.suspects) == 0 || time.Since(g.closedAt) >= g.limit }
+func (g *gate) isOpen() bool { return len(g.suspects) == 0 || g.isTimeUp() && !g.isHeld() }
+
+func (g *gate) isHeld() bool { return len(g.suspects) > 0 && g.suspects[0].holds }
+
+func (g *gate) isTimeUp() bool { return time.Since(g.closedAt) >= g.limit }
 
 func (g *gate) remove(p *pass) {
+	p.holds = false
 	g.suspects, g.leftAt = without(g.suspects, p), time.Now()
 	g.announce()
 }

@@ -17,6 +17,8 @@ import (
 type Message[T any] struct {
 	Value T
 	rest.PoppedMessage
+	// TransactionID is the id of the message. A task's job keeps the one that it was enqueued with, even after a redrive.
+	TransactionID string `json:"transactionId"`
 	// Attempt is 1 when this message is handled for the first time, and rises with each retry.
 	// DeliveryAttempt is that number for the first message of the batch.
 	Attempt int
@@ -35,9 +37,9 @@ func (m Message[T]) Reference() string {
 		return ""
 	}
 	if m.Offset == nil {
-		return JobReference(m.queue, m.Partition, m.TransactionID)
+		return JobReference(m.queue, m.Partition, m.PoppedMessage.TransactionID)
 	}
-	return reference(m.queue, m.Partition, m.TransactionID, strconv.FormatInt(*m.Offset, 10))
+	return reference(m.queue, m.Partition, m.PoppedMessage.TransactionID, strconv.FormatInt(*m.Offset, 10))
 }
 
 // Consumer holds the options of Consume. The zero value is valid.
@@ -126,6 +128,9 @@ func singleHandler[T any](handle func(context.Context, Message[T]) error) func(*
 			message, err := decode[T](w.queue, &d.lease.messages[d.from], d.attempt)
 			if err != nil {
 				return err
+			}
+			if w.isTask {
+				message.TransactionID = jobID(&message.PoppedMessage)
 			}
 			return handle(ctx, message)
 		})

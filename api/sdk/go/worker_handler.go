@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -54,7 +55,7 @@ func callRecovering(f func() error) (err error) {
 
 // decode returns an error that wraps ErrDead if the payload does not match T.
 func decode[T any](queue string, m *rest.PoppedMessage, attempt int) (Message[T], error) {
-	message := Message[T]{PoppedMessage: *m, Attempt: attempt, LastAttempt: orZero(m.LastAttempt), queue: queue}
+	message := Message[T]{PoppedMessage: *m, TransactionID: m.TransactionID, Attempt: attempt, LastAttempt: orZero(m.LastAttempt), queue: queue}
 	if m.Headers != nil {
 		message.Headers = *m.Headers
 	}
@@ -62,6 +63,14 @@ func decode[T any](queue string, m *rest.PoppedMessage, attempt int) (Message[T]
 		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{err})
 	}
 	return message, nil
+}
+
+// jobID returns the id with which a job was enqueued. A redrive gives its message another one.
+func jobID(m *rest.PoppedMessage) string {
+	if m.Headers == nil || !strings.HasPrefix(m.TransactionID, "dlq:") {
+		return m.TransactionID
+	}
+	return cmp.Or((*m.Headers)["regent-original-transaction-id"], m.TransactionID)
 }
 
 // decodeAll returns the messages before the first that cannot be decoded, and that one's error.

@@ -41,7 +41,9 @@ type lease struct {
 	context  *callContext // of its runner
 	canceled []bool       // for each message; nil until a cancellation is found
 
-	hasTurn   bool           // a crash of the process is blamed on its message; see gate
+	hasTurn   bool           // its message is the suspect that may run; see gate
+	mayShare  bool           // it holds the gate, but only until its time is up
+	exclusive bool           // the server wants it to run alone to its end
 	letGo     chan struct{}  // while the lease is aside, closing this ends the wait for its handler
 	completed int            // the number of messages whose handler has succeeded
 	ending    []rest.AckItem // for the messages that are not completed, if the lease ends early

@@ -9,12 +9,12 @@ const (
 	expiryWait = 100 * time.Millisecond
 )
 
-// hasExpiredJob reports whether a message from i to before end has expired while it waited for its first attempt. The
+// hasExpiredJob reports whether a message from i to before end has expired while it waited in the worker. The
 // worker only releases it, and the server decides.
 func (l *lease) hasExpiredJob(i, end int) bool {
 	for ; i < end; i++ {
 		m := &l.messages[i]
-		if m.Headers == nil || i == 0 && l.redelivered() || time.Since(l.received) < expiryWait {
+		if m.Headers == nil || orZero(m.HasJournal) || time.Since(l.received) < expiryWait {
 			continue
 		}
 		if expiresAt, err := time.Parse(time.RFC3339, (*m.Headers)[expiresHeader]); err == nil && time.Now().After(expiresAt) {

@@ -19,7 +19,7 @@ func (r registration) logger(o Consumer) *slog.Logger {
 // messageAttrs names a message in the log. regent job status finds a job by its id alone.
 func (w *worker) messageAttrs(m *rest.PoppedMessage) []any {
 	if w.isTask {
-		return []any{"job", m.TransactionID}
+		return []any{"job", jobID(m)}
 	}
 	return []any{"partition", m.Partition, "transactionId", m.TransactionID}
 }

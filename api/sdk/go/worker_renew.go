@@ -22,11 +22,12 @@ const (
 type renewer struct{ *worker }
 
 // extension is what a renewal tells the server about its leases.
-type extension struct{ alone, timedOut, stopping bool }
+type extension struct{ hasTurn, alone, shared, timedOut, stopping bool }
 
 // extension returns what a renewal would tell about a lease. The mutex must be held.
 func (r *renewer) extension(l *lease) extension {
-	return extension{l.hasTurn, l.call >= callTimedOut, r.stopping.Err() != nil}
+	return extension{hasTurn: l.hasTurn, shared: l.hasTurn && l.mayShare && process.wantsToOpen(),
+		timedOut: l.call >= callTimedOut, stopping: r.stopping.Err() != nil}
 }
 
 // run checks twelve times per lease time, and at least every second, for leases that have used a quarter of it, so each
@@ -61,7 +62,7 @@ func (r *renewer) collect() map[extension][]*lease {
 	due := map[extension][]*lease{}
 	for _, l := range r.dispatcher.running {
 		state := r.extension(l)
-		hasNews := state.timedOut != l.reported.timedOut || state.stopping != l.reported.stopping
+		hasNews := state.shared || state.timedOut != l.reported.timedOut || state.stopping != l.reported.stopping
 		if l.hold != holdDropped && !l.renewing && (l.renewed.age() >= r.Lease/4 || hasNews || r.overdue(l) > 0) {
 			l.renewing = true
 			due[state] = append(due[state], l)
@@ -81,6 +82,10 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 		switch {
 		case results[i].Success:
 			l.renewed, l.reported = sent, state
+			if state.shared {
+				l.mayShare = false
+				process.share(&l.pass)
+			}
 		case results[i].LeaseID != "" && !results[i].Locked && !l.finished():
 			lost = append(lost, l)
 		}
@@ -96,10 +101,14 @@ func (r *renewer) renew(ctx context.Context, leases []*lease, state extension) {
 
 // confirm extends a lease now, because it may have expired, or so that the server knows whether to blame it if the
 // process crashes. It reports whether the lease was still held.
-func (r *renewer) confirm(ctx context.Context, l *lease) bool {
+func (r *renewer) confirm(ctx context.Context, l *lease) bool { return r.confirmAs(ctx, l, false) }
+
+// confirmAs is confirm that can also state that nothing else runs in the process.
+func (r *renewer) confirmAs(ctx context.Context, l *lease, alone bool) bool {
 	r.mu.Lock()
 	state := r.extension(l)
 	r.mu.Unlock()
+	state.alone = alone
 	for {
 		var results []rest.LeaseExtension
 		var sent instant
@@ -118,6 +127,9 @@ func (r *renewer) confirm(ctx context.Context, l *lease) bool {
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			l.renewed = sent
+			if l.call < callStarted {
+				l.exclusive = orZero(results[0].Exclusive)
+			}
 			return true
 		case !results[0].Locked:
 			r.lose(l, "it could not be renewed")
@@ -132,12 +144,7 @@ func (r *renewer) extend(ctx context.Context, leases []*lease, state extension) 
 	ctx, cancel := context.WithTimeout(ctx, max(r.Lease/4, time.Second))
 	defer cancel()
 	body := rest.ExtendLeasesRequest{Seconds: int32(r.Lease.Seconds()), ConsumerGroup: optional(cmp.Or(r.Group, queueMode))}
-	if state.alone {
-		body.Alone, body.Alive = &state.alone, &state.alone
-	}
-	if state.stopping {
-		body.Stopping = &state.stopping
-	}
+	body.Alive, body.Alone, body.Shared, body.Stopping = optional(state.hasTurn), optional(state.alone), optional(state.shared), optional(state.stopping)
 	if r.Timeout > 0 {
 		body.TimedOut = &state.timedOut
 	}

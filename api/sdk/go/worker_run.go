@@ -88,10 +88,24 @@ func (w *worker) prepare(l *lease) []rest.AckItem {
 	w.mu.Unlock()
 	w.acker.wake.send() // a crash would lose the lingering acks
 	w.Logger.Warn("regent: message may have crashed a consumer, and runs alone", "partition", m.Partition, "transactionId", m.TransactionID)
-	if !w.renewer.confirm(w.stopping, l) {
+	// The first confirmation tells whether the run is exclusive.
+	isAlone, ok := w.confirmTurn(l, false)
+	if ok && !isAlone && l.exclusive {
+		isAlone, ok = w.confirmTurn(l, true)
+	}
+	if !ok || l.exclusive && !isAlone {
 		return l.release(0)
 	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	l.mayShare = isAlone && !l.exclusive
 	return nil
+}
+
+// confirmTurn tries to hold the gate, tells the server whether the lease is alone, and reports whether it still has the lease.
+func (w *worker) confirmTurn(l *lease, exclusive bool) (isAlone, ok bool) {
+	isAlone = process.hold(w.stopping, &l.pass, exclusive)
+	return isAlone, w.renewer.confirmAs(w.stopping, l, isAlone)
 }
 
 // handleAll calls the handler until it fails or may not start again. It returns the acks that end the lease then, or nil

@@ -16,7 +16,7 @@ import (
 
 func newJobCmd() *cobra.Command {
 	return parentCmd("job", "Enqueue, list, show and signal jobs, and cancel, retry or redrive one or many",
-		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(), newJobJournalCmd(), newJobChildrenCmd(), newJobSignalCmd(),
+		newJobEnqueueCmd(), newJobListCmd(), newJobRedriveCmd(), newJobRerunCmd(), newJobJournalCmd(), newJobChildrenCmd(), newJobSignalCmd(),
 		jobCmd(client.JobStatus, &cobra.Command{
 			Short: "Show what has become of a job",
 			Long: `Status finds a job by its id, as a worker's log or regent job list shows it, or by
@@ -116,7 +116,7 @@ func jobTable(job wire.Job) term.Table {
 		}
 	}
 	details := cmp.Or(job.Details, &wire.JobDetails{})
-	row("state", stateWord(job.State, details.Postponed))
+	row("state", stateWord(job))
 	if job.Why != nil {
 		row("why", job.Why.Text)
 		row("behind", client.Deref(job.Why.BlockedBy))
@@ -142,7 +142,7 @@ func jobTable(job wire.Job) term.Table {
 			row(name, at.Format(time.RFC3339))
 		}
 	}
-	if details.Awaiting == nil || !details.Postponed { // a wait without a timeout postpones the job by a time that means nothing to the user
+	if details.Awaiting == nil || !job.Postponed { // a wait without a timeout postpones the job by a time that means nothing to the user
 		timeRow("run at", job.RunAt)
 	}
 	timeRow("must start by", job.ExpiresAt)

@@ -28,6 +28,7 @@ type jobBulk struct {
 	jobFilterFlags
 	action           client.JobAction
 	all, dryRun, yes bool
+	after            string // continues a rerun
 }
 
 func (b *jobBulk) addFlags(cmd *cobra.Command) {
@@ -60,6 +61,30 @@ if one is kept, for example because an unfinished job has its unique key.
 	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error { return bulk.run(cmd, c, format) })
 }
 
+func newJobRerunCmd() *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "rerun",
+		Short: "Enqueue the matching completed jobs again",
+		Long: `Rerun enqueues a new job for each completed job of a task that matches the filters
+of regent job list. It needs --task, --queue or --all. The new job has the same
+arguments, key and headers, and no id. The task's rules apply, so a unique job is
+enqueued only once.
+
+It first shows how many jobs match, and asks unless you give --yes. It then works
+in short steps. If it is interrupted, it prints the value of --after with which to
+continue; without that, it would enqueue the first jobs twice. It exits with 1 if
+a job is left out, and with 4 if no job matches.`,
+		Example: `  regent job rerun --task send_invoice --since '2h ago' --dry-run`,
+		Args:    cobra.NoArgs,
+	}
+	bulk := jobBulk{action: client.JobRerun}
+	bulk.addFlags(cmd)
+	bulk.addPlace(cmd)
+	cmd.Flags().StringVar(&bulk.after, "after", "", "continue an interrupted rerun at this `position`")
+	cmd.MarkFlagsMutuallyExclusive("after", "dry-run")
+	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error { return bulk.run(cmd, c, format) })
+}
+
 func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) error {
 	filter, err := b.filter(time.Now())
 	if err != nil {
@@ -68,7 +93,12 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	if (cmp.Or(b.Task, b.Queue) == "") != b.all {
 		return errors.New("give --task or --queue, or --all for every queue")
 	}
-	request := wire.JobStepRequest{JobFilter: filter, All: b.all, DryRun: true}
+	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after}
+	if b.after != "" { // the user has confirmed the first part
+		done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " found" })
+		return b.report(cmd, format, wire.JobStep{}, done, err)
+	}
+	request.DryRun = true
 	preview, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " counted" })
 	printNotes(cmd, preview.Notes)
 	if preview.Postponed > 0 && !strings.Contains(strings.ToLower(b.State), "postponed") {
@@ -91,12 +121,21 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	}
 	request.DryRun, request.Before = false, preview.Before
 	done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Bar(matched, preview.Matched) })
+	return b.report(cmd, format, preview, done, err)
+}
+
+// report prints what the steps have done, and returns the error of the command. err is that of the steps.
+func (b *jobBulk) report(cmd *cobra.Command, format term.Format, preview, done wire.JobStep, err error) error {
 	printErr := format.Print(cmd, done, func() term.Table { return term.Lines(b.summary(done)) })
 	switch {
+	case err != nil && b.action == client.JobRerun && done.Next != "":
+		return fmt.Errorf("job rerun stopped: %w; to continue, add --after %s", err, done.Next)
 	case term.Interrupted(cmd.Context(), err):
 		return fmt.Errorf("job %s stopped: interrupted; run the command again to continue", b.action)
 	case err != nil:
 		return fmt.Errorf("job %s stopped: %w", b.action, err)
+	case done.Kept > 0 && b.action == client.JobRerun:
+		return fmt.Errorf("%s left out: %s", term.Count(done.Kept, "job"), done.Reason)
 	case done.Kept > 0:
 		return fmt.Errorf("%s kept: %s", term.Count(done.Kept, "dead letter"), done.Reason)
 	case scheduledJobs(done) < scheduledJobs(preview):
@@ -117,7 +156,7 @@ func scheduledJobs(step wire.JobStep) (jobs int64) {
 
 // steps repeats a request until the action is complete, and returns the totals of its steps, also after an error.
 func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobStepRequest, progress func(matched int64) string) (wire.JobStep, error) {
-	total := wire.JobStep{Queues: []wire.JobStateCount{}}
+	total := wire.JobStep{Queues: []wire.JobStateCount{}, Next: request.After}
 	for ctx.Err() == nil {
 		step, err := c.JobStep(ctx, b.action, request)
 		if err != nil {
@@ -145,7 +184,8 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 			}
 		}
 		term.Progress(ctx, "%s", progress(total.Matched))
-		if request.After = step.Next; step.Next == "" {
+		request.After, total.Next = step.Next, step.Next
+		if step.Next == "" {
 			return total, nil
 		}
 	}
@@ -159,6 +199,8 @@ func (b *jobBulk) summary(done wire.JobStep) string {
 		verb, others = "made ready", "were due already"
 	case client.JobRedrive:
 		verb, others = "redriven", "had no dead letter of their own"
+	case client.JobRerun:
+		verb, others = "enqueued again", "were duplicates"
 	}
 	text := term.Count(done.Changed, "job") + " " + verb
 	if done.Canceling > 0 {

@@ -45,7 +45,7 @@ a key from the payload, give that key with --partition or --unique-key.`,
 	text(&job.DebounceKey, "debounce", "replace the scheduled job with this `key`; needs --in or --at")
 	fl.Var((*term.DurationFlag)(&delay), "in", "delay, such as 90s, 2h or 7d")
 	at := fl.String("at", "", "time, such as 2027-02-01 (UTC) or RFC 3339")
-	fl.Var((*term.DurationFlag)(&expires), "expires", "cancel the job unless it starts within this time after it is due")
+	fl.Var((*term.DurationFlag)(&expires), "expires", "start no attempt later than this time after the job is due")
 	addHeaderFlags(cmd, &headers)
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		if fl.Changed("in") && fl.Changed("at") {

@@ -39,7 +39,7 @@ func jobListTable(jobs []wire.FoundJob) term.Table {
 		if job.Attempts != nil {
 			attempts = fmt.Sprint(*job.Attempts)
 		}
-		table.Rows = append(table.Rows, []string{endOf(name, maxName), stateWord(job.State, job.Postponed), shortAge(job.CreatedAt), attempts,
+		table.Rows = append(table.Rows, []string{endOf(name, maxName), stateWord(job.Job), shortAge(job.CreatedAt), attempts,
 			term.OneLine(job.TransactionID, wholeLine)})
 	}
 	left := width
@@ -65,12 +65,12 @@ func jobDetail(job wire.FoundJob) string {
 	return strings.Replace(client.Deref(job.PayloadPreview), `"task":"`+job.Task+`",`, "", 1)
 }
 
-// stateWord returns a state as people read it. For programs, a postponed job is retrying.
-func stateWord(state string, postponed bool) string {
-	if postponed {
+// stateWord returns a state as people read it. JSON has the members of the HTTP API instead.
+func stateWord(job wire.Job) string {
+	if job.Postponed {
 		return "postponed"
 	}
-	return state
+	return job.State
 }
 
 // endOf shortens a name at its beginning, which dotted paths share.

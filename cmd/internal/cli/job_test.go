@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 )
 
@@ -58,6 +59,31 @@ func TestJobListAndBulkActions(t *testing.T) {
 	})
 }
 
+func TestJobRerun(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		conn, err := pgx.Connect(t.Context(), clitest.Shared(t).DSN(t))
+		require.NoError(t, err)
+		defer conn.Close(t.Context())
+		_, err = conn.Exec(t.Context(), `SELECT queen.define_job_queue_v1($1, '{}')`, s.name)
+		require.NoError(t, err)
+		for _, payload := range []string{"1", "2"} {
+			s.run(0, "job enqueue Q", payload)
+			s.pipe(0, s.run(0, "pop Q -o ndjson"), "ack -")
+		}
+		require.Regexp(t, `completed +2`, s.run(0, "job rerun --task Q --dry-run -o table"))
+		require.Contains(t, s.run(1, "job rerun --task Q"), "--yes")
+		require.Contains(t, s.run(1, "job rerun --task Q --state dead_letter --yes"), "state must be completed")
+
+		var next string // as after an interruption
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT queen.rerun_jobs_step_v1(jsonb_build_object('task', $1::text), p_limit => 1) ->> 'next'`,
+			s.name).Scan(&next))
+		require.Contains(t, s.run(0, "job rerun --task Q -o table --after", next), "1 job enqueued again")
+		require.Regexp(t, `pending +2`, s.run(0, "job cancel --task Q --dry-run -o table"))
+		require.Contains(t, s.run(0, "job rerun --task Q --yes -o table"), "2 jobs enqueued again")
+	})
+}
+
 func TestFiltersTellPostponedFromFailedJobs(t *testing.T) {
 	eachBackend(t, func(s session) {
 		t := s.t
@@ -67,6 +93,9 @@ func TestFiltersTellPostponedFromFailedJobs(t *testing.T) {
 		}
 		require.Regexp(t, `^TASK.*\n\S+ +postponed .*\n\z`, s.run(0, "job list --queue Q --state postponed -o table"))
 		require.Regexp(t, `^TASK.*\n\S+ +retrying .*\n\z`, s.run(0, "job list --queue Q --state retrying --exclude-postponed -o table"))
+		reference := regexp.MustCompile(`"reference": "(\S+)"`).FindStringSubmatch(s.run(0, "job list --queue Q --state postponed -o json"))[1]
+		require.Regexp(t, `state: +postponed`, s.run(0, "job status -o table", reference))
+		require.Regexp(t, `(?s)"state": "retrying".*\n  "postponed": true`, s.run(0, "job status -o json", reference))
 		require.Contains(t, s.run(0, "job retry --queue Q --dry-run -o table"), "include 1 postponed job")
 		require.Contains(t, s.run(0, "job cancel --queue Q --state retrying --exclude-postponed --yes -o table"), "1 job canceled")
 		require.Regexp(t, `"postponed": ?1`, s.run(0, "job retry --queue Q --state postponed --yes -o json"))

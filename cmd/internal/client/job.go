@@ -35,6 +35,7 @@ const (
 	JobCancel  JobAction = "cancel"
 	JobRetry   JobAction = "retry"
 	JobRedrive JobAction = "redrive" // only for JobStep
+	JobRerun   JobAction = "rerun"   // only for JobStep
 )
 
 // Job implements Client.
@@ -80,12 +81,17 @@ func (c *SQL) Job(ctx context.Context, action JobAction, reference, group string
 		return wire.Job{}, err
 	}
 	job, err := fromRow[wire.Job](row)
-	if err != nil || action != JobStatus || job.State == "unknown" {
+	if err != nil || job.State == "unknown" {
 		return job, err
 	}
-	job.Details, err = c.describeJob(ctx, db.DescribeJobParams{Reference: job.Reference, ConsumerGroup: args.ConsumerGroup})
-	if err != nil || !job.Waits() {
+	details, err := c.describeJob(ctx, db.DescribeJobParams{Reference: job.Reference, ConsumerGroup: args.ConsumerGroup})
+	job.Postponed = job.State == "retrying" && details != nil && details.Postponed
+	if err != nil || action != JobStatus {
 		return job, err
+	}
+	job.Details = details
+	if !job.Waits() {
+		return job, nil
 	}
 	err = c.Run(ctx, RetryIdempotent, func() error {
 		rows, err := c.Queries.ExplainJob(ctx, db.ExplainJobParams{Reference: job.Reference, ConsumerGroup: args.ConsumerGroup})

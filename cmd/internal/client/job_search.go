@@ -32,19 +32,29 @@ func (c *HTTP) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, li
 	return page, err
 }
 
+// stepPolicy keeps a step of a rerun from being repeated, which would enqueue its jobs twice.
+func stepPolicy(action JobAction, r wire.JobStepRequest) RetryPolicy {
+	if action == JobRerun && !r.DryRun {
+		return RetryUnsent
+	}
+	return RetryIdempotent
+}
+
 // JobStep implements Client. An interruption waits for the response, so that the step is counted.
 func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (step wire.JobStep, err error) {
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
 		ExcludePostponed: &r.ExcludePostponed, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.Call(ctx, stepPolicy(action, r), func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx, responseGrace)
 		switch action {
 		case JobRetry:
 			return c.RetryJobs(ctx, request)
 		case JobRedrive:
 			return c.RedriveJobs(ctx, request)
+		case JobRerun:
+			return c.RerunJobs(ctx, request)
 		}
 		return c.CancelJobs(ctx, request)
 	})
@@ -85,12 +95,14 @@ func (c *SQL) JobStep(ctx context.Context, action JobAction, r wire.JobStepReque
 			return step, fmt.Errorf("before: %w", err)
 		}
 	}
-	text, err := document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
+	text, err := document(ctx, c.write, stepPolicy(action, r), func() (json.RawMessage, error) {
 		switch action {
 		case JobRetry:
 			return c.Queries.RetryJobsStep(ctx, db.RetryJobsStepParams(args))
 		case JobRedrive:
 			return c.Queries.RedriveJobsStep(ctx, db.RedriveJobsStepParams(args))
+		case JobRerun:
+			return c.Queries.RerunJobsStep(ctx, db.RerunJobsStepParams(args))
 		}
 		return c.Queries.CancelJobsStep(ctx, args)
 	})

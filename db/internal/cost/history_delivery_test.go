@@ -162,6 +162,7 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"list_newest_jobs_v1", `SELECT queen.list_newest_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"log_query_jobs_v1", `SELECT queen.log_query_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"search_jobs_v1", `SELECT queen.search_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
+		{"rerun_jobs_step_v1", `SELECT queen.rerun_jobs_step_v1('{"all": true, "partition": "live1"}', p_limit => 1)`},
 		{"cancel_jobs_step_v1", `SELECT queen.cancel_jobs_step_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', p_limit => 1)`},
 		{"cancel_job_v1", `SELECT queen.cancel_job_v1(` + job + `, 'g')`},
 		{"cancel_job_v1, at the commit", `SELECT queen._apply_cancellation(ROW($id, 5, q.id, now(), 'g', NULL)::queen.log_cancellations)

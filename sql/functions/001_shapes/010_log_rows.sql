@@ -122,8 +122,10 @@ SELECT
     0::integer AS item,
     0::integer AS renewed,
     NULL::timestamptz AS expires_at,
-    false AS locked
+    false AS locked,
+    false AS exclusive
 WHERE false;
 COMMENT ON VIEW queen.extension_row IS
 'The result of extending one lease; item is its position in the call, from 0. renewed counts the partitions in which '
-'it was extended. locked means that another transaction prevented this in at least one.';
+'it was extended. locked means that another transaction prevented this in at least one. exclusive means that its '
+'message must run alone to its end, however long that takes.';

@@ -30,7 +30,7 @@ COMMENT ON VIEW queen.job_row_v2 IS
 'times, and has attempts and worker only if it has an output. replaced_by is the offset of the message that a conflating '
 'group has received instead, whose result the job shares. After a redrive, queue, partition and offset are those of the '
 'new message. output_error tells why the result of its handler could not be stored. expired means that it is canceled '
-'because it had not started by expires_at. output_pending means that its handler has completed it in a transaction, '
+'because expires_at has passed. output_pending means that its handler has completed it in a transaction, '
 'and the worker has yet to store the result.';
 
 -- An output that arrives with an ack; see _accept_outputs.

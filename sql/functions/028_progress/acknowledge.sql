@@ -37,8 +37,10 @@ BEGIN
     r.batch_retry_count := r_decision.retries;
     r.stalled_since := NULL;
     r.retry_at := CASE WHEN r_decision.released AND NOT r_decision.finished AND NOT r_decision.canceled
-        THEN clock_timestamp() + queen._retry_delay(r_ack.retry_after_seconds[v_item], r_ack.retry_after_ms[v_item],
-            r_decision.backoff_ms, r_ack.default_retry_after_ms[v_item]) END;
+        THEN queen._retry_time(r_ack, v_item, r_decision.backoff_ms) END;
+    IF r.retry_at IS NOT NULL THEN
+        r.retry_at := queen._postponed_until(r.partition_id, r_decision.stop_offset, r.retry_at, clock_timestamp());
+    END IF;
     IF r_decision.released THEN
         r := queen._without_lease(r);
     END IF;
@@ -59,9 +61,6 @@ BEGIN
         r.attempt_count := r.attempt_count - 1;
     END IF;
     IF r_decision.stop_status = 'unstarted' AND r.retry_at IS NOT NULL THEN
-        IF NOT r_decision.stop_offset <@ queen._started(r.attempt_offset, r.attempt_end, r.attempt_count) THEN
-            r.retry_at := queen._postponed_until(r.partition_id, r_decision.stop_offset, r.retry_at, clock_timestamp());
-        END IF;
         IF r.lease_conflated AND r.last_error IS NULL THEN
             r.last_error_offset := r_decision.stop_offset; -- see _last_tried
         END IF;

@@ -9,7 +9,8 @@
  * - Taken ahead and never extended, since its consumer may not have started it. Such a consumer extends the lease of a
  *   redelivered message before it starts, so only the first of these expiries counts.
  * - Shared, since another handler may have crashed the process. The delivery that could reach the limit therefore asks
- *   the consumer to run the message alone, which it confirms with an extension.
+ *   the consumer to run the message alone, which it confirms with an extension. A crash before that does not count. The
+ *   consumer may share the lease again if the message takes long, unless _needs_whole_run says otherwise.
  * - Awaited, since its consumer may be alive. A pop first lets _await_consumer replace it.
  *
  * The expiry does not count at all if the consumer had reported that it was stopping, since a deployment has then killed it.
@@ -32,6 +33,8 @@ DECLARE
     v_failures integer := CASE WHEN r_cursor.failed_offset <= r_cursor.committed THEN 0
         ELSE r_cursor.batch_retry_count END;
     v_stopped boolean := r_cursor.stopping_lease_id = r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
+    v_awaited_turn boolean := r_cursor.handling = 'alone' AND v_offset = r_cursor.expired_offset AND r_cursor.lease_shared
+        AND r_cursor.awaited_lease_id IS DISTINCT FROM r_cursor.worker_id COLLATE "C" AND r_cursor.lease_timed_out IS NOT TRUE;
     v_error text; -- of the dead letter, if there is to be one
 BEGIN
     r.last_error := 'the lease expired';
@@ -41,7 +44,7 @@ BEGIN
         RETURN r;
     ELSIF v_stopped THEN
         r.last_error := 'the lease expired, because its worker was killed during a stop';
-    ELSIF r_cursor.lease_ahead AND v_count > 1 THEN
+    ELSIF r_cursor.lease_ahead AND v_count > 1 OR v_awaited_turn THEN
         v_offset := r_cursor.expired_offset;
         v_count := r_cursor.expired_count;
     ELSIF p_single AND NOT r_cursor.lease_ahead THEN
@@ -77,6 +80,14 @@ BEGIN
     r.handling := CASE WHEN v_count + 1 >= r_queue.max_deliveries THEN 'alone' END;
     r.handling_to := v_offset;
     RETURN r;
+END $$;
+
+-- Reports whether a message must run alone to its end, given how often its leases have expired. It has then been interrupted in
+-- a run that began as the one to find the cause, but was shared.
+CREATE OR REPLACE FUNCTION queen._needs_whole_run(p_expiries integer, p_queue_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN p_expiries >= (SELECT greatest(q.max_deliveries, 3) FROM queen.queues q WHERE q.id = p_queue_id);
 END $$;
 
 -- Reports whether a cursor's lease is known to have had only one message, in all partitions together. The members of a

@@ -1,6 +1,7 @@
 -- The expiry of a job is a row in log_cancellations that is stored with its message. Pops already look for the rows of
 -- that table, so a queue without either kind pays nothing. The job is canceled from the time in the row on, in each group
 -- that has not started it. Nothing happens at that time; a later pop passes the message as it does a canceled one.
+-- late_attempts.sql keeps a job that has started from starting again after that time.
 --
 -- A pop that begins just before that time may commit after it. It therefore updates the row before it reads the clock,
 -- and the job does not count as expired while a transaction that the reader cannot see has done so.
@@ -47,8 +48,8 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group());
 END $$;
 
--- Returns when a message that was postponed before its first start is due. That is at its expiry at the latest, so that a pop
--- then passes it, and neither the next job of its key nor retention waits for a job that has ended. The function is inlined.
+-- Returns when a message that has been released with a delay is due. That is at its expiry at the latest, so that a pop then
+-- ends it, and neither the next job of its key nor retention waits for a job that will not run. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._postponed_until(p_partition_id uuid, p_offset bigint, p_until timestamptz, p_now timestamptz)
 RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
@@ -66,7 +67,7 @@ BEGIN
 END $$;
 
 -- Reports whether an ack says that no handler has seen a delivery in which a job has an expiry. It is accepted even after
--- its lease has expired, until a pop replaces that. The job would otherwise count as started, and could run after its expiry.
+-- its lease has expired, until a pop replaces that. The job would otherwise count as crashed, and could become a dead letter.
 CREATE OR REPLACE FUNCTION queen._takes_back_start(p_partition_id uuid, p_from bigint, p_to bigint, p_status text, p_delay_ms integer)
 RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
@@ -152,13 +153,19 @@ BEGIN
         WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key);
 END $$;
 
+-- Returns the last error of a job that its expiry has canceled. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._expiry_error(p_attempts integer) RETURNS text
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_attempts > 0 THEN 'the job expired before its next attempt' ELSE 'the job expired before it started' END
+$$;
+
 -- Returns a status as that of a job which has expired.
 CREATE OR REPLACE FUNCTION queen._as_expired(r queen.job_row_v2) RETURNS queen.job_row_v2
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
     r.state := 'canceled';
     r.expired := true;
-    r.last_error := 'the job expired before it started';
+    r.last_error := queen._expiry_error(r.attempts);
     r.run_at := NULL;
     r.finished_at := r.expires_at;
     RETURN r;

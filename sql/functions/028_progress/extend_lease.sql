@@ -1,9 +1,9 @@
 /*
  * Extends a lease in all its partitions. It never shortens a lease or revives an expired one. An extension also shows
- * that the consumer has started the batch; see _expire_lease, also for p_alone and p_stopping. p_timed_out is NULL if the
- * consumer has no timeout. A handler that is within its timeout is not stuck, however long that is. For p_unstarted, see
- * _refund_waiting. A lease's id does not tell its group, so without p_group each cursor of its partitions is tried.
- * For p_alive, see await_consumer.sql.
+ * that the consumer has started the batch; see _expire_lease, also for p_alone, p_shared, exclusive and p_stopping.
+ * p_timed_out is NULL if the consumer has no timeout. A handler that is within its timeout is not stuck, however long that is.
+ * For p_unstarted, see _refund_waiting. A lease's id does not tell its group, so without p_group each cursor of its
+ * partitions is tried. For p_alive, see await_consumer.sql.
  *
  * Locks:     cursors in (partition, group) order, or only the open messages; FOR UPDATE, or with p_skip_locked SKIP
  *            LOCKED. Then as _note_consumer_alive.
@@ -19,9 +19,11 @@ CREATE OR REPLACE FUNCTION queen._extend_lease(
     p_group text,
     p_alive boolean,
     p_stopping boolean,
+    p_shared boolean,
     OUT renewed integer,
     OUT expires_at timestamptz,
-    OUT locked boolean
+    OUT locked boolean,
+    OUT exclusive boolean
 )
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -32,9 +34,11 @@ DECLARE
     v_open boolean := queen._is_open_lease(p_lease_id);
     v_ids uuid[] := queen._lease_partitions(p_lease_id);
     v_until timestamptz;
+    v_expiries integer;
 BEGIN
     renewed := 0;
     locked := false;
+    exclusive := false;
     r_ack.lease_id := p_lease_id;
     r_ack.skip_locked := p_skip_locked;
     FOR r IN
@@ -60,14 +64,17 @@ BEGIN
                 SET lease_ahead = false,
                     due_at = greatest(m.due_at, clock_timestamp() + make_interval(secs => greatest(p_seconds, 1))),
                     stopping_lease_id = CASE WHEN p_stopping THEN p_lease_id ELSE m.stopping_lease_id END,
-                    lease_shared = m.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
+                    lease_shared = p_shared IS TRUE OR m.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
                     stalled_since = CASE WHEN p_timed_out IS NOT FALSE THEN coalesce(m.stalled_since, m.leased_at) END
                 WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group
                   AND m."offset" = ANY (v_offsets) AND m.lease_id = p_lease_id COLLATE "C" AND m.due_at > clock_timestamp()
-                RETURNING m.due_at
+                RETURNING m.due_at, CASE WHEN m.handling = 'alone' THEN m.expiries END AS expiries
             )
-            SELECT min(e.due_at) INTO v_until FROM extended e;
+            SELECT min(e.due_at), max(e.expiries) INTO v_until, v_expiries FROM extended e;
             CONTINUE WHEN v_until IS NULL;
+            IF v_expiries IS NOT NULL THEN
+                exclusive := queen._needs_whole_run(v_expiries, r.queue_id);
+            END IF;
             PERFORM queen._touch_group(r.queue_id, r.consumer_group, p_seconds);
             renewed := renewed + 1;
             expires_at := least(expires_at, v_until);
@@ -85,7 +92,7 @@ BEGIN
         SET lease_ahead = false, lease_expires_at = greatest(c.lease_expires_at,
                 clock_timestamp() + make_interval(secs => greatest(p_seconds, 1))),
             stopping_lease_id = CASE WHEN p_stopping THEN p_lease_id ELSE c.stopping_lease_id END,
-            lease_shared = c.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
+            lease_shared = p_shared IS TRUE OR c.lease_shared AND p_alone IS NOT TRUE, lease_timed_out = p_timed_out,
             -- Acks clear stalled_since but do not record their time, so the first extension after one starts it again.
             stalled_since = CASE WHEN p_timed_out IS NOT FALSE THEN coalesce(c.stalled_since,
                 CASE WHEN c.committed < c.attempt_offset THEN c.lease_acquired_at ELSE clock_timestamp() END) END
@@ -96,6 +103,9 @@ BEGIN
             PERFORM queen._touch_group(r.queue_id, r.consumer_group, p_seconds);
             renewed := renewed + 1;
             expires_at := least(expires_at, r_cursor.lease_expires_at);
+            IF r_cursor.handling = 'alone' AND r_cursor.handling_to > r_cursor.committed THEN
+                exclusive := queen._needs_whole_run(r_cursor.expired_count, r.queue_id);
+            END IF;
             IF p_unstarted > 0 AND r_cursor.token_position IS NOT NULL AND NOT r_cursor.lease_conflated THEN
                 PERFORM queen._refund_waiting(r_cursor, r.queue_id, p_unstarted);
             END IF;

@@ -117,7 +117,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Deletes the locked row of an open message that can no longer be read, and therefore gets no outcome.
+-- Deletes the locked row of an open message, and records no outcome.
 CREATE OR REPLACE FUNCTION queen._forget_open_message(p_partition_id uuid, p_group text, p_offset bigint) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN

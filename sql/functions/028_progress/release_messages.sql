@@ -13,10 +13,10 @@ DECLARE
 BEGIN
     WITH decided AS MATERIALIZED (
         SELECT u.*, m.ctid, m.message, u.status = 'failed' AND NOT x.canceled AS fails, (x.queue).records_completions AS of_task,
-            NOT x.canceled AND (u.status = 'dlq' OR u.status = 'failed' AND NOT queen._has_retries(x.queue, (m.message).failures)) AS ends,
+            NOT x.canceled AND (u.status = 'dlq' OR u.status = 'failed' AND (NOT queen._has_retries(x.queue, (m.message).failures)
+                OR queen._is_too_late(u.partition_id, u.consumer_group, u."offset", w.due_at))) AS ends,
             u.status = 'dlq' OR queen._keeps_dead_letters(x.queue) AS keeps,
-            CASE WHEN u.status = 'unstarted' AND (m.message).attempts = 1
-                THEN queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) ELSE w.due_at END AS due_at
+            CASE WHEN u.status = 'failed' THEN w.due_at ELSE queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) END AS due_at
         FROM unnest(p_releases) u
         CROSS JOIN LATERAL (
             SELECT y.ctid, y AS message FROM queen.log_open_messages y
@@ -38,6 +38,7 @@ BEGIN
             SELECT v_now + coalesce(CASE WHEN NOT x.canceled THEN queen._retry_delay(u.retry_after_seconds, u.retry_after_ms,
                 CASE WHEN u.status = 'failed' THEN queen._backoff_ms(x.queue, (m.message).failures) END, u.default_retry_after_ms) END,
                 '0') AS due_at
+            OFFSET 0 -- draws the jitter once
         ) w
     ), released AS (
         UPDATE queen.log_open_messages m

@@ -1,5 +1,5 @@
 -- The rules for a message that an ack has not completed. _acknowledge applies them to a cursor, and _release_messages to
--- open messages. All functions in this file but _failures are inlined.
+-- open messages. All functions in this file but _failures and _retry_time are inlined.
 
 CREATE OR REPLACE FUNCTION queen._keeps_dead_letters(r_queue queen.queues) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
@@ -38,6 +38,14 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT interval '1 ms' * nullif(coalesce(1000::bigint * nullif(p_retry_after_seconds, -1), nullif(p_retry_after_ms, -1),
         nullif(p_backoff_ms, 0), greatest(p_default_ms, 0)), 0)
 $$;
+
+-- Returns when the message of an item of an ack is due, or NULL if it does not wait.
+CREATE OR REPLACE FUNCTION queen._retry_time(r_ack queen._ack_request, p_item integer, p_backoff_ms integer) RETURNS timestamptz
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    RETURN clock_timestamp() + queen._retry_delay(r_ack.retry_after_seconds[p_item], r_ack.retry_after_ms[p_item], p_backoff_ms,
+        r_ack.default_retry_after_ms[p_item]);
+END $$;
 
 -- Returns the new last error of a message, or NULL if it keeps its own. Every later update copies the row, so it is short.
 CREATE OR REPLACE FUNCTION queen._reported_error(p_status text, p_error text) RETURNS text

@@ -133,6 +133,9 @@ BEGIN
                 PERFORM queen._drop_open_message(r_message);
                 CONTINUE;
             END IF;
+        ELSIF queen._is_too_late(r_batch.partition_id, r_pop.consumer_group, r_message."offset", clock_timestamp()) THEN
+            PERFORM queen._end_late_message(r_message, r_pop.queue_id);
+            CONTINUE;
         ELSIF r_message.lease_id IS NOT NULL AND r_pop.auto_ack IS NOT TRUE THEN
             CONTINUE WHEN queen._await_consumer(r_pop, r_cursor);
             r_cursor := queen._expire_open_lease(r_cursor, r_pop.queue_id);

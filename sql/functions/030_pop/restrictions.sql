@@ -1,6 +1,6 @@
 /*
  * Prepares a partition for _choose_batches if it may have canceled messages, or if the group has limits in each
- * partition. Creates a missing cursor, moves it past canceled messages, and sets max_messages and max_leases.
+ * partition. Creates a missing cursor, moves it past canceled and expired messages, and sets max_messages and max_leases.
  *
  * Locks:     the caller holds the cursor if there is one; otherwise as _create_cursor. Then as _live_leases.
  */
@@ -19,6 +19,9 @@ BEGIN
     END IF;
     r_cursor := queen._lock_cursor(r_batch.partition_id, r_pop.consumer_group);
     IF r_batch.may_be_canceled THEN
+        IF r_cursor.attempt_count > 0 THEN
+            r_cursor := queen._end_late_batch(r_cursor, r_pop.queue_id, r_batch.log_start);
+        END IF;
         -- An open message is due at once, so one that delayedProcessing or windowBuffer holds back must not become one.
         PERFORM queen._pass_canceled(r_cursor, p_open_before => CASE WHEN r_pop.unordered
             AND queen._is_due(r_pop.window_seconds, 0, r_batch.partition_id, r_batch.log_start, r_cursor.committed)

@@ -70,8 +70,7 @@ BEGIN
     IF r_ack.lease_id <> '' AND 0 <= ANY (r_ack.offsets) THEN
         r_resolved := queen._resolve_offsets(r_cursor, r_ack.offsets, r_resolved.at, r_resolved.below);
     END IF;
-    r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses,
-        p_has_delay => 0 <= ANY (r_ack.retry_after_ms || r_ack.default_retry_after_ms));
+    r_decision := queen._decide_acks(r_cursor, r_resolved.at, v_statuses, r_ack);
     IF r_decision.committed > r_cursor.committed OR r_decision.released THEN
         IF cardinality(v_ids) = 1 AND r_resolved.at[1] > r_cursor.committed + 1 AND queen._may_be_worker(r_cursor.worker_name) THEN
             PERFORM queen._await_outputs(NULL, r_ack.partition_id, r_ack.consumer_group, r_cursor.worker_id,

@@ -7,7 +7,7 @@ CREATE OR REPLACE FUNCTION queen._decide_acks(
     r_cursor queen.log_consumers,
     p_offsets bigint[],
     p_statuses text[],
-    p_has_delay boolean
+    r_ack queen._ack_request
 ) RETURNS queen._ack_decision
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -45,12 +45,13 @@ BEGIN
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_cursor.partition_id);
         -- With a back-off, each message gets the whole schedule: failures of messages completed since are forgotten,
         -- also if an earlier lease completed them. Without one, the API defines the count per batch.
-        IF (p_has_delay OR r_queue.retry_backoff_ms > 0)
+        IF (0 <= ANY (r_ack.retry_after_ms || r_ack.default_retry_after_ms) OR r_queue.retry_backoff_ms > 0)
            AND r.committed >= least(r_cursor.attempt_offset, r_cursor.failed_offset) THEN
             r.retries := 0;
         END IF;
-        IF queen._has_retries(r_queue, r.retries) THEN
-            r.backoff_ms := queen._backoff_ms(r_queue, r.retries);
+        r.backoff_ms := queen._backoff_ms(r_queue, r.retries);
+        IF queen._has_retries(r_queue, r.retries) AND NOT queen._is_too_late(r_cursor.partition_id, r_cursor.consumer_group,
+            r.stop_offset, coalesce(queen._retry_time(r_ack, r.stop_item, r.backoff_ms), clock_timestamp())) THEN
             r.retries := r.retries + 1;
             RETURN r;
         END IF;

@@ -14,7 +14,8 @@ BEGIN
     PERFORM queen._require_read_committed();
     SELECT e.renewed, e.expires_at INTO r_out.renewed, r_out.expires_at
     FROM queen._extend_lease(queen._tenant(p_tenant_id), p_lease_id, p_seconds, p_skip_locked => false,
-        p_alone => false, p_timed_out => NULL, p_unstarted => NULL, p_group => NULL, p_alive => false, p_stopping => false) e;
+        p_alone => false, p_timed_out => NULL, p_unstarted => NULL, p_group => NULL, p_alive => false, p_stopping => false,
+        p_shared => false) e;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_extend_lease_v1(text, integer, uuid) IS

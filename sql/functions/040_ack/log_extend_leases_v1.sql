@@ -8,7 +8,8 @@ CREATE OR REPLACE FUNCTION queen.log_extend_leases_v1(
     p_unstarted integer[] DEFAULT NULL,
     p_consumer_group text DEFAULT NULL,
     p_alive boolean DEFAULT false,
-    p_stopping boolean DEFAULT false
+    p_stopping boolean DEFAULT false,
+    p_shared boolean DEFAULT false
 ) RETURNS SETOF queen.extension_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -25,16 +26,16 @@ BEGIN
         PERFORM queen._raise('QN400', 'unstarted must have a number for each lease', 'unstarted');
     END IF;
     RETURN QUERY
-    SELECT (u.ord - 1)::integer, e.renewed, e.expires_at, e.locked
+    SELECT (u.ord - 1)::integer, e.renewed, e.expires_at, e.locked, e.exclusive
     FROM unnest(p_lease_ids, p_unstarted) WITH ORDINALITY u (id, unstarted, ord)
     CROSS JOIN LATERAL queen._extend_lease(v_tenant, u.id, p_seconds, true, p_alone, p_timed_out, u.unstarted,
-        p_consumer_group, p_alive, p_stopping) e;
+        p_consumer_group, p_alive, p_stopping, p_shared) e;
 END $$;
-COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, boolean, integer[], text, boolean, boolean) IS
+COMMENT ON FUNCTION queen.log_extend_leases_v1(text[], integer, uuid, boolean, boolean, integer[], text, boolean, boolean, boolean) IS
 'Extends active leases to at least p_seconds from now, and returns one row for each. A lease whose cursor another '
-'transaction has locked is reported as locked. p_alone states that no other suspect of a crash runs in the process, '
-'and p_timed_out whether the handlers have outlived their timeout, if they have one. p_unstarted has, for each lease, '
+'transaction has locked is reported as locked. p_alone states that nothing else runs in the process, and p_shared '
+'takes that back. p_timed_out tells whether the handlers have outlived their timeout, if they have one. p_unstarted has, for each lease, '
 'the number of messages at its end that will not be started under a rate limit. They return their tokens, once. '
 'p_consumer_group is the group of the leases; without it, the cursors of all groups are searched. '
-'p_alive, with p_alone, promises another such call if the lease is lost. An expiry then counts as a crash only if '
+'p_alive, for a message that is to run alone, promises another such call if the lease is lost. An expiry then counts as a crash only if '
 'that call does not come. After p_stopping, which states that the consumer is stopping, an expiry is no crash.';

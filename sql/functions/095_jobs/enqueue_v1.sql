@@ -45,5 +45,5 @@ END $$;
 COMMENT ON FUNCTION queen.enqueue_v1(text, json, text, text, jsonb, text, timestamptz, boolean, text, timestamptz) IS
 'Pushes a job now or at p_deliver_at, and returns its reference for get_job_v1, cancel_job_v1 and retry_job_v1. '
 'p_priority is high, normal or low, and needs an unordered queue. If an unfinished job has p_unique_key, or with p_unique '
-'an equal payload, it returns that job''s reference instead. A job that has not started by p_expires_at is canceled. '
+'an equal payload, it returns that job''s reference instead. No attempt starts after p_expires_at. '
 'Unlike enqueue_v2, it does not apply the definition of the task.';

@@ -54,6 +54,9 @@ BEGIN
     r.expired := r.expired IS TRUE;
     r.output_pending := r.output_pending IS TRUE;
     r.transaction_id := r_ref.transaction_id;
+    IF starts_with(r_ref.transaction_id, 'dlq:') AND r.partition_id IS NOT NULL THEN
+        r.transaction_id := queen._job_id(r_ref.transaction_id, r.partition_id, r.consumer_group, r.state, r."offset");
+    END IF;
     r.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
         WHEN r_place."offset" >= 0
             THEN queen.reference_v1(r_ref.queue, queen._partition_name(r_place.partition_id), r_ref.transaction_id, r_place."offset")
@@ -72,4 +75,13 @@ BEGIN
     IF r_place.partition_id IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._message_jobs(r_place.partition_id, r_place."offset", r_ref.transaction_id, p_group, clock_timestamp());
     END IF;
+END $$;
+
+-- Returns the id that the job of a reference shows, which differs from the one in the reference after a redrive.
+CREATE OR REPLACE FUNCTION queen._referenced_id(p_tenant_id uuid, p_reference text) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_id text := (queen._parse_reference(p_reference)).transaction_id;
+BEGIN
+    RETURN CASE WHEN starts_with(v_id, 'dlq:') THEN (queen._job_status(p_tenant_id, p_reference, NULL)).transaction_id ELSE v_id END;
 END $$;

@@ -54,7 +54,8 @@ BEGIN
             OFFSET 0 -- or the order would select the index that reads all dead letters of the partition
         ) d
         ORDER BY d.failed_at DESC LIMIT 1;
-    ELSIF r.state IN ('canceled', 'skipped') AND r.expires_at <= coalesce(r.finished_at, p_now) AND r.attempts = 0 THEN
+    ELSIF r.state IN ('canceled', 'skipped') AND r.expires_at <= coalesce(r.finished_at, p_now)
+        AND (r.attempts = 0 OR r.finished_at = r.expires_at) THEN -- the times are equal after _end_late_job
         RETURN queen._as_expired(r);
     END IF;
     RETURN r;

@@ -97,7 +97,7 @@ BEGIN
             IF r.same IS NOT NULL THEN
                 v_same[r_job.item] := r.same;
             ELSIF r.holder IS NOT NULL THEN
-                v_results[r_job.item] := ROW(r_job.item, r.holder, true, (queen._parse_reference(r.holder)).transaction_id)::queen.enqueued_job;
+                v_results[r_job.item] := ROW(r_job.item, r.holder, true, queen._referenced_id(p_tenant_id, r.holder))::queen.enqueued_job;
                 v_repeats_key[r_job.item] := true;
             ELSE
                 v_rest := array_append(v_rest, r_job);

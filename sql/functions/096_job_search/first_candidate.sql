@@ -1,6 +1,6 @@
 /*
  * Returns the first offset from p_low upward, or from p_high downward, that may have one of p_states, or NULL. It need
- * not have one, but those before it do not. Finished states other than dead_letter can only be searched downward.
+ * not have one, but those before it do not. Of the finished states, only dead_letter or completed alone can be searched upward.
  *
  * Bounds:    a few index lookups, or 20,000 open messages; examined is their number.
  */
@@ -59,6 +59,8 @@ BEGIN
             WHERE m.wanted OR m.is_last LIMIT 1;
         END IF;
         at := coalesce(at, greatest(p_low, c.committed + 1));
+    ELSIF p_step = 1 AND p_states = '{completed}' THEN
+        at := CASE WHEN greatest(p_low, h.log_start) <= c.committed THEN greatest(p_low, h.log_start) END;
     ELSIF p_step = 1 THEN
         at := (SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" >= p_low ORDER BY d."offset" LIMIT 1);
     ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN h.log_start AND v_finished THEN

@@ -1,11 +1,12 @@
 /*
- * Implements one step of the action retry, cancel or redrive. It continues after the last job of the previous step, so
- * an action visits each job once, even if the job stays as it is or fails again.
+ * Implements one step of the action retry, cancel, redrive or rerun. It continues after the last job of the previous step,
+ * so an action visits each job once, even if the job stays as it is or fails again.
  *
- * Locks:     as _retry_runs, _cancel_runs, _cancel_timer_runs or _redrive_runs; waits at most 5 s for each. None in a dry run.
+ * Locks:     as _retry_runs, _cancel_runs, _cancel_timer_runs, _redrive_runs or _rerun_runs; waits at most 5 s for each.
+ *            None in a dry run.
  * Isolation: READ COMMITTED only, except in a dry run.
  * Bounds:    p_limit jobs, or 200,000 in a dry run; as _select_jobs.
- * Raises:    as _parse_job_filter and _check_cancelable; QN503 for a redrive while pushes are paused; 55P03.
+ * Raises:    as _parse_job_filter and _check_cancelable; QN503 for a redrive or rerun while pushes are paused; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen._job_step(
     p_action text,
@@ -19,7 +20,8 @@ CREATE OR REPLACE FUNCTION queen._job_step(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     f queen._job_filter := queen._parse_job_filter(queen._tenant(p_tenant_id), p_filter, CASE p_action
-        WHEN 'retry' THEN '{retrying}' WHEN 'redrive' THEN '{dead_letter}' ELSE '{scheduled,pending,running,retrying}' END::text[]);
+        WHEN 'retry' THEN '{retrying}' WHEN 'redrive' THEN '{dead_letter}' WHEN 'rerun' THEN '{completed}'
+        ELSE '{scheduled,pending,running,retrying}' END::text[]);
     v_list text := p_action || CASE WHEN p_dry_run THEN ' preview' ELSE '' END; -- a preview's cursor would skip jobs
     r_after record := queen._parse_job_cursor(v_list, p_after);
     v_is_unlimited boolean := NOT p_filter ?| '{queue,task}' AND NOT p_filter @> '{"all": true}';
@@ -35,12 +37,15 @@ BEGIN
         PERFORM queen._raise('QN400', 'limit must be from 1 to 5000', 'limit');
     ELSIF p_dry_run IS NULL THEN
         PERFORM queen._raise('QN400', 'p_dry_run must not be null', 'p_dry_run');
+    ELSIF p_action = 'rerun' AND (SELECT queen._task_group(q.id) IS NULL FROM queen._named_queue(f.tenant_id, f.queue) q) THEN
+        PERFORM queen._raise('QN409', format('queue %s has no task; to deliver its messages again, seek their group', to_json(f.queue)));
     END IF;
+    f.only_tasks := f.only_tasks OR p_action = 'rerun';
     f.arrived_before := queen._clamp_time(least(p_before, r_after.began_at, f.as_of));
     f.purpose := CASE WHEN p_dry_run THEN 'count' ELSE 'change' END;
     f.max_jobs := CASE WHEN p_dry_run THEN 200000 ELSE p_limit END;
     f.budget := CASE WHEN p_dry_run THEN 210000 ELSE 50000 END;
-    f.reads_payloads := f.reads_payloads OR p_action = 'redrive' AND NOT p_dry_run;
+    f.reads_payloads := f.reads_payloads OR p_action IN ('redrive', 'rerun') AND NOT p_dry_run;
     f.follows_timers := 'scheduled' = ANY (f.states) AND f.error IS NULL AND NOT p_dry_run;
     v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, r_after.start) s);
     r.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
@@ -75,6 +80,8 @@ BEGIN
         r := queen._retry_runs(p_runs);
     ELSIF p_action = 'redrive' THEN
         r := queen._redrive_runs(f, p_runs);
+    ELSIF p_action = 'rerun' THEN
+        r := queen._rerun_runs(f, p_runs);
     ELSIF p_runs[1].phase = 1 THEN
         r := queen._cancel_timer_runs(f, p_runs);
     ELSE

@@ -75,7 +75,11 @@ BEGIN
     RETURN QUERY
     SELECT json_build_object(
         'reference', queen.reference_v1(p_queue, r_part.name, r.transaction_id, p_offset), 'state', queen._job_word(r.state),
-        'queue', p_queue, 'partition', r_part.name, 'transactionId', r.transaction_id, 'partitionId', r_part.id,
+        'queue', p_queue, 'partition', r_part.name, 'partitionId', r_part.id,
+        'transactionId', queen._job_id(r.transaction_id, r_part.id, p_group, r.state, p_offset),
+        'postponed', CASE WHEN r.state = 'retrying' THEN (
+            SELECT queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now)
+            FROM queen._job_delivery(r_part.id, p_group, p_offset) c) ELSE false END,
         'offset', p_offset, 'consumerGroup', p_group, 'attempts', r.attempts, 'lastError', queen._clip_error(r.last_error, 1000),
         'worker', r.worker, 'runAt', queen._utc_ms(r.run_at), 'limited', r.limited, 'deadLetterId', r.dead_letter_id,
         'startedAt', queen._utc_ms(r.started_at), 'finishedAt', queen._utc_ms(r.finished_at), 'replacedBy', r.replaced_by,

@@ -1,6 +1,6 @@
 /*
- * Repeats the step of the action cancel, retry or redrive until it is complete, and commits after each. A procedure that
- * commits has its caller's privileges and search_path, so it only calls the public steps, and qualifies every name.
+ * Repeats the step of the action cancel, retry, redrive or rerun until it is complete, and commits after each. A procedure
+ * that commits has its caller's privileges and search_path, so it only calls the public steps, and qualifies every name.
  *
  * Locks:     those of one step at a time.
  * Isolation: READ COMMITTED, outside of a transaction block; any for a dry run.
@@ -35,6 +35,8 @@ BEGIN
             v_step := queen.cancel_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
         ELSIF pg_catalog.texteq(p_action, 'retry') THEN
             v_step := queen.retry_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
+        ELSIF pg_catalog.texteq(p_action, 'rerun') THEN
+            v_step := queen.rerun_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
         ELSE
             v_step := queen.redrive_jobs_step_v1(v_filter, v_next, p_dry_run, p_before, p_tenant_id => p_tenant_id);
         END IF;
@@ -64,8 +66,9 @@ BEGIN
         RAISE NOTICE '%', v_note;
     END LOOP;
     IF v_reason IS NOT NULL THEN
-        RAISE WARNING 'dead letters kept: %; the first because %', kept, v_reason;
+        RAISE WARNING '%: %; the first because %',
+            CASE WHEN pg_catalog.texteq(p_action, 'rerun') THEN 'jobs left out' ELSE 'dead letters kept' END, kept, v_reason;
     END IF;
 END $$;
 COMMENT ON PROCEDURE queen.log_change_jobs_v1(text, jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint, bigint) IS
-'Implements cancel_jobs_v1, retry_jobs_v1 and redrive_jobs_v1.';
+'Implements cancel_jobs_v1, retry_jobs_v1, redrive_jobs_v1 and rerun_jobs_v1.';

@@ -39,11 +39,18 @@ BEGIN
             WHEN j -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);
 END $$;
 
--- Returns the id with which a job was enqueued, although a redrive gives its message a new one. This function and the next two
--- are inlined, so p_headers is evaluated only for a redriven job.
+-- Returns the id with which a job was enqueued, although a redrive gives its message a new one. The function is
+-- inlined, so p_headers is evaluated only for a redriven job.
 CREATE OR REPLACE FUNCTION queen._original_id(p_id text, p_headers text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT coalesce(CASE WHEN starts_with(p_id, 'dlq:') THEN p_headers::json ->> 'regent-original-transaction-id' END, p_id)
+$$;
+
+-- Returns the id that a job shows, given that of its message. On a task, that is the one with which it was enqueued.
+CREATE OR REPLACE FUNCTION queen._job_id(p_id text, p_partition_id uuid, p_group text, p_state text, p_offset bigint) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN starts_with(p_id, 'dlq:') AND (SELECT queen._records_completions(o.queue_id) FROM queen._owner(p_partition_id) o)
+        THEN queen._original_id(p_id, queen._job_headers(p_partition_id, p_group, p_state, p_offset)) ELSE p_id END
 $$;
 
 -- Returns the key of the jobs in a partition, or NULL.

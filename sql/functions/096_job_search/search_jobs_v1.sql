@@ -42,13 +42,10 @@ CREATE OR REPLACE FUNCTION queen._found_jobs(f queen._job_filter, p_queue text, 
     p_state text, p_offsets int8multirange)
 RETURNS TABLE (at bigint, job jsonb)
 LANGUAGE sql STABLE AS $$
-    SELECT j.at, j.job::jsonb
+    SELECT j.at, j.job::jsonb - CASE WHEN j.job ->> 'postponed' = 'true' THEN '' ELSE 'postponed' END
         || CASE WHEN f.returns_payloads THEN jsonb_build_object('payload', j.payload,
             'headers', coalesce(j.headers, queen._job_headers(p_partition_id, p_group, p_state, j.at))) ELSE '{}' END
         || queen._payload_summary(p_queue, j.payload, (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
-        || coalesce((
-            SELECT '{"postponed": true}'::jsonb FROM queen._job_delivery(p_partition_id, p_group, j.at) c
-            WHERE p_state = 'retrying' AND queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, f.as_of)), '{}')
     FROM (
         SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t
         WHERE p_state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key

@@ -6,7 +6,7 @@ CREATE OR REPLACE FUNCTION queen._select_in_queue(f queen._job_filter, p_states 
 RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    -- A redrive must keep the order of a partition, so only a list begins with the newest.
+    -- A redrive or rerun must keep the order of a partition, so only a list begins with the newest.
     v_step integer := CASE WHEN r_from.phase = 3 AND f.purpose = 'list' THEN -1 ELSE 1 END;
     r queen._job_run := r_from;
     r_subscription queen.consumer_groups_metadata := CASE WHEN f.purpose <> 'list' THEN queen._stored_subscription(r.queue_id, r.consumer_group) END;
@@ -27,7 +27,8 @@ BEGIN
             SELECT (SELECT c FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = r_from.consumer_group) OFFSET 0) k (cursor)
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._few_jobs(f, p_states, h, k.cursor, r_from.consumer_group, r_subscription) OFFSET 0) x
-            WHERE f.purpose <> 'list' AND h.removed_frames = 0 AND h.head_stamp < least(f.to_at, f.arrived_before) OFFSET 0) few ON true
+            WHERE f.purpose <> 'list' AND p_states <> '{completed}' AND h.removed_frames = 0
+              AND h.head_stamp < least(f.to_at, f.arrived_before) OFFSET 0) few ON true
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._last_candidate(f, h, k.cursor, r_from.consumer_group, h.head_offset) OFFSET 0) x
             WHERE f.purpose = 'list' AND queen._may_have_state(p_states, h, k.cursor) OFFSET 0) candidate ON true

@@ -105,7 +105,7 @@ BEGIN
         SELECT coalesce(range_agg(queen._just(j.at)), '{}')
         FROM (
             SELECT o.at, coalesce(k.ended_at, d.failed_at, e.finished_at, (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
-                CASE WHEN k.expired AND coalesce(e.attempts, 0) = 0 THEN 'the job expired before it started'
+                CASE WHEN k.expired THEN queen._expiry_error(e.attempts)
                     WHEN d.failed_at IS NOT NULL THEN d.error
                     WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error END AS error
             FROM queen._each_offset(p_offsets) o
@@ -119,7 +119,7 @@ BEGIN
                 SELECT coalesce(x.expires_at, x.canceled_at) AS ended_at, x.expires_at IS NOT NULL AS expired FROM queen.log_cancellations x
                 WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = o.at
                   AND (x.consumer_group IN ('', p_group) OR x.expires_at <= coalesce(e.finished_at, f.as_of))
-                ORDER BY 1 LIMIT 1) k ON true
+                ORDER BY 1, 2 DESC LIMIT 1) k ON true
         ) j
         WHERE (f.error IS NULL OR queen._error_contains(j.error, f.error))
           AND (j.ended_at < f.from_at OR j.ended_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE);

@@ -102,7 +102,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._canceled_job(p_partition_id uuid, p_group text, p_offset bigint, c queen.log_consumers, p_now timestamptz)
 RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
 LANGUAGE sql STABLE AS $$
-    SELECT j.attempts, CASE WHEN x.expired THEN 'the job expired before it started' ELSE j.last_error END, j.started_at,
+    SELECT j.attempts, CASE WHEN x.expired THEN queen._expiry_error(j.attempts) ELSE j.last_error END, j.started_at,
         CASE WHEN x.expired THEN k.expires_at ELSE coalesce(k.canceled_at, j.finished_at) END, j.worker
     FROM (
         SELECT min(y.canceled_at) FILTER (WHERE y.consumer_group IN ('', p_group)) AS canceled_at,
@@ -114,7 +114,8 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT d.attempts, d.last_error, d.started_at, NULL, d.worker FROM queen._job_attempt(c, p_offset, 'canceled', p_now) d
         LIMIT 1
-    ) j, LATERAL (SELECT k.expires_at <= coalesce(k.canceled_at, j.finished_at, p_now) AND j.attempts = 0) x (expired)
+    ) j, LATERAL (SELECT k.expires_at <= coalesce(k.canceled_at, j.finished_at, p_now)
+        AND (j.attempts = 0 OR k.canceled_at = k.expires_at)) x (expired)
 $$;
 
 -- Returns the outputs of a page of completed jobs.

@@ -1,4 +1,4 @@
--- A job that has not started by its time never starts, and one that has is retried as usual.
+-- A job that has not started by its time never starts. job_late_attempts.sql tests those that have started.
 BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
@@ -24,7 +24,7 @@ BEGIN
 
         PERFORM pg_temp.enqueue(q, 7, jsonb_build_array(e)), pg_temp.take(q), pg_temp.pass('2 minutes');
         PERFORM pg_temp.is((pg_temp.job(q, 7)).state, 'running', q), pg_temp.end_job(q, 7, 'failed');
-        PERFORM pg_temp.is((pg_temp.job(q, 7)).state, 'retrying', q), pg_temp.pass('1 minute'), pg_temp.is(pg_temp.run_all(q), '7', q);
+        PERFORM pg_temp.is((pg_temp.job(q, 7)).state, 'dead_letter', q);
 
         PERFORM pg_temp.enqueue(q, 8, jsonb_build_array(e)), pg_temp.take(q), pg_temp.pass('2 minutes'), pg_temp.end_job(q, 8, 'unstarted');
         PERFORM pg_temp.is((pg_temp.job(q, 8)).expired, true, q || ' released by a worker'), pg_temp.is(pg_temp.run_all(q), '', q);
@@ -45,14 +45,14 @@ BEGIN
     PERFORM queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}');
     PERFORM pg_temp.enqueue('latest', 0, jsonb_build_array(e, j, j, e, j, j, e)), pg_temp.pass('2 minutes');
     PERFORM pg_temp.is(pg_temp.run_all('latest'), '2|5', 'conflation');
-    PERFORM pg_temp.enqueue('latest', 7, jsonb_build_array(e, e)), pg_temp.take('latest'), pg_temp.end_job('latest', 8, 'failed'), pg_temp.pass('2 minutes');
+    PERFORM pg_temp.enqueue('latest', 7, jsonb_build_array(e, j)), pg_temp.take('latest'), pg_temp.end_job('latest', 8, 'failed'), pg_temp.pass('2 minutes');
     PERFORM pg_temp.take('latest'), pg_temp.end_job('latest', 8, 'retry');
     PERFORM pg_temp.is(pg_temp.run_all('latest'), '8', 'a conflated retry');
     PERFORM pg_temp.is(pg_temp.job_states('latest'), 'expired completed completed expired completed completed expired completed completed', 'conflation');
 
     -- All the jobs that a failed run has covered have started, even if the oldest is then canceled or the retry is postponed.
     FOREACH q IN ARRAY '{canceled,postponed}'::text[] LOOP
-        PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}'), pg_temp.enqueue(q, 0, jsonb_build_array(e, e, e));
+        PERFORM queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}'), pg_temp.enqueue(q, 0, jsonb_build_array(e, e, j));
         PERFORM pg_temp.take(q), pg_temp.end_job(q, 2, 'failed'), pg_temp.pass('2 minutes'), pg_temp.enqueue(q, 3, jsonb_build_array(e));
         IF q = 'canceled' THEN
             PERFORM queen.cancel_job_v1((pg_temp.job(q, 0)).reference);

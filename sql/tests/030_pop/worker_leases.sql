@@ -126,6 +126,33 @@ BEGIN
     ASSERT pg_temp.claim('switched') = '0-0 alone', 'a message that leaves the order has another last attempt';
 END $$;
 
+-- Only a run that is alone at the crash is blamed. After a crash in a shared one, the next must be alone throughout.
+CREATE FUNCTION pg_temp.crash(p_queue text, p_run text) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+    v_lease text := (SELECT s.lease_id FROM queen.log_claim_v1(p_queue, 'g', p_lease_mode => 'separate', p_isolate_crashes => true) s);
+    v_exclusive boolean;
+BEGIN
+    SELECT e.exclusive INTO v_exclusive FROM queen.log_extend_leases_v1(ARRAY[v_lease], p_alone => true, p_alive => true) e
+    WHERE p_run IN ('alone', 'shared');
+    PERFORM queen.log_extend_leases_v1(ARRAY[v_lease], p_shared => true, p_alive => true) WHERE p_run = 'shared';
+    PERFORM pg_temp.expire_all();
+    RETURN CASE WHEN v_lease IS NULL THEN 'not delivered' WHEN v_exclusive THEN 'exclusive' ELSE 'ordinary' END;
+END $$;
+DO $$
+DECLARE
+    q text;
+BEGIN
+    FOREACH q IN ARRAY '{slow ordered,slow unordered}'::text[] LOOP
+        PERFORM pg_temp.queue(q, jsonb_build_object('maxDeliveries', 3, 'ordered', q = 'slow ordered'), 1);
+        PERFORM pg_temp.crash(q, 'unconfirmed') FROM generate_series(1, 4); -- the last two while it waits for its turn
+        ASSERT pg_temp.crash(q, 'shared') = 'ordinary', q;
+        ASSERT pg_temp.crash(q, 'alone') = 'exclusive' AND pg_temp.letters(q) = '', q;
+        PERFORM pg_temp.claim(q), pg_temp.expire_all(); -- the wait for its consumer
+        ASSERT pg_temp.claim(q) = '';
+        ASSERT pg_temp.letters(q) = '0', q;
+    END LOOP;
+END $$;
+
 -- A kill during a stop is no crash, however often it happens, and the doctor reports the job.
 CREATE FUNCTION pg_temp.kill(p_queue text, p_stopping boolean) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE

@@ -21,8 +21,9 @@ func Message[T any](value T) regent.Message[T] {
 	if err != nil {
 		panic(fmt.Errorf("regenttest: encode the value: %w", err))
 	}
-	return regent.Message[T]{Value: value, Attempt: 1, PoppedMessage: rest.PoppedMessage{
-		ID: uuid.New(), TransactionID: uuid.NewString(), Data: data, CreatedAt: time.Now(), Offset: new(int64(0)),
+	id := uuid.NewString()
+	return regent.Message[T]{Value: value, TransactionID: id, Attempt: 1, PoppedMessage: rest.PoppedMessage{
+		ID: uuid.New(), TransactionID: id, Data: data, CreatedAt: time.Now(), Offset: new(int64(0)),
 		Partition: "Default", PartitionID: uuid.New(), ConsumerGroup: queueMode, LeaseID: uuid.NewString(), DeliveryAttempt: 1,
 	}}
 }

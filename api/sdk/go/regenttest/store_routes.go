@@ -46,8 +46,8 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 			return s.find(reference).answerAboutSteps(action, r)
 		}
 		status := s.control(reference, action)
-		if j := s.find(reference); j != nil && r.URL.Query().Has("explain") {
-			status.Details = &rest.JobDetails{Task: j.Task, Postponed: new(j.isPostponed)}
+		if j := s.find(reference); j != nil && status.State == rest.JobRetrying {
+			status.Postponed = new(j.isPostponed)
 		}
 		return http.StatusOK, status
 	}

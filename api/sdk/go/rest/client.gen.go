@@ -2224,10 +2224,10 @@ type ErrorSignature struct {
 
 // ExtendLeasesRequest defines model for ExtendLeasesRequest.
 type ExtendLeasesRequest struct {
-	// Alive With alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
+	// Alive For a message that is to run alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
 	Alive *bool `json:"alive,omitempty"`
 
-	// Alone For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message.
+	// Alone For a lease taken with isolateCrashes: nothing else runs in the process, so an expiry may dead-letter its message.
 	Alone *bool `json:"alone,omitempty"`
 
 	// ConsumerGroup Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are searched.
@@ -2242,6 +2242,9 @@ type ExtendLeasesRequest struct {
 	//
 	// Example: 120
 	Seconds int32 `json:"seconds"`
+
+	// Shared Takes back alone, before other handlers start in the process.
+	Shared *bool `json:"shared,omitempty"`
 
 	// Stopping The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
 	Stopping *bool `json:"stopping,omitempty"`
@@ -2398,10 +2401,10 @@ type FoundJob struct {
 	// DurationMs How long it has been running, or how long its last attempt took if it is finished.
 	DurationMs *int64 `json:"durationMs"`
 
-	// Expired Whether it is canceled because it had not started by expiresAt.
+	// Expired Whether it is canceled because expiresAt has passed.
 	Expired *bool `json:"expired,omitempty"`
 
-	// ExpiresAt The time by which it must have started.
+	// ExpiresAt The time after which no attempt starts.
 	ExpiresAt *time.Time `json:"expiresAt,omitempty"`
 
 	// FinishedAt When it ended. A completed job has times only on the queue of a task.
@@ -2438,7 +2441,7 @@ type FoundJob struct {
 	// PayloadTruncated Whether the payload is longer than its preview.
 	PayloadTruncated bool `json:"payloadTruncated"`
 
-	// Postponed Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+	// Postponed Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
 	Postponed *bool `json:"postponed,omitempty"`
 
 	// Progress The JSON value that its handler has last reported as its progress.
@@ -2726,10 +2729,10 @@ type Job struct {
 	DeadLetterID  *string     `json:"deadLetterId"`
 	Details       *JobDetails `json:"details,omitempty"`
 
-	// Expired Whether it is canceled because it had not started by expiresAt.
+	// Expired Whether it is canceled because expiresAt has passed.
 	Expired *bool `json:"expired,omitempty"`
 
-	// ExpiresAt The time by which it must have started.
+	// ExpiresAt The time after which no attempt starts.
 	ExpiresAt *time.Time `json:"expiresAt,omitempty"`
 
 	// FinishedAt When it ended. A completed job has times only on the queue of a task.
@@ -2756,6 +2759,9 @@ type Job struct {
 
 	// PartitionID Null unless the message was found.
 	PartitionID *string `json:"partitionId"`
+
+	// Postponed Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+	Postponed *bool `json:"postponed,omitempty"`
 
 	// Progress The JSON value that its handler has last reported as its progress.
 	Progress json.RawMessage `json:"progress,omitempty"`
@@ -3051,12 +3057,12 @@ type JobStep struct {
 	// Example: 0
 	Canceling int64 `json:"canceling"`
 
-	// Changed Those whose back-off it has ended, or that it has canceled or redriven. The others were due, had finished meanwhile, or are kept.
+	// Changed Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept.
 	//
 	// Example: 1000
 	Changed int64 `json:"changed"`
 
-	// Kept The dead letters that could not be redriven.
+	// Kept The jobs that could not be redriven or enqueued again.
 	//
 	// Example: 0
 	Kept int64 `json:"kept"`
@@ -3644,6 +3650,9 @@ type Leaf struct {
 
 // LeaseExtension defines model for LeaseExtension.
 type LeaseExtension struct {
+	// Exclusive Its message must run alone to its end, because a crash has interrupted it in a shared run.
+	Exclusive *bool `json:"exclusive,omitempty"`
+
 	// ExpiresAt When the lease now ends.
 	ExpiresAt *time.Time `json:"expiresAt"`
 	LeaseID   string     `json:"leaseId"`
@@ -3708,10 +3717,10 @@ type ListedJob struct {
 	DeadLetterID *string     `json:"deadLetterId"`
 	Details      *JobDetails `json:"details,omitempty"`
 
-	// Expired Whether it is canceled because it had not started by expiresAt.
+	// Expired Whether it is canceled because expiresAt has passed.
 	Expired *bool `json:"expired,omitempty"`
 
-	// ExpiresAt The time by which it must have started.
+	// ExpiresAt The time after which no attempt starts.
 	ExpiresAt *time.Time `json:"expiresAt,omitempty"`
 
 	// FinishedAt When it ended. A completed job has times only on the queue of a task.
@@ -3738,6 +3747,9 @@ type ListedJob struct {
 
 	// PartitionID Null unless the message was found.
 	PartitionID *string `json:"partitionId"`
+
+	// Postponed Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+	Postponed *bool `json:"postponed,omitempty"`
 
 	// Progress The JSON value that its handler has last reported as its progress.
 	Progress json.RawMessage `json:"progress,omitempty"`
@@ -6192,7 +6204,7 @@ type ReportedTask struct {
 	// Running Jobs whose handlers are running.
 	Running int32 `json:"running"`
 
-	// WaitsFor Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
+	// WaitsFor Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone to find the cause of crashes) or stop.
 	WaitsFor *string `json:"waitsFor,omitempty"`
 }
 
@@ -9907,6 +9919,9 @@ type QueryJobsJSONRequestBody = JobQuery
 // RedriveJobsJSONRequestBody defines body for RedriveJobs for application/json ContentType.
 type RedriveJobsJSONRequestBody = JobStepRequest
 
+// RerunJobsJSONRequestBody defines body for RerunJobs for application/json ContentType.
+type RerunJobsJSONRequestBody = JobStepRequest
+
 // RetryJobsJSONRequestBody defines body for RetryJobs for application/json ContentType.
 type RetryJobsJSONRequestBody = JobStepRequest
 
@@ -10885,7 +10900,7 @@ type ClientInterface interface {
 
 	// CancelJobsWithBody Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10894,7 +10909,7 @@ type ClientInterface interface {
 
 	// CancelJobs Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -10946,7 +10961,7 @@ type ClientInterface interface {
 
 	// RedriveJobsWithBody Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10955,16 +10970,34 @@ type ClientInterface interface {
 
 	// RedriveJobs Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
 	// Corresponds with POST /api/v1/jobs/redrive (the `RedriveJobs` operationId).
 	RedriveJobs(ctx context.Context, body RedriveJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// RerunJobsWithBody Enqueue matching jobs again
+	//
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+	RerunJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RerunJobs Enqueue matching jobs again
+	//
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+	RerunJobs(ctx context.Context, body RerunJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RetryJobsWithBody End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -10973,7 +11006,7 @@ type ClientInterface interface {
 
 	// RetryJobs End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13278,7 +13311,7 @@ func (c *Client) EnqueueJobs(ctx context.Context, body EnqueueJobsJSONRequestBod
 
 // CancelJobsWithBody Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13297,7 +13330,7 @@ func (c *Client) CancelJobsWithBody(ctx context.Context, contentType string, bod
 
 // CancelJobs Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13409,7 +13442,7 @@ func (c *Client) QueryJobs(ctx context.Context, body QueryJobsJSONRequestBody, r
 
 // RedriveJobsWithBody Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13428,7 +13461,7 @@ func (c *Client) RedriveJobsWithBody(ctx context.Context, contentType string, bo
 
 // RedriveJobs Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13445,9 +13478,47 @@ func (c *Client) RedriveJobs(ctx context.Context, body RedriveJobsJSONRequestBod
 	return c.Client.Do(req)
 }
 
+// RerunJobsWithBody Enqueue matching jobs again
+//
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+func (c *Client) RerunJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRerunJobsRequestWithBody(c.Server, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RerunJobs Enqueue matching jobs again
+//
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+func (c *Client) RerunJobs(ctx context.Context, body RerunJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRerunJobsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RetryJobsWithBody End the back-offs of matching jobs
 //
-// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13466,7 +13537,7 @@ func (c *Client) RetryJobsWithBody(ctx context.Context, contentType string, body
 
 // RetryJobs End the back-offs of matching jobs
 //
-// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -19307,6 +19378,46 @@ func NewRedriveJobsRequestWithBody(server string, contentType string, body io.Re
 	}
 
 	operationPath := fmt.Sprintf("/api/v1/jobs/redrive")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewRerunJobsRequest calls the generic RerunJobs builder with application/json body
+func NewRerunJobsRequest(server string, body RerunJobsJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRerunJobsRequestWithBody(server, "application/json", bodyReader)
+}
+
+// NewRerunJobsRequestWithBody constructs an http.Request for the RerunJobs method, with any body, and a specified content type
+func NewRerunJobsRequestWithBody(server string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/rerun")
 	if operationPath[0] == '/' {
 		operationPath = "." + operationPath
 	}
@@ -26668,7 +26779,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobsWithBodyWithResponse Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26677,7 +26788,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobsWithResponse Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26731,7 +26842,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveJobsWithBodyWithResponse Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26740,16 +26851,34 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveJobsWithResponse Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/jobs/redrive (the `RedriveJobs` operationId).
 	RedriveJobsWithResponse(ctx context.Context, body RedriveJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*RedriveJobsReply, error)
 
+	// RerunJobsWithBodyWithResponse Enqueue matching jobs again
+	//
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+	RerunJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RerunJobsReply, error)
+
+	// RerunJobsWithResponse Enqueue matching jobs again
+	//
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+	RerunJobsWithResponse(ctx context.Context, body RerunJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*RerunJobsReply, error)
+
 	// RetryJobsWithBodyWithResponse End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -26758,7 +26887,7 @@ type ClientWithResponsesInterface interface {
 
 	// RetryJobsWithResponse End the back-offs of matching jobs
 	//
-	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+	// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -33331,6 +33460,131 @@ func (r RedriveJobsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RedriveJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RerunJobsReply429Headers the declared response headers of an HTTP 429 response for RerunJobs
+type RerunJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// RerunJobsReply503Headers the declared response headers of an HTTP 503 response for RerunJobs
+type RerunJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type RerunJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *JobStep
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RerunJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RerunJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RerunJobsReply) GetJSON200() *JobStep {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RerunJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RerunJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RerunJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r RerunJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RerunJobsReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r RerunJobsReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RerunJobsReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RerunJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RerunJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RerunJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RerunJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RerunJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RerunJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RerunJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -46391,7 +46645,7 @@ func (c *ClientWithResponses) EnqueueJobsWithResponse(ctx context.Context, body 
 
 // CancelJobsWithBodyWithResponse Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46406,7 +46660,7 @@ func (c *ClientWithResponses) CancelJobsWithBodyWithResponse(ctx context.Context
 
 // CancelJobsWithResponse Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46496,7 +46750,7 @@ func (c *ClientWithResponses) QueryJobsWithResponse(ctx context.Context, body Qu
 
 // RedriveJobsWithBodyWithResponse Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46511,7 +46765,7 @@ func (c *ClientWithResponses) RedriveJobsWithBodyWithResponse(ctx context.Contex
 
 // RedriveJobsWithResponse Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46524,9 +46778,39 @@ func (c *ClientWithResponses) RedriveJobsWithResponse(ctx context.Context, body 
 	return ParseRedriveJobsReply(rsp)
 }
 
+// RerunJobsWithBodyWithResponse Enqueue matching jobs again
+//
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+func (c *ClientWithResponses) RerunJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RerunJobsReply, error) {
+	rsp, err := c.RerunJobsWithBody(ctx, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRerunJobsReply(rsp)
+}
+
+// RerunJobsWithResponse Enqueue matching jobs again
+//
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/rerun (the `RerunJobs` operationId).
+func (c *ClientWithResponses) RerunJobsWithResponse(ctx context.Context, body RerunJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*RerunJobsReply, error) {
+	rsp, err := c.RerunJobs(ctx, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRerunJobsReply(rsp)
+}
+
 // RetryJobsWithBodyWithResponse End the back-offs of matching jobs
 //
-// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46541,7 +46825,7 @@ func (c *ClientWithResponses) RetryJobsWithBodyWithResponse(ctx context.Context,
 
 // RetryJobsWithResponse End the back-offs of matching jobs
 //
-// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone. It is safe to repeat a step.
+// Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -53736,6 +54020,125 @@ func ParseRedriveJobsReply(rsp *http.Response) (*RedriveJobsReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RedriveJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRerunJobsReply parses an HTTP response from a RerunJobsWithResponse call
+func ParseRerunJobsReply(rsp *http.Response) (*RerunJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RerunJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest JobStep
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RerunJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RerunJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

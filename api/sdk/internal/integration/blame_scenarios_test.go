@@ -118,6 +118,33 @@ var blameScenarios = []scenario{
 		f.openGate()
 		f.await(1, "run 3")
 	}},
+	{name: "a slow message is not blamed for a crash beside it", run: func(f *fixture) {
+		f.longLeases.Store(true)
+		f.pushSuspect("a", "stay")
+		f.start(workerConfig{Concurrency: 2, LeaseMs: 2000})
+		f.await(1, "run 1")
+		f.push("b", "crash")
+		f.requireExit(9)
+		f.expireLeases()
+		require.Equal(f, []string{"1"}, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`))
+	}},
+	{name: "a message whose shared run has crashed runs alone however long that takes", run: func(f *fixture) {
+		const leaseMs = 2000
+		f.longLeases.Store(true)
+		f.push("a", "wait")
+		f.start(workerConfig{Concurrency: 3, LeaseMs: leaseMs})
+		f.await(1, "run 1")
+		f.pushCrashed("b", "stay", 3)
+		f.awaitLeases(2)
+		require.Never(f, func() bool { return f.handled() != "1" }, millis(leaseMs), 20*time.Millisecond)
+		f.push("c", "ok")
+		f.openGate()
+		f.await(1, "run 2")
+		require.Never(f, func() bool { return f.handled() != "1 2" }, millis(leaseMs), 20*time.Millisecond)
+		f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE worker_id IS NOT NULL AND NOT lease_shared`)
+		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'b', 0)::text`)
+		f.await(1, "run 3")
+	}},
 	{name: "a message that hangs while it runs alone is not blamed for a later crash", run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
 		f.start(workerConfig{TimeoutMs: 500, GraceMs: 20})
@@ -217,15 +244,19 @@ var blameScenarios = []scenario{
 }
 
 // pushSuspect pushes a job whose lease has expired as often as the queue allows before the last attempt.
-func (f *fixture) pushSuspect(partition, action string) {
+func (f *fixture) pushSuspect(partition, action string) { f.pushCrashed(partition, action, 1) }
+
+// pushCrashed does the same with a given number of crashes, which counts only on an ordered queue.
+func (f *fixture) pushCrashed(partition, action string, crashes int) {
 	f.configure(`{"maxDeliveries":2}`)
 	f.pushed++
 	require.NoError(f, pgx.BeginFunc(f.Context(), f.db.Pool, func(tx pgx.Tx) error {
 		batch := &pgx.Batch{}
 		batch.Queue(`SELECT queen.push_v1('q', $1, $2, $3)`, job{f.pushed, action}, partition, fmt.Sprint(f.pushed))
 		batch.Queue(`SELECT queen.pop_v1('q', 1, 'g', $1)`, partition)
-		batch.Queue(`UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 second'
-			FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.name = $1`, partition)
+		batch.Queue(`UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 second',
+				expired_offset = c.batch_end, expired_count = $2::integer - 1
+			FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.name = $1`, partition, crashes)
 		batch.Queue(`UPDATE queen.log_open_messages SET due_at = now() - interval '1 second' WHERE lease_id IS NOT NULL`)
 		batch.Queue(`UPDATE queen.log_consumers SET next_due = '2000-01-01' WHERE next_due IS NOT NULL`)
 		return tx.SendBatch(f.Context(), batch).Close()

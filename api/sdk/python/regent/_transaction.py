@@ -8,7 +8,7 @@ from ._core._encoding import to_text
 from ._core._headers import with_middleware
 from ._core._items import encode_items, timer_headers
 from ._core._steps import Caller, Request, Steps, members
-from ._core._types import Item, Message, Priority, RolledBack
+from ._core._types import Item, Message, Priority, RolledBack, stored_id
 from ._operations._kv import expiry, numbers
 from ._operations._output import request_reservation
 from ._operations._timers import schedule_operation
@@ -35,7 +35,7 @@ class Transaction:
         """Complete a delivered message. A lost lease rolls the transaction back."""
         info = message.info
         self._acked.append(info)
-        operation = members(type="ack", transactionId=info.transaction_id, partitionId=str(info.partition_id))
+        operation = members(type="ack", transactionId=stored_id(message), partitionId=str(info.partition_id))
         return self._add("operations", operation | members(consumerGroup=info.consumer_group, leaseId=info.lease_id))
 
     def put(self, namespace: str, key: str, value: Any, *, ttl: float | None = None, expect: int | None = None) -> Self:

@@ -9,7 +9,7 @@ import type { KvOperation, TimerOperation, TransactionOperation, TransactionResu
 import { withExpiry, type DeleteOptions, type IncrementOptions, type PutOptions } from './operations/kv.js';
 import { scheduleOperation, type TimerOptions } from './operations/timers.js';
 import { requestReservation } from './operations/output.js';
-import { flushProgress, noteOwnAck, requireOwnAckAllowed } from './worker/own-ack.js';
+import { flushProgress, noteOwnAck, requireOwnAckAllowed, storedId } from './worker/own-ack.js';
 
 /** The message of each ack operation, whose offset is not part of the request. */
 const acknowledged = new WeakMap<TransactionOperation, Message<unknown>>();
@@ -30,8 +30,8 @@ export class Transaction {
 
   /** Completes a delivered message. A lost lease rolls the transaction back. */
   ack(message: Message<unknown>): this {
-    const { transactionId, partitionId, consumerGroup, leaseId } = message;
-    const operation: TransactionOperation = { type: 'ack', transactionId, partitionId, consumerGroup, leaseId };
+    const { partitionId, consumerGroup, leaseId } = message;
+    const operation: TransactionOperation = { type: 'ack', transactionId: storedId(message), partitionId, consumerGroup, leaseId };
     acknowledged.set(operation, message);
     this.body.operations.push(operation);
     return this;

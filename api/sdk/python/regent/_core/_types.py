@@ -78,18 +78,21 @@ class Message(Generic[V]):
 
     attempt is 1 when this message is handled for the first time, and rises with each retry.
     info.delivery_attempt is that number for the first message of the batch.
+
+    For a task, info.transaction_id is the id that the job was enqueued with, even after a redrive.
     """
 
     value: V
     info: PoppedMessage
     attempt: int = 1
     queue: str = field(default="", compare=False)
+    _stored_id: str = field(default="", compare=False, repr=False)  # that of the message, if info has that of the job
 
     @property
     def reference(self) -> str:
         """Identifies the message as a job, for job_status or a task's method job."""
         info = self.info
-        return build_reference(self.queue, info.partition, info.transaction_id, str(info.offset))
+        return build_reference(self.queue, info.partition, stored_id(self), str(info.offset))
 
     @property
     def headers(self) -> dict[str, str]:
@@ -100,6 +103,24 @@ class Message(Generic[V]):
     def last_attempt(self) -> bool:
         """Whether the job has no retry left, so that an error makes it a dead letter. Only a task's queue tells."""
         return bool(self.info.last_attempt)
+
+
+def job_id(transaction_id: str, headers: Mapping[str, str] | None) -> str:
+    """Return the id with which a job was enqueued. A redrive gives its message another one."""
+    original = (headers or {}).get("regent-original-transaction-id") if transaction_id.startswith("dlq:") else None
+    return original or transaction_id
+
+
+def as_job(message: Message[V]) -> Message[V]:
+    """Give a task's message the id of its job."""
+    info = message.info
+    message._stored_id, info.transaction_id = info.transaction_id, job_id(info.transaction_id, message.headers)
+    return message
+
+
+def stored_id(message: Message) -> str:
+    """Return the id by which the server knows a message."""
+    return message._stored_id or message.info.transaction_id
 
 
 Handler = Callable[[Message], object]

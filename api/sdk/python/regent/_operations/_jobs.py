@@ -57,13 +57,6 @@ def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> 
     return _call("POST", reference, "/retry", group)
 
 
-def is_postponed(reference: str, group: str) -> Steps[bool | None]:
-    """Report whether a retrying job is only postponed. Return None if it has another state by now."""
-    params = members(consumerGroup=group or None, explain="true")
-    job = yield Request(f"/api/v1/jobs/{segment(reference)}", params=params, repeatable=True)
-    return bool((job.get("details") or {}).get("postponed")) if job["state"] == "retrying" else None
-
-
 def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Steps[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
     response: Any = yield Request(path, params=members(consumerGroup=group or None), repeatable=True, method=method)

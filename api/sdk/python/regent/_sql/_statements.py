@@ -67,7 +67,9 @@ FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text
 
 _MORE_OF_JOB = """,
     'outputError', j.output_error, 'expired', j.expired, 'expiresAt', j.expires_at, 'progress', j.progress::text,
-    'outputPending', j.output_pending, 'startedAt', j.started_at, 'finishedAt', j.finished_at"""
+    'outputPending', j.output_pending, 'startedAt', j.started_at, 'finishedAt', j.finished_at,
+    'postponed', CASE WHEN j.state = 'retrying' AND j.run_at IS NOT NULL
+        THEN queen.describe_job_v1(j.reference, i.consumers) -> 'postponed' END"""
 
 _ACK = """
 SELECT count(*)::text
@@ -218,7 +220,7 @@ def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[
 def job(function: str, reference: str, group: str | None) -> Operation[Job]:
     more = _MORE_OF_JOB if function == "get_job_v2" else ""
     row = yield from query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
-    for name in ("outputError", "outputPending", "expired", "expiresAt", "startedAt", "finishedAt"):
+    for name in ("outputError", "outputPending", "expired", "expiresAt", "startedAt", "finishedAt", "postponed"):
         if not row.get(name):
             row.pop(name, None)
     for name in ("output", "progress"):  # they are text, so that none differs from the JSON null

@@ -57,7 +57,7 @@ class JobStatus(Generic[R]):
     """What has become of a job."""
 
     state: State
-    """Only watch reports postponed; elsewhere such a job is retrying."""
+    """retrying means that it has failed, and postponed that it waits for a time, a signal or children."""
     attempts: int | None
     last_error: str | None
     output: R | None
@@ -72,7 +72,7 @@ class JobStatus(Generic[R]):
     progress: Any = None
     """The JSON that the function has last given to set_progress."""
     expired: bool = False
-    """The job is canceled because it has not started in time."""
+    """The job is canceled because its expiry has passed."""
     expires_at: datetime | None = None
     output_pending: bool = False
     """The function has completed the job in its own transaction, and its result has yet to be stored."""
@@ -158,7 +158,8 @@ class _Handle(Generic[R]):
         ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
         later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
         rest = ending + later
-        return JobStatus(job.state.value, job.attempts, job.last_error, output, job.run_at, job.worker, *rest)
+        state: State = "postponed" if job.postponed else job.state.value
+        return JobStatus(state, job.attempts, job.last_error, output, job.run_at, job.worker, *rest)
 
     def _result(self, output: R | None) -> R:
         """Return the output of a completed job. One of another type stays only if the function has returned None."""
@@ -204,18 +205,11 @@ class _Handle(Generic[R]):
         """Return the status if it has changed and can be read."""
         try:
             status = yield from self._call(_jobs.status)
-            if status.state == "retrying":
-                if (is_postponed := (yield from self._is_postponed())) is None:
-                    return None
-                status = replace(status, state="postponed") if is_postponed else status
         except (RegentError, httpx.TransportError) as error:
             if not _http.transient(error):
                 raise
             return None
         return status if watch.is_news(status.state, status.attempts, status.progress, status.output_pending) else None
-
-    def _is_postponed(self) -> Steps[bool | None]:
-        return _jobs.is_postponed(self.reference, self._task._settings.group)
 
     def _describe(self, status: JobStatus[R]) -> str:
         text = f"its state is {status.state}"

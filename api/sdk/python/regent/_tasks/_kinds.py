@@ -216,8 +216,8 @@ class Task(_Payload[V, R], BlockingTask[V, R]):
                 delay or a time replaces one with the same id and key that is still scheduled.
             priority: Overrides that of the task.
             headers: The headers of the message.
-            expires: Cancels the job if it has not started this many seconds after it became due.
-            expires_at: Cancels the job if it has not started by this time, which must have a zone.
+            expires: No attempt starts later than this many seconds after the job became due.
+            expires_at: No attempt starts after this time, which must have a zone.
             unique_key: The job is a duplicate if an unfinished job of the task has this key. It replaces the key
                 from the task's option unique.
         """

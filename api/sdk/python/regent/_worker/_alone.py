@@ -1,12 +1,15 @@
 """Finds the message that crashes a process.
 
 A suspect is a message that the server has marked "alone". One suspect at a time has the turn, until its ack is
-answered, and a crash in that time is blamed on it.
+answered. A crash is blamed on it only while nothing else runs.
 
-To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
-handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
-calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process has
-had no suspect for as long.
+The gate therefore closes when a suspect arrives: no ordinary call starts, and no worker pops. But a handler can run for
+hours, so all suspects together keep it closed for only one lease time, and wait for the running calls for only the
+first half. The time is granted again when the process has had no suspect for as long.
+
+A suspect that runs alone holds the gate, which then stays closed until the server knows that it must not blame the
+suspect. If a crash interrupts such a shared run, the server makes the next one exclusive: the suspect holds the gate
+from before the running calls have ended until its own end.
 """
 
 import math
@@ -29,6 +32,7 @@ class Gate:
 
     def __init__(self) -> None:
         self.suspects: list[Lease] = []  # the first has the turn, and the others wait for it
+        self._holder: Lease | None = None
         self._running: set[Lease] = set()  # with a call that is not abandoned
         self._lock = threading.Lock()  # for changes of the suspects
         self._closed_at = 0.0  # moved forward by the intervals without a suspect
@@ -37,7 +41,10 @@ class Gate:
 
     def blocks(self) -> bool:
         """Report whether ordinary calls must wait."""
-        return bool(self.suspects) and time.monotonic() < self._closed_at + self._limit
+        return bool(self.suspects) and (self._holder is not None or not self.is_time_up())
+
+    def is_time_up(self) -> bool:
+        return time.monotonic() >= self._closed_at + self._limit
 
     def enter(self, lease: Lease) -> bool:
         """Report whether a call may start. One that has the turn always may."""
@@ -67,8 +74,27 @@ class Gate:
             if not lease.has_turn:
                 self.end_turn(lease)
 
+    async def hold(self, lease: Lease, stopping: Interrupter) -> bool:
+        """Keep the gate closed for the suspect that has the turn, and report whether no call is running.
+
+        It waits for that if the run is exclusive, and otherwise declines if one is or the time is up.
+        """
+        self._holder = lease
+        if lease.exclusive:
+            await self._until(lambda: not (self._running and lease.has_turn), math.inf, stopping)
+        if self._running or not lease.has_turn or (self.is_time_up() and not lease.exclusive):
+            self.share(lease)
+        return self._holder is lease
+
+    def share(self, lease: Lease) -> None:
+        """End a hold."""
+        lease.may_share = False
+        if self._holder is lease:
+            self._holder = None
+
     def end_turn(self, lease: Lease) -> None:
         lease.has_turn = False
+        self.share(lease)
         with self._lock:
             if lease in self.suspects:
                 self.suspects.remove(lease)

@@ -13,7 +13,7 @@ from .._core import _release
 from .._core._http import raise_unless_result, retry_delay
 from .._core._pool import Inbox, Pool
 from .._core._steps import Caller, Steps, require_release_async, run_async
-from .._core._types import RegentError
+from .._core._types import RegentError, job_id
 from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
 from .._transport._requests import Requests
@@ -193,7 +193,8 @@ class WorkerBase:
     def describe(self, m: PoppedMessage | None) -> str:
         """Return the names that a log line needs."""
         if self.options.retries:  # only a task has them
-            return f"task={self.options.queue!r}" + (f" job={m.transaction_id!r}" if m else "")
+            job = f" job={job_id(m.transaction_id, m.headers or None)!r}" if m else ""
+            return f"task={self.options.queue!r}{job}"
         text = f"queue={self.options.queue!r} group={self.options.group!r}"
         return f"{text} partition={m.partition!r} transaction_id={m.transaction_id!r}" if m else text
 

@@ -3,7 +3,7 @@
 from typing import Any
 
 from .._core._decoders import decoder, handler_value_type
-from .._core._types import DeadLetter, Message
+from .._core._types import DeadLetter, Message, as_job
 from .._operations._output import collecting_result
 from ..rest.models.popped_message import PoppedMessage
 from ._call import Call, CallingWorker, Outcome, Result
@@ -33,7 +33,7 @@ class Calls:
         if worker.options.refuses_journals and lease.messages[start].get("hasJournal"):
             raise self._mismatch(NO_STEPS_ERROR)
         with collecting_result(lease.id, messages[0].info.offset) as result:
-            failure = await self._call(worker, lease, start, messages, messages[0])
+            failure = await self._call(worker, lease, start, messages, as_job(messages[0]))
         if failure is None:
             await deliver(worker, lease, start, result)
         return failure

@@ -57,7 +57,9 @@ class Lease:
     # would reduce each lease to one call.
     first_call: float
     task: asyncio.Task[None]  # the runner's latest
-    has_turn = False  # a crash of the process is blamed on its message; see Gate
+    has_turn = False  # its message is the suspect that may run; see Gate
+    may_share = False  # it holds the gate, but only until its time is up
+    exclusive = False  # the server wants it to run alone to its end
     reads = 0  # of the controls, for the next call
     let_go: asyncio.Future[None]  # while the lease is aside, this ends the wait for its handler
     completed = 0  # the number of messages whose handler has succeeded
@@ -125,9 +127,8 @@ class Lease:
         """Report whether a job from start to before end seems to have expired while it waited in this worker."""
         for m in self.messages[start:end]:
             if "headers" in m and (text := m["headers"].get("regent-expires-at")):
-                is_first = m["deliveryAttempt"] == 1 or (m is not self.messages[0] and not self.unordered)
                 with contextlib.suppress(ValueError, TypeError):
-                    if is_first and datetime.fromisoformat(text).timestamp() <= time.time():
+                    if not m.get("hasJournal") and datetime.fromisoformat(text).timestamp() <= time.time():
                         return time.monotonic() - self._received >= _EXPIRY_MARGIN
         return False
 

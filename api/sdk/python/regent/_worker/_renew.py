@@ -30,13 +30,16 @@ Extension = dict[str, Any] | RegentError | httpx.TransportError
 class _State(NamedTuple):
     """What an extension tells the server about its leases."""
 
-    alone: bool
+    has_turn: bool
+    shared: bool
     timed_out: bool
     stopping: bool
+    alone: bool = False
 
 
 def _state(worker: WorkerBase, lease: Lease) -> _State:
-    return _State(lease.has_turn, lease.timed_out, worker.stopping.is_set())
+    shared = lease.may_share and worker.gate.is_time_up()
+    return _State(lease.has_turn, shared, lease.timed_out, worker.stopping.is_set())
 
 
 class Renewer:
@@ -84,7 +87,7 @@ class Renewer:
             state = _state(worker, lease)
             old = lease.renewed.age() >= worker.lease_seconds / 4
             has_news = state.timed_out != lease.reported_timeout or state.stopping != lease.reported_stop
-            needed = old or has_news or overdue(worker, lease)
+            needed = old or has_news or state.shared or overdue(worker, lease)
             if needed and lease.hold != "dropped" and not lease.renewing:
                 lease.renewing = True
                 due.setdefault(state, []).append(lease)
@@ -126,22 +129,22 @@ class Renewer:
         if self._timer:
             self._timer.cancel()
 
-    async def confirm(self, lease: Lease, until: Interrupter | None = None) -> bool:
+    async def confirm(self, lease: Lease, until: Interrupter | None = None, *, alone: bool = False) -> bool:
         """Extend a lease now, and report whether it was still held.
 
         That is needed if it may have expired, and so that the server knows whether to blame it if the process crashes.
-        By default it gives up when the worker is stopping.
+        alone states that nothing else runs in the process. By default it gives up when the worker is stopping.
         """
         worker = self._worker
         until = until or worker.stopping
 
         async def extend() -> dict[str, Any]:
             sent = Instant.now()
-            [result] = await self._extend([lease], _state(worker, lease))
+            [result] = await self._extend([lease], _state(worker, lease)._replace(alone=alone))
             if isinstance(result, Exception):
                 raise result
             if result["success"]:
-                lease.renewed = sent
+                lease.renewed, lease.exclusive = sent, bool(result.get("exclusive"))
             return result
 
         try:
@@ -168,6 +171,8 @@ class Renewer:
                     failure = result
                 elif result["success"]:
                     lease.renewed, lease.reported_timeout, lease.reported_stop = sent, state.timed_out, state.stopping
+                    if state.shared:
+                        self._worker.gate.share(lease)
                 elif not result.get("locked"):
                     await self.lose(lease, "it could not be renewed")
         if failure:
@@ -179,9 +184,10 @@ class Renewer:
         told = members(
             consumerGroup=self._worker.options.group or QUEUE_MODE,
             alone=state.alone or None,
+            shared=state.shared or None,
             stopping=state.stopping or None,
             # A handler that blocks for the lease time can never be acknowledged, so it must count as a crash.
-            alive=(state.alone and not self._stall()) or None,
+            alive=(state.has_turn and not self._stall()) or None,
             timedOut=state.timed_out if self._worker.options.timeout else None,
             unstarted=unstarted if any(unstarted) else None,
         )

@@ -113,7 +113,20 @@ class Runner:
                 return [lease.ack(0, "retry", unstarted=True, defaultRetryAfterMs=_ALONE_RETRY_MS)]
             self._acker.flush()  # a crash would lose the lingering acks
             _log.warning("regent: message may have crashed a consumer, and runs alone (%s)", context)
-        return lease.release(0) if lease.has_turn and not await self._renewer.confirm(lease) else []
+            if not await self._confirm_turn(lease):
+                return lease.release(0)
+        return []
+
+    async def _confirm_turn(self, lease: Lease) -> bool:
+        """Try to hold the gate, tell the server whether the lease is alone, and report whether it may start."""
+        gate, stopping = self._worker.gate, self._worker.stopping
+        is_alone = await gate.hold(lease, stopping)
+        if not await self._renewer.confirm(lease, alone=is_alone):
+            return False
+        if lease.exclusive and not is_alone:  # only the confirmation has told so
+            return await gate.hold(lease, stopping) and await self._renewer.confirm(lease, alone=True)
+        lease.may_share = is_alone and not lease.exclusive
+        return True
 
     async def _call(self, lease: Lease, start: int, end: int) -> list[Ack]:
         """Call the handler, and return the acks that end the lease unless it succeeds."""

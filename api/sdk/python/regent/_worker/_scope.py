@@ -11,6 +11,7 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
+from .._core._types import job_id
 from .._core._reference import build_reference
 from ._lease import Popped
 
@@ -32,7 +33,7 @@ def attempt_scope(queue: str, m: Popped, attempt: int) -> Iterator[None]:
         name_task(queue)
         scope.clear_breadcrumbs()
         scope.set_new_propagation_context()
-        scope.set_tag("regent.job", m["transactionId"])
+        scope.set_tag("regent.job", job_id(m["transactionId"], m.get("headers")))
         reference = build_reference(queue, m["partition"], m["transactionId"], str(m.get("offset", "")))
         scope.set_context("regent", {"queue": queue, "reference": reference, "attempt": attempt})
         yield

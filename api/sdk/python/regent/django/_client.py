@@ -68,16 +68,11 @@ class _Job(JobHandle[R]):
 
     def _require_commit(self) -> None:
         is_uncommitted = self._commit_hooks is connections[alias()].run_on_commit
-        if is_uncommitted and self.status().state in ("scheduled", "pending", "retrying"):
+        if is_uncommitted and self.status().state in ("scheduled", "pending", "retrying", "postponed"):
             raise TransactionManagementError(
                 f"no worker can run the job of task {self._task.name!r}, because its transaction has not committed; "
                 "wait after the atomic block, or in a test call run_tasks first"
             )
-
-    def _is_postponed(self) -> Steps[bool | None]:
-        if capture_of(self._task.client):
-            return (yield from super()._is_postponed())
-        return execute(_queries.is_postponed(self.reference, self._task._settings.group))
 
     def _poll(self, lent: bool) -> JobStatus[R]:
         # Without a slot, a task asks the worker's server, because the jobs that have slots may need every connection.

@@ -17,11 +17,6 @@ _CALLS = {
     "redrive": "redrive_jobs_step_v1(i.filter::jsonb, i.after)",
 }
 
-_POSTPONED = """
-SELECT coalesce((SELECT queen.describe_job_v1(i.reference, i.consumers) ->> 'postponed'
-                 FROM queen.get_job_v2(i.reference, i.consumers) AS j WHERE j.state = 'retrying'), 'null')
-FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text)"""
-
 
 def statement_of(request: Request) -> Operation[Any]:
     assert isinstance(request.body, dict)
@@ -30,7 +25,3 @@ def statement_of(request: Request) -> Operation[Any]:
     filter |= {name: json.loads(filter[name]) for name in filter.keys() & {"match", "parameters"}}
     sql = f"SELECT queen.{_CALLS['find' if id or key else route]}::text {_ARGUMENTS}"
     return query(sql, filter=json.dumps(filter), after=after, id=id, keys=[key] if key else None)
-
-
-def is_postponed(reference: str, group: str) -> Operation[bool | None]:
-    return query(_POSTPONED, reference=reference, consumers=group or None)

@@ -14,7 +14,7 @@ from django.db import connections
 from .._core._middleware import Delivery
 from .._core._outcome import Postpone
 from .._core._statement import query
-from .._core._types import DeadLetter, Message
+from .._core._types import DeadLetter, Message, as_job, stored_id
 from .._operations._output import collecting_result, leased_members
 from .._sql._statements import job, set_output
 from .._tasks._function import MISMATCH
@@ -125,7 +125,7 @@ def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
     settings = task._settings
     options = {"definition": settings.definition, "consumers": settings.group, "conflation": bool(settings.one_run_per)}
     for row, retry_limit in execute(query(_POP, queue=task.name, **options)):
-        yield new_message(
+        message = new_message(
             row["payload"],
             queue=task.name,
             attempt=row["delivery_attempt"],
@@ -136,6 +136,7 @@ def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
             **{name: uuid.UUID(row[name]) for name in ("id", "partition_id")},
             **{name: row[name] for name in ("transaction_id", "partition", "offset", "lease_id")},
         )
+        yield as_job(message)
 
 
 def _run(task: BaseTask[Any, Any], message: Message) -> bool:
@@ -197,7 +198,7 @@ def _keeping_progress(message: Message) -> Iterator[None]:
 
 def _end(message: Message, status: str | None, **members: object) -> None:
     info = message.info
-    ids = {"partition": str(info.partition_id), "id": info.transaction_id, "lease": info.lease_id}
+    ids = {"partition": str(info.partition_id), "id": stored_id(message), "lease": info.lease_id}
     execute(query(_END, **ids, consumers=info.consumer_group, status=status, **members))
 
 

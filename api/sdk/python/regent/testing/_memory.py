@@ -212,8 +212,8 @@ class Memory:
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
         self._change((route[2] or "/")[1:], found)
-        details = {"details": {"postponed": found._is_postponed}} if "explain" in request.url.params else {}
-        return httpx.Response(200, json=found._status() | details)
+        status = found._status()
+        return httpx.Response(200, json=status | {"postponed": status["state"] == "retrying" and found._is_postponed})
 
     def _answer_journal(self, job: CapturedJob | None, signal: dict[str, Any] | None) -> httpx.Response:
         if job is None:

@@ -1244,11 +1244,11 @@ export type ErrorSignature = {
 
 export type ExtendLeasesRequest = {
     /**
-     * With alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
+     * For a message that is to run alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
      */
     alive?: boolean;
     /**
-     * For a lease taken with isolateCrashes: its message is the only one in the process that is suspected of a crash, so an expiry may dead-letter the message.
+     * For a lease taken with isolateCrashes: nothing else runs in the process, so an expiry may dead-letter its message.
      */
     alone?: boolean;
     /**
@@ -1263,6 +1263,10 @@ export type ExtendLeasesRequest = {
      * New duration from now. A lease is never shortened.
      */
     seconds: number;
+    /**
+     * Takes back alone, before other handlers start in the process.
+     */
+    shared?: boolean;
     /**
      * The consumer is stopping. If it is killed before its handlers end, the expiry of these leases does not count toward maxDeliveries.
      */
@@ -1429,11 +1433,11 @@ export type FoundJob = {
      */
     durationMs: number | null;
     /**
-     * Whether it is canceled because it had not started by expiresAt.
+     * Whether it is canceled because expiresAt has passed.
      */
     expired?: boolean;
     /**
-     * The time by which it must have started.
+     * The time after which no attempt starts.
      */
     expiresAt?: string;
     /**
@@ -1479,7 +1483,7 @@ export type FoundJob = {
      */
     payloadTruncated: boolean;
     /**
-     * Whether it is retrying because its handler has asked for a later time, and not because it has failed.
+     * Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
      */
     postponed?: boolean;
     /**
@@ -1770,11 +1774,11 @@ export type Job = {
      */
     details?: JobDetails;
     /**
-     * Whether it is canceled because it had not started by expiresAt.
+     * Whether it is canceled because expiresAt has passed.
      */
     expired?: boolean;
     /**
-     * The time by which it must have started.
+     * The time after which no attempt starts.
      */
     expiresAt?: string;
     /**
@@ -1807,6 +1811,10 @@ export type Job = {
      * Null unless the message was found.
      */
     partitionId: string | null;
+    /**
+     * Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+     */
+    postponed?: boolean;
     /**
      * The JSON value that its handler has last reported as its progress.
      */
@@ -2127,11 +2135,11 @@ export type JobStep = {
      */
     canceling: number;
     /**
-     * Those whose back-off it has ended, or that it has canceled or redriven. The others were due, had finished meanwhile, or are kept.
+     * Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept.
      */
     changed: number;
     /**
-     * The dead letters that could not be redriven.
+     * The jobs that could not be redriven or enqueued again.
      */
     kept: number;
     /**
@@ -2753,6 +2761,10 @@ export type Leaf = {
 
 export type LeaseExtension = {
     /**
+     * Its message must run alone to its end, because a crash has interrupted it in a shared run.
+     */
+    exclusive?: boolean;
+    /**
      * When the lease now ends.
      */
     expiresAt: string | null;
@@ -2820,11 +2832,11 @@ export type ListedJob = {
      */
     details?: JobDetails;
     /**
-     * Whether it is canceled because it had not started by expiresAt.
+     * Whether it is canceled because expiresAt has passed.
      */
     expired?: boolean;
     /**
-     * The time by which it must have started.
+     * The time after which no attempt starts.
      */
     expiresAt?: string;
     /**
@@ -2857,6 +2869,10 @@ export type ListedJob = {
      * Null unless the message was found.
      */
     partitionId: string | null;
+    /**
+     * Whether it is retrying because it waits for a time, a signal or children, and not because it has failed.
+     */
+    postponed?: boolean;
     /**
      * The JSON value that its handler has last reported as its progress.
      */
@@ -5143,7 +5159,7 @@ export type ReportedTask = {
      */
     running: number;
     /**
-     * Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
+     * Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone to find the cause of crashes) or stop.
      */
     waitsFor?: string;
 };
@@ -10755,6 +10771,70 @@ export type RedriveJobsResponses = {
 };
 
 export type RedriveJobsResponse = RedriveJobsResponses[keyof RedriveJobsResponses];
+
+export type RerunJobsData = {
+    /**
+     * The filter and position.
+     */
+    body: JobStepRequest;
+    path?: never;
+    query?: never;
+    url: '/api/v1/jobs/rerun';
+};
+
+export type RerunJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RerunJobsError = RerunJobsErrors[keyof RerunJobsErrors];
+
+export type RerunJobsResponses = {
+    /**
+     * OK
+     */
+    200: JobStep;
+};
+
+export type RerunJobsResponse = RerunJobsResponses[keyof RerunJobsResponses];
 
 export type RetryJobsData = {
     /**

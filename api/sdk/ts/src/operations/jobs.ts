@@ -41,11 +41,11 @@ export function queueOf(text: string): string {
 }
 
 /** Calls one of the routes that return a job. All are safe to repeat. */
-export async function callJob(caller: Caller, action: 'status' | 'explain' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
+export async function callJob(caller: Caller, action: 'status' | 'look' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
   const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };
   if (action === 'cancel') return caller.read((client) => cancelJob({ client, ...request }));
   if (action === 'retry') return caller.read((client) => retryJob({ client, ...request }));
-  return caller.read((client) => getJob({ client, ...request, query: { ...request.query, explain: action === 'explain' || undefined } }));
+  return caller.read((client) => getJob({ client, ...request }));
 }
 
 /** Returns the query that calls a function for a job. The output is text, so that none differs from the JSON null. */
@@ -58,4 +58,9 @@ export function jobStatement(name: 'get_job_v1' | 'cancel_job_v1', text: string 
       FROM json_to_record($1::text::json) AS i (reference text, consumers text), queen.${name}(i.reference, i.consumers) AS j`,
     argument: JSON.stringify({ reference: requireReference(text), consumers: group || undefined }),
   };
+}
+
+/** Returns the id with which a job was enqueued. A redrive gives its message another one. */
+export function enqueuedId({ transactionId, headers }: { transactionId: string; headers?: Record<string, string | undefined> }): string {
+  return (transactionId.startsWith('dlq:') ? headers?.['regent-original-transaction-id'] : undefined) ?? transactionId;
 }

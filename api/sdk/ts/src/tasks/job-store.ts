@@ -12,7 +12,7 @@ export interface EnqueueOptions {
   id?: string;
   /** No job is stored while another of the task with this key is unfinished. It replaces the key of the task's option unique. */
   uniqueKey?: string;
-  /** The job never starts if it has not started this long after it became due. It replaces the task's expiresMs. */
+  /** No attempt starts later than this long after the job became due. It replaces the task's expiresMs. */
   expiresMs?: number;
   /** Is expiresMs with a time, in the form of at. */
   expiresAt?: Date | string;
@@ -41,8 +41,8 @@ export interface StoredJob {
   unseenForMs: number;
 }
 
-/** explain is status with the details. */
-export type JobAction = 'status' | 'explain' | 'cancel' | 'retry';
+/** look is status, except that it never runs a captured job. */
+export type JobAction = 'status' | 'look' | 'cancel' | 'retry';
 
 /** Where the jobs of one task go: to the database, or to a test's capture. */
 export interface JobStore {

@@ -16,8 +16,11 @@ const MAX_POLL_MS = 1000;
 /** What has become of a job whose handler returns R. */
 export interface JobStatus<R> {
   reference: string;
-  /** unknown also means that the job's transaction has not committed. */
-  state: Job['state'];
+  /**
+   * retrying means that it has failed, and postponed that it waits for a time, a signal or children. unknown also means that the
+   * job's transaction has not committed.
+   */
+  state: Job['state'] | 'postponed';
   /** The deliveries so far. */
   attempts?: number;
   lastError?: string;
@@ -39,12 +42,12 @@ export interface JobStatus<R> {
   progress?: unknown;
   /** The time after which it does not start. */
   expiresAt?: Date;
-  /** The state is canceled because it had not started by that time. */
+  /** The state is canceled because that time has passed. */
   expired?: boolean;
 }
 
-/** A status from TaskJob.watch, in which retrying means that the job has failed. */
-export type WatchedStatus<R> = Omit<JobStatus<R>, 'state'> & { state: Job['state'] | 'postponed' };
+/** A status from TaskJob.watch. */
+export type WatchedStatus<R> = JobStatus<R>;
 
 /** The options of TaskJob.wait and watch. */
 export interface WaitOptions {
@@ -61,7 +64,7 @@ export class JobFailed extends Error {
   constructor(readonly status: JobStatus<unknown>) {
     super(
       status.state === 'unknown' ? 'the job is unknown: its transaction is open or has rolled back, or it has been deleted'
-      : status.expired ? 'the job expired before it started'
+      : status.expired ? `the job expired before ${status.attempts ? 'its next attempt' : 'it started'}`
       : status.state === 'canceled' ? 'the job was canceled'
       : `the job is a dead letter: ${status.lastError}`,
     );
@@ -207,9 +210,7 @@ export class TaskJob<R> {
   /** Reads a status for watch, unless the server is away. Under capture, only the action status runs the job. */
   private async look(isFirst: boolean, waiting: AbortSignal): Promise<WatchedStatus<R> | undefined> {
     try {
-      let job = await this.#store.call(isFirst ? 'explain' : 'status', this.reference, waiting);
-      if (job.state === 'retrying' && !isFirst) job = await this.#store.call('explain', this.reference, waiting);
-      return { ...this.toStatus(job), ...(job.details?.postponed && job.state === 'retrying' && { state: 'postponed' as const }) };
+      return await this.call(isFirst ? 'look' : 'status', waiting);
     } catch (error) {
       if (!transient(error)) throw error;
       return undefined;
@@ -224,7 +225,7 @@ export class TaskJob<R> {
     const { state, attempts, lastError, runAt, worker, output, startedAt, finishedAt, outputError, outputPending, progress, expiresAt, expired } = job;
     if (state !== 'unknown') this.#unseenForMs = 0;
     return {
-      reference: this.reference, state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
+      reference: this.reference, state: job.postponed ? 'postponed' : state, attempts: attempts ?? undefined, lastError: lastError ?? undefined,
       runAt: runAt ? new Date(runAt) : undefined, worker: worker ?? undefined, output: output as R | undefined,
       startedAt: startedAt ? new Date(startedAt) : undefined, finishedAt: finishedAt ? new Date(finishedAt) : undefined,
       ...(outputError && { outputError }), ...(outputPending && { outputPending }), ...(progress !== undefined && { progress }),

@@ -1,7 +1,7 @@
 import type { Delivered } from '../core/types.js';
-import { reference } from '../operations/jobs.js';
+import { enqueuedId, reference } from '../operations/jobs.js';
 
-/** The message that the handler of a task receives. */
+/** The message that the handler of a task receives. Its transactionId is the id that the job was enqueued with, even after a redrive. */
 export type TaskMessage<T> = Delivered<T> & {
   /** That of the job, for Task.job. */
   readonly reference: string;
@@ -26,5 +26,10 @@ const LAZY_REFERENCE: PropertyDescriptor & ThisType<Delivered<unknown> & { [QUEU
 export function toTaskMessage<T>(message: Delivered<T>, queue: string, setProgress: TaskMessage<T>['setProgress']): TaskMessage<T> {
   Object.defineProperty(message, QUEUE, { configurable: true, value: queue });
   Object.defineProperty(message, 'reference', LAZY_REFERENCE);
+  const id = enqueuedId(message);
+  if (id !== message.transactionId) {
+    Object.defineProperty(message, 'reference', { configurable: true, value: (message as TaskMessage<T>).reference });
+    Object.assign(message, { transactionId: id });
+  }
   return Object.defineProperty(message, 'setProgress', { configurable: true, value: setProgress }) as TaskMessage<T>;
 }

@@ -183,7 +183,7 @@ export class MemoryStore implements JobStore {
       });
     }
     this.change(action, job);
-    return { ...structuredClone(job.status), runAt: job.runAt, details: { task: this.task.name, postponed: job.isPostponed } };
+    return { ...structuredClone(job.status), runAt: job.runAt, postponed: job.status.state === 'retrying' && job.isPostponed };
   }
 
   async signal(reference: string, name: string, text: string): Promise<boolean> {

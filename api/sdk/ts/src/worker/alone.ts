@@ -4,16 +4,20 @@ import type { Lease } from './lease.js';
 
 /**
  * Finds the message that crashes a process. A suspect is a message that the server has marked "alone". One suspect at a
- * time has the turn, until its ack is answered, and a crash in that time is blamed on it.
+ * time has the turn, until its ack is answered. A crash is blamed on it only while nothing else runs.
  *
- * To make that accurate, the gate closes when a suspect arrives: no ordinary call starts, and no worker pops. But a
- * handler can run for hours, so all suspects together keep it closed for only one lease time, and wait for the running
- * calls for only the first half. After that they run beside ordinary calls. The time is granted again when the process
- * has had no suspect for as long.
+ * The gate therefore closes when a suspect arrives: no ordinary call starts, and no worker pops. But a handler can run for
+ * hours, so all suspects together keep it closed for only one lease time, and wait for the running calls for only the first
+ * half. The time is granted again when the process has had no suspect for as long.
+ *
+ * A suspect that runs alone holds the gate, which then stays closed until the server knows that it must not blame the suspect.
+ * If a crash interrupts such a shared run, the server makes the next one exclusive: the suspect holds the gate from before the
+ * running calls have ended until its own end.
  */
 class Gate {
   /** The first has the turn, and the others wait for it. */
   private readonly suspects: Lease[] = [];
+  private holder?: Lease;
   /** The leases that are in a call, unless it is abandoned. */
   private readonly running = new Set<Lease>();
   /** Moved forward by the intervals without a suspect. */
@@ -26,7 +30,11 @@ class Gate {
 
   /** Whether ordinary calls must wait. */
   get blocks(): boolean {
-    return this.suspects.length > 0 && performance.now() < this.closedAt + this.limitMs;
+    return this.suspects.length > 0 && (this.holder !== undefined || !this.isTimeUp);
+  }
+
+  get isTimeUp(): boolean {
+    return performance.now() >= this.closedAt + this.limitMs;
   }
 
   /** Reports whether a call may start. If so, call leave afterward. */
@@ -43,8 +51,12 @@ class Gate {
   }
 
   /** Waits until the gate is open, and reports whether the signal is still active. */
-  awaitOpen(signal: AbortSignal): Promise<boolean> {
-    return this.until(() => !this.blocks, this.limitMs, signal);
+  async awaitOpen(signal: AbortSignal): Promise<boolean> {
+    while (this.blocks && !signal.aborted) {
+      await this.until(() => !this.blocks, this.limitMs, signal);
+      await this.until(() => this.holder === undefined, Infinity, signal);
+    }
+    return !signal.aborted;
   }
 
   /** Waits until a suspect may start, and sets hasTurn unless another one outlasts the closed gate. Then call endTurn afterward. */
@@ -60,11 +72,29 @@ class Gate {
     if (!lease.hasTurn) this.endTurn(lease);
   }
 
+  /**
+   * Keeps the gate closed for the suspect that has the turn, and reports whether no call is running. It waits for that if the run is
+   * exclusive, and otherwise declines if one is or the time is up.
+   */
+  async hold(lease: Lease, signal: AbortSignal): Promise<boolean> {
+    if (lease.hasTurn) this.holder = lease;
+    if (lease.exclusive) await this.until(() => this.running.size === 0 || !lease.hasTurn, Infinity, signal);
+    if (this.running.size > 0 || (this.isTimeUp && !lease.exclusive)) this.share(lease);
+    return this.holder === lease;
+  }
+
+  /** Ends a hold. */
+  share(lease: Lease): void {
+    lease.mayShare = false;
+    if (this.holder === lease) this.holder = undefined;
+    this.changes.emit('change');
+  }
+
   endTurn(lease: Lease): void {
     lease.hasTurn = false;
     this.suspects.splice(this.suspects.indexOf(lease), 1);
     this.leftAt = performance.now();
-    this.changes.emit('change');
+    this.share(lease);
   }
 
   /** Waits until a condition holds or the gate has been closed for the given time, and reports whether the signal is still active. */

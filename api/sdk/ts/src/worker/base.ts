@@ -4,6 +4,7 @@ import { isLog } from '../core/errors.js';
 import { retryDelayMs, sleep } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import type { PoppedMessage, QueueDefinition } from '../gen/types.gen.js';
+import { enqueuedId } from '../operations/jobs.js';
 import { toSettings, type Settings, type WorkerOptions } from './consumer.js';
 import type { IdleTasks } from './idle.js';
 import { log } from './log.js';
@@ -78,7 +79,7 @@ export class WorkerBase {
 
   /** Logs an error, with any further fields, and passes it to onError. */
   report(what: string, error: unknown, m?: PoppedMessage, fields?: object, level: 'warn' | 'error' = 'warn'): void {
-    const names = this.isTask ? { job: m?.transactionId } : { partition: m?.partition, transactionId: m?.transactionId };
+    const names = this.isTask ? { job: m && enqueuedId(m) } : { partition: m?.partition, transactionId: m?.transactionId };
     this.write(level, what, { ...names, ...fields }, error);
     new Promise((resolve) => resolve(this.options.onError?.(error, m))).catch((hookError: unknown) => {
       this.log('error hook failed', {}, hookError);

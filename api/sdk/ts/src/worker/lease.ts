@@ -62,8 +62,12 @@ export class Lease {
    * reduce each lease to one call.
    */
   firstCall = 0;
-  /** A crash of the process is blamed on its message; see Gate. */
+  /** Its message is the suspect that may run; see Gate. */
   hasTurn = false;
+  /** It holds the gate, but only until its time is up. */
+  mayShare = false;
+  /** The server wants it to run alone to its end. */
+  exclusive = false;
   /** Aborts the signal of the current call. */
   controller?: AbortController;
   /** Whether each message has been canceled, once a cancellation is found. */
@@ -133,9 +137,9 @@ export class Lease {
    * Reports whether message i seems to have expired while it waited in this worker, so that the database must decide again. One
    * that has just arrived has not, or a worker whose clock is ahead would release it again and again.
    */
-  hasExpired(i: number, attempt: number): boolean {
+  hasExpired(i: number): boolean {
     const expiresAt = this.messages[i].headers?.['regent-expires-at'];
-    return expiresAt !== undefined && attempt === 1 && performance.now() - this.received >= 100 && Date.parse(expiresAt) <= Date.now();
+    return expiresAt !== undefined && !this.messages[i].hasJournal && performance.now() - this.received >= 100 && Date.parse(expiresAt) <= Date.now();
   }
 
   /**

@@ -32,3 +32,8 @@ export function noteOwnAck({ leaseId, offset }: { leaseId?: string | null; offse
   const lease = runningLeases.get(leaseId ?? '');
   if (lease) lease.ownAcks = Math.max(lease.ownAcks, lease.messages.findIndex((m) => m.offset === offset) + 1);
 }
+
+/** Returns the id by which the server knows a message. The handler of a redriven job sees another one. */
+export function storedId({ leaseId, offset, transactionId }: Acknowledged & { offset?: number }): string {
+  return runningLeases.get(leaseId ?? '')?.messages.find((m) => m.offset === offset)?.transactionId ?? transactionId;
+}

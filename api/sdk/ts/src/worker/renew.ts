@@ -17,20 +17,26 @@ const STOP_NOTICE_MS = 200;
 
 /** What a renewal tells the server about its leases. */
 interface State {
-  alone: boolean;
+  hasTurn: boolean;
+  shared: boolean;
   timedOut: boolean;
+  alone?: boolean;
 }
 
-const STATES: State[] = [false, true].flatMap((alone) => [{ alone, timedOut: false }, { alone, timedOut: true }]);
+const STATES: State[] = [false, true].flatMap((timedOut) => [
+  { hasTurn: false, shared: false, timedOut }, { hasTurn: true, shared: false, timedOut }, { hasTurn: true, shared: true, timedOut },
+]);
 
-function stateOf({ hasTurn, timedOut }: Lease): State {
-  return STATES.find((state) => state.alone === hasTurn && state.timedOut === timedOut)!;
+function stateOf({ hasTurn, mayShare, timedOut }: Lease): State {
+  const shared = hasTurn && mayShare && gate.isTimeUp;
+  return STATES.find((state) => state.hasTurn === hasTurn && state.shared === shared && state.timedOut === timedOut)!;
 }
 
 /** The result of an attempt to extend one lease. If it has an error, the outcome is unknown. */
 interface Extension {
   success?: boolean;
   locked?: boolean;
+  exclusive?: boolean;
   error?: unknown;
 }
 
@@ -58,8 +64,9 @@ export class Renewer {
       const due = [...this.dispatcher.running.values()].filter(
         (l) => l.hold !== 'dropped' && !l.renewing && (l.renewed.ageMs >= leaseMs / 4 || this.hasNews(l) || overdue(this.worker, l) > 0),
       );
+      const states = due.map(stateOf);
       for (const state of STATES) {
-        const leases = due.filter((lease) => stateOf(lease) === state);
+        const leases = due.filter((_, i) => states[i] === state);
         while (leases.length > 0) void this.renew(leases.splice(0, MAX_LEASES_PER_POP), state, finished);
       }
     }
@@ -73,22 +80,22 @@ export class Renewer {
   }
 
   private hasNews(lease: Lease): boolean {
-    return lease.timedOut !== lease.reportedTimeout || (this.worker.stopping.signal.aborted && !lease.reportedStop);
+    return stateOf(lease).shared || lease.timedOut !== lease.reportedTimeout || (this.worker.stopping.signal.aborted && !lease.reportedStop);
   }
 
   /**
    * Extends a lease now, because it may have expired, or so that the server knows whether to blame it if the process
-   * crashes. Reports whether the lease was still held.
+   * crashes. alone states that nothing else runs in the process. Reports whether the lease was still held.
    */
-  async confirm(lease: Lease, signal = this.worker.stopping.signal): Promise<boolean> {
+  async confirm(lease: Lease, signal = this.worker.stopping.signal, alone = false): Promise<boolean> {
     const { worker } = this;
     try {
       do {
         const { success, locked } = await worker.retry(signal, async () => {
           const sent = new Instant();
-          const [result] = await this.extend([lease], stateOf(lease), signal);
+          const [result] = await this.extend([lease], { ...stateOf(lease), alone }, signal);
           if ('error' in result) throw result.error;
-          if (result.success) lease.renewed = sent;
+          if (result.success) [lease.renewed, lease.exclusive] = [sent, result.exclusive ?? false];
           return result;
         });
         if (success) return true;
@@ -137,6 +144,7 @@ export class Renewer {
     for (const [i, lease] of leases.entries()) {
       lease.renewing = false;
       if (lease.finished || results[i].locked) continue;
+      if (results[i].success && state.shared) gate.share(lease);
       if (results[i].success) [lease.renewed, lease.reportedTimeout, lease.reportedStop] = [sent, state.timedOut, stopping];
       else if ('error' in results[i]) failed = results[i];
       else this.lose(lease, 'it could not be renewed');
@@ -150,9 +158,10 @@ export class Renewer {
     const unstarted = leases.map((lease) => overdue(this.worker, lease));
     const body = {
       leaseIds: leases.map((lease) => lease.id), seconds: options.leaseSeconds, consumerGroup: options.group || QUEUE_MODE,
-      alone: state.alone || undefined, timedOut: options.timeoutMs < Infinity ? state.timedOut : undefined,
+      alone: state.alone || undefined, shared: state.shared || undefined,
+      timedOut: options.timeoutMs < Infinity ? state.timedOut : undefined,
       // A handler that blocks for the lease time can never be acknowledged, so it must count as a crash.
-      alive: (state.alone && !this.stall()) || undefined,
+      alive: (state.hasTurn && !this.stall()) || undefined,
       unstarted: unstarted.some(Boolean) ? unstarted : undefined,
       stopping: this.worker.stopping.signal.aborted || undefined,
     };

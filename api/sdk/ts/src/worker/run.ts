@@ -61,7 +61,7 @@ export class Runner {
     const { messages } = lease;
     const refusal = lease.handling === 'alone' && (await this.takeTurn(lease));
     if (refusal) return refusal;
-    if (lease.hasTurn && !(await renewer.confirm(lease))) return lease.release(0);
+    if (lease.hasTurn && !(await this.confirmTurn(lease))) return lease.release(0);
 
     const size = lease.callSize(calls.batches);
     const active = () => !worker.stopping.signal.aborted && lease.hold !== 'dropped';
@@ -83,7 +83,7 @@ export class Runner {
         }
         // Nothing may be awaited from the last check to the call, because another handler could block the event loop.
         if (permitted === false) lease.call = 'refused';
-        if (!permitted || !active() || lease.hasCanceled(start, span.end) || lease.hasExpired(start, span.attempt)) return lease.release(start);
+        if (!permitted || !active() || lease.hasCanceled(start, span.end) || lease.hasExpired(start)) return lease.release(start);
         if (!gate.enter(lease)) return lease.release(start);
         lease.call = 'started';
         if (start === 0) lease.firstCall = performance.now();
@@ -109,6 +109,18 @@ export class Runner {
    */
   private mustGiveWay(lease: Lease): boolean {
     return this.worker.options.rotates && performance.now() - lease.firstCall >= ROTATION_MS;
+  }
+
+  /** Tries to hold the gate, tells the server whether the lease is alone, and reports whether it may start. */
+  private async confirmTurn(lease: Lease): Promise<boolean> {
+    const { signal } = this.worker.stopping;
+    const { renewer } = this.parts;
+    const isAlone = await gate.hold(lease, signal);
+    if (!(await renewer.confirm(lease, signal, isAlone))) return false;
+    // Only the confirmation tells whether the run is exclusive.
+    if (lease.exclusive && !isAlone) return (await gate.hold(lease, signal)) && renewer.confirm(lease, signal, true);
+    lease.mayShare = isAlone && !lease.exclusive;
+    return true;
   }
 
   /** Waits until a lease can run alone. Returns the acks that release it if it cannot. */

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import { reference } from '../operations/jobs.js';
+import { enqueuedId, reference } from '../operations/jobs.js';
 import type { Span } from './lease.js';
 
 /** In a task's handler, has a function that returns the signal of the call until that has ended. */
@@ -25,7 +25,7 @@ export function attemptContext(queue: string, { lease, start, attempt }: Span): 
     const { partition, transactionId, offset } = lease.messages[start];
     scope.clearBreadcrumbs();
     scope.setTransactionName(queue);
-    scope.setTags({ 'regent.task': queue, 'regent.job': transactionId });
+    scope.setTags({ 'regent.task': queue, 'regent.job': enqueuedId(lease.messages[start]) });
     scope.setContext('regent', { queue, reference: reference(queue, partition, transactionId, offset ?? ''), attempt });
     return new AsyncResource('regent.handler');
   });

@@ -17,18 +17,20 @@ class ExtendLeasesRequest:
     Attributes:
         lease_ids (list[str]): The values from the popped messages.
         seconds (int): New duration from now. A lease is never shortened.
-        alone (bool | Unset): For a lease taken with isolateCrashes: its message is the only one in the process that is
-            suspected of a crash, so an expiry may dead-letter the message.
+        alone (bool | Unset): For a lease taken with isolateCrashes: nothing else runs in the process, so an expiry may
+            dead-letter its message.
         timed_out (bool | Unset): Whether the handlers are still running after their timeout, which makes their
             partitions stuck. Omit it if they have no timeout.
         unstarted (list[int] | Unset): For each lease, the number of messages at its end that wait behind a slow handler
             and will not be started under a rate limit. They return their tokens now, and the lease returns no more later.
         consumer_group (str | Unset): Group of the leases; queue mode is __QUEUE_MODE__. Without it, all groups are
             searched.
-        alive (bool | Unset): With alone: the consumer sends this once more if it loses the lease, to show that it has
-            not crashed. After an expiry, the server waits for that before it dead-letters the message.
+        alive (bool | Unset): For a message that is to run alone: the consumer sends this once more if it loses the
+            lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the
+            message.
         stopping (bool | Unset): The consumer is stopping. If it is killed before its handlers end, the expiry of these
             leases does not count toward maxDeliveries.
+        shared (bool | Unset): Takes back alone, before other handlers start in the process.
     """
 
     lease_ids: list[str]
@@ -39,6 +41,7 @@ class ExtendLeasesRequest:
     consumer_group: str | Unset = UNSET
     alive: bool | Unset = UNSET
     stopping: bool | Unset = UNSET
+    shared: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -60,6 +63,8 @@ class ExtendLeasesRequest:
 
         stopping = self.stopping
 
+        shared = self.shared
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -80,6 +85,8 @@ class ExtendLeasesRequest:
             field_dict["alive"] = alive
         if stopping is not UNSET:
             field_dict["stopping"] = stopping
+        if shared is not UNSET:
+            field_dict["shared"] = shared
 
         return field_dict
 
@@ -102,6 +109,8 @@ class ExtendLeasesRequest:
 
         stopping = d.pop("stopping", UNSET)
 
+        shared = d.pop("shared", UNSET)
+
         extend_leases_request = cls(
             lease_ids=lease_ids,
             seconds=seconds,
@@ -111,6 +120,7 @@ class ExtendLeasesRequest:
             consumer_group=consumer_group,
             alive=alive,
             stopping=stopping,
+            shared=shared,
         )
 
         extend_leases_request.additional_properties = d

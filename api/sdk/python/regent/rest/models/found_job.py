@@ -45,8 +45,8 @@ class FoundJob:
         task (str): The dotted path of a Django task, or else the name of the queue.
         transaction_id (str):
         worker (None | str): Name of the worker that has it or had it last.
-        expired (bool | Unset): Whether it is canceled because it had not started by expiresAt.
-        expires_at (datetime.datetime | Unset): The time by which it must have started.
+        expired (bool | Unset): Whether it is canceled because expiresAt has passed.
+        expires_at (datetime.datetime | Unset): The time after which no attempt starts.
         finished_at (datetime.datetime | Unset): When it ended. A completed job has times only on the queue of a task.
         output (Any | Unset): The JSON value that its handler has stored. Absent if there is none or it has expired.
         output_error (str | Unset): Why the result of its handler could not be stored as the output.
@@ -58,8 +58,8 @@ class FoundJob:
         output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
             the result.
         details (JobDetails | Unset):
-        postponed (bool | Unset): Whether it is retrying because its handler has asked for a later time, and not because
-            it has failed.
+        postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
+            because it has failed.
     """
 
     attempts: int | None

@@ -21,9 +21,9 @@ class JobStep:
     Attributes:
         before (str): The time from which on later jobs are left alone.
         canceling (int): Those of the canceled jobs that a consumer has.
-        changed (int): Those whose back-off it has ended, or that it has canceled or redriven. The others were due, had
-            finished meanwhile, or are kept.
-        kept (int): The dead letters that could not be redriven.
+        changed (int): Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The
+            others were due, had finished meanwhile, were duplicates, or are kept.
+        kept (int): The jobs that could not be redriven or enqueued again.
         matched (int): The jobs that this step has found.
         queues (list[JobStateCount]): The jobs that it has found, by queue and state.
         next_ (str | Unset): Pass it as after to continue, even if this step has found nothing. Absent when the action

@@ -7,6 +7,8 @@ from typing import Any, TypeVar, cast
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="LeaseExtension")
 
 
@@ -18,12 +20,15 @@ class LeaseExtension:
         lease_id (str):
         locked (bool): An open transaction prevented the extension. The lease has not ended, so try again.
         success (bool): Whether the lease was extended.
+        exclusive (bool | Unset): Its message must run alone to its end, because a crash has interrupted it in a shared
+            run.
     """
 
     expires_at: datetime.datetime | None
     lease_id: str
     locked: bool
     success: bool
+    exclusive: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -39,6 +44,8 @@ class LeaseExtension:
 
         success = self.success
 
+        exclusive = self.exclusive
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -49,6 +56,8 @@ class LeaseExtension:
                 "success": success,
             }
         )
+        if exclusive is not UNSET:
+            field_dict["exclusive"] = exclusive
 
         return field_dict
 
@@ -77,11 +86,14 @@ class LeaseExtension:
 
         success = d.pop("success")
 
+        exclusive = d.pop("exclusive", UNSET)
+
         lease_extension = cls(
             expires_at=expires_at,
             lease_id=lease_id,
             locked=locked,
             success=success,
+            exclusive=exclusive,
         )
 
         lease_extension.additional_properties = d

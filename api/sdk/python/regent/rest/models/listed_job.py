@@ -45,13 +45,15 @@ class ListedJob:
             shares its state, error and output.
         started_at (datetime.datetime | Unset): When it was last delivered.
         output_error (str | Unset): Why the result of its handler could not be stored as the output.
-        expired (bool | Unset): Whether it is canceled because it had not started by expiresAt.
-        expires_at (datetime.datetime | Unset): The time by which it must have started.
+        expired (bool | Unset): Whether it is canceled because expiresAt has passed.
+        expires_at (datetime.datetime | Unset): The time after which no attempt starts.
         progress (Any | Unset): The JSON value that its handler has last reported as its progress.
         why (JobWait | Unset):
         output_pending (bool | Unset): Its handler has completed it in a transaction, and the worker has yet to store
             the result.
         details (JobDetails | Unset):
+        postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
+            because it has failed.
     """
 
     attempts: int | None
@@ -80,6 +82,7 @@ class ListedJob:
     why: JobWait | Unset = UNSET
     output_pending: bool | Unset = UNSET
     details: JobDetails | Unset = UNSET
+    postponed: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -160,6 +163,8 @@ class ListedJob:
         if not isinstance(self.details, Unset):
             details = self.details.to_dict()
 
+        postponed = self.postponed
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -203,6 +208,8 @@ class ListedJob:
             field_dict["outputPending"] = output_pending
         if details is not UNSET:
             field_dict["details"] = details
+        if postponed is not UNSET:
+            field_dict["postponed"] = postponed
 
         return field_dict
 
@@ -351,6 +358,8 @@ class ListedJob:
         else:
             details = JobDetails.from_dict(_details)
 
+        postponed = d.pop("postponed", UNSET)
+
         listed_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -378,6 +387,7 @@ class ListedJob:
             why=why,
             output_pending=output_pending,
             details=details,
+            postponed=postponed,
         )
 
         listed_job.additional_properties = d

@@ -23,7 +23,8 @@ class ReportedTask:
         queue (str):
         running (int): Jobs whose handlers are running.
         waits_for (str | Unset): Why the worker cannot start a job of this task: concurrency, maxRunning, abandoned
-            (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone after crashes) or stop.
+            (maxRunning, with slots that abandoned handlers hold), suspect (a job runs alone to find the cause of crashes)
+            or stop.
     """
 
     definition: QueueDefinition

@@ -113,9 +113,9 @@ def sync_detailed(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. Repeat the request with
-    after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
-    It is safe to repeat a step.
+    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -147,9 +147,9 @@ def sync(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. Repeat the request with
-    after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
-    It is safe to repeat a step.
+    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -176,9 +176,9 @@ async def asyncio_detailed(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. Repeat the request with
-    after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
-    It is safe to repeat a step.
+    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -208,9 +208,9 @@ async def asyncio(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. Repeat the request with
-    after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
-    It is safe to repeat a step.
+    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):

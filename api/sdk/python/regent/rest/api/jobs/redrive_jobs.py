@@ -112,9 +112,9 @@ def sync_detailed(
 ) -> Response[Error | JobStep]:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. Repeat the request
-    with after set to next until next is absent. Jobs that are enqueued after the first step are left
-    alone. It is safe to repeat a step.
+     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -145,9 +145,9 @@ def sync(
 ) -> Error | JobStep | None:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. Repeat the request
-    with after set to next until next is absent. Jobs that are enqueued after the first step are left
-    alone. It is safe to repeat a step.
+     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -173,9 +173,9 @@ async def asyncio_detailed(
 ) -> Response[Error | JobStep]:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. Repeat the request
-    with after set to next until next is absent. Jobs that are enqueued after the first step are left
-    alone. It is safe to repeat a step.
+     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -204,9 +204,9 @@ async def asyncio(
 ) -> Error | JobStep | None:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. Repeat the request
-    with after set to next until next is absent. Jobs that are enqueued after the first step are left
-    alone. It is safe to repeat a step.
+     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
+    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
+    the first step are left alone.
 
     Args:
         body (JobStepRequest):

@@ -112,9 +112,9 @@ def sync_detailed(
 ) -> Response[Error | JobStep]:
     """End the back-offs of matching jobs
 
-     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat
-    the request with after set to next until next is absent. Jobs that are enqueued after the first step
-    are left alone. It is safe to repeat a step.
+     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is
+    safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are
+    enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -145,9 +145,9 @@ def sync(
 ) -> Error | JobStep | None:
     """End the back-offs of matching jobs
 
-     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat
-    the request with after set to next until next is absent. Jobs that are enqueued after the first step
-    are left alone. It is safe to repeat a step.
+     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is
+    safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are
+    enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -173,9 +173,9 @@ async def asyncio_detailed(
 ) -> Response[Error | JobStep]:
     """End the back-offs of matching jobs
 
-     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat
-    the request with after set to next until next is absent. Jobs that are enqueued after the first step
-    are left alone. It is safe to repeat a step.
+     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is
+    safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are
+    enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -204,9 +204,9 @@ async def asyncio(
 ) -> Error | JobStep | None:
     """End the back-offs of matching jobs
 
-     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. Repeat
-    the request with after set to next until next is absent. Jobs that are enqueued after the first step
-    are left alone. It is safe to repeat a step.
+     Applies to retrying jobs, which include the postponed ones unless excludePostponed is set. It is
+    safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are
+    enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):

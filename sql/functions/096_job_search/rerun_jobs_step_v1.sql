@@ -1,0 +1,17 @@
+-- Enqueues a batch of completed jobs again. Locks, isolation, bounds and errors are those of _job_step.
+CREATE OR REPLACE FUNCTION queen.rerun_jobs_step_v1(
+    p_filter jsonb,
+    p_after text DEFAULT NULL,
+    p_dry_run boolean DEFAULT false,
+    p_before timestamptz DEFAULT NULL,
+    p_limit integer DEFAULT 1000,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+BEGIN
+    RETURN queen._job_step('rerun', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
+END $$;
+COMMENT ON FUNCTION queen.rerun_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
+'Enqueues a new job for each of the next completed jobs of tasks that match a filter. It is called like cancel_jobs_step_v1. '
+'A step that is repeated enqueues its jobs again.';

@@ -1,0 +1,74 @@
+/*
+ * Enqueues a new job for each completed job of runs, in the order of each partition. It has the same payload, key, unique key,
+ * priority and headers, and the task's rules supply the rest. An encrypted payload and a hashed key are copied as they are stored.
+ *
+ * Locks:     as _store_jobs.
+ * Raises:    55P03 if a key of one_run_per has got a newer job meanwhile.
+ */
+CREATE OR REPLACE FUNCTION queen._rerun_runs(f queen._job_filter, p_runs queen._job_run[]) RETURNS queen._job_changes
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_runs[1].queue_id);
+    v_rules jsonb := coalesce(queen._job_rules(f.tenant_id, r_queue.name), '{}');
+    v_runs_latest boolean := queen._conflates(r_queue.id, p_runs[1].consumer_group);
+    r queen._job_changes;
+    r_jobs record;
+    v_is_overtaken boolean;
+BEGIN
+    PERFORM queen._require_push_unpaused();
+    r.runs := cardinality(p_runs);
+    SELECT array_agg(j.payload) FILTER (WHERE j.problem IS NULL) AS payloads, jsonb_agg(j.options) FILTER (WHERE j.problem IS NULL) AS options,
+        array_agg(j.replaces) FILTER (WHERE j.problem IS NULL) AS replaced, count(j.problem) AS kept, min(j.problem) AS reason
+    INTO r_jobs
+    FROM (
+        SELECT m.payload, o.options, l.replaces, CASE
+            WHEN l.replaces < h.head_offset THEN 'its task has one_run_per, and its key has a newer job'
+            WHEN v_rules ? 'needsPartition' AND NOT o.options ? 'partition' THEN 'it is older than the key of its task'
+            WHEN NOT o.options ? 'uniqueKey' AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(m.payload))
+                THEN 'it is older than the unique key of its task'
+            WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(m.payload) THEN 'it is older than the encryption of its task' END AS problem
+        FROM unnest(p_runs) WITH ORDINALITY u
+        CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.partition_id OFFSET 0) h
+        CROSS JOIN LATERAL queen._stored_messages(h.id, u.offsets * queen._offsets(h.log_start, h.head_offset)) m
+        CROSS JOIN LATERAL (SELECT queen._rerun_options(u.name, m.headers) OFFSET 0) o (options)
+        CROSS JOIN LATERAL (SELECT CASE WHEN v_runs_latest AND o.options ? 'partition' THEN m.at END) l (replaces)
+        ORDER BY u.ordinality, m.at
+    ) j;
+    r.kept := r_jobs.kept;
+    r.reason := r_jobs.reason;
+    IF r_jobs.payloads IS NULL THEN
+        RETURN r;
+    END IF;
+    SELECT count(*) FILTER (WHERE NOT j.duplicate),
+        bool_or(NOT j.duplicate AND (queen._parse_reference(j.reference))."offset" > r_jobs.replaced[j.item + 1] + 1)
+    INTO r.changed, v_is_overtaken
+    FROM queen._store_jobs(f.tenant_id, r_queue.name, queen._parse_jobs(r_jobs.payloads, r_jobs.options, v_rules, 5000),
+        nullif(r_queue.encryption_enabled, false), NULL) j;
+    IF v_is_overtaken THEN -- the old request would replace the new one
+        RAISE lock_not_available USING MESSAGE = 'a key has got a newer job during the step; repeat the step';
+    END IF;
+    RETURN r;
+END $$;
+
+-- Returns the options with which a stored job is enqueued again. The omitted headers describe only its first message.
+CREATE OR REPLACE FUNCTION queen._rerun_options(p_partition text, p_headers text) RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN jsonb_strip_nulls(jsonb_build_object('partition', queen._job_key(p_partition), 'uniqueKey', queen._unique_key(p_headers),
+        'headers', p_headers::jsonb - ARRAY['regent-deduplicate', 'regent-expires-at', 'regent-only-group', 'regent-original-transaction-id',
+            'regent-parent', 'regent-schedule', 'regent-unique-key']));
+END $$;
+
+-- Returns the messages at offsets that are not below the log start. It reads each segment once. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._stored_messages(p_partition_id uuid, p_offsets int8multirange)
+RETURNS TABLE (at bigint, payload text, headers text)
+LANGUAGE sql STABLE AS $$
+    SELECT coalesce(m.kept, m.counted), m.payload, m.headers
+    FROM (
+        SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
+            unnest(s.payloads) AS payload, unnest(s.headers) AS headers
+        FROM queen._segments_between(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) s
+        WHERE int8range(s.base_offset, s.end_offset, '[]') && p_offsets
+    ) m
+    WHERE coalesce(m.kept, m.counted) <@ p_offsets
+$$;
