@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
 )
 
 func (s session) reference(output string) string {
