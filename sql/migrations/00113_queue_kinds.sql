@@ -31,6 +31,18 @@ WHERE q.kind = 'task' AND q.deleted_at IS NULL AND NOT q.records_completions
   AND NOT EXISTS (SELECT FROM queen.group_resets r WHERE r.queue_id = q.id AND r.consumer_group = '__QUEUE_MODE__')
 ON CONFLICT DO NOTHING;
 
+-- The first push changes nothing that servers or the statistics remember about a queue.
+-- +goose StatementBegin
+CREATE OR REPLACE FUNCTION queen._queue_changed() RETURNS trigger
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = queen, pg_catalog, pg_temp AS $$
+BEGIN
+    IF OLD.deleted_at IS NULL AND OLD IS DISTINCT FROM NEW AND (OLD.kind = 'undecided' AND NEW.kind = 'log') IS NOT TRUE THEN
+        INSERT INTO queen.queue_changes (tenant_id, queue) VALUES (OLD.tenant_id, OLD.name) ON CONFLICT DO NOTHING;
+    END IF;
+    RETURN NULL;
+END $$;
+-- +goose StatementEnd
+
 -- The functions of release 8 run until the upgrade replaces them. A task that they create must not be left undecided,
 -- because its next job over HTTP would make it a log.
 -- +goose StatementBegin

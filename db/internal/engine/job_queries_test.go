@@ -112,7 +112,7 @@ func TestJobsViewKeepsItsSnapshot(t *testing.T) {
 		SELECT queen.enqueue_many_v1('mail', array_agg(to_json(i))) FROM generate_series(1, 600) i`)
 	reader.run(`BEGIN READ ONLY; DECLARE jobs CURSOR FOR SELECT state FROM queen.jobs WHERE payload IS NOT NULL`)
 	states := reader.run(`FETCH 1 FROM jobs`)
-	worker.run(`SET lock_timeout = '1ms'; SELECT queen.pop_v2('mail', 300, p_auto_ack => true)`)
+	worker.run(`SET lock_timeout = '1ms'; SELECT queen.ack_lease_v1(l) FROM (SELECT DISTINCT lease_id FROM queen.pop_v2('mail', 300)) m (l)`)
 	worker.run(`CALL queen.cancel_jobs_v1('{"task": "mail"}')`)
 	worker.run(`SELECT queen.delete_queue_v1('mail')`)
 	require.Equal(t, "pending"+strings.Repeat(" pending", 599), states+" "+reader.run(`FETCH ALL FROM jobs`))

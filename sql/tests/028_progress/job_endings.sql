@@ -6,7 +6,9 @@ BEGIN;
 \ir ../lib/jobs.sql
 -- Defines the queue of a task that only group g reads, and pushes p_count jobs.
 CREATE FUNCTION pg_temp.task(p_queue text, p_count integer, p_options jsonb) RETURNS void LANGUAGE sql AS $$
-    SELECT queen.define_job_queue_v1(p_queue, '{}'), queen.delete_consumer_group_v1('__QUEUE_MODE__', p_queue), pg_temp.jobs(p_queue, p_count, p_options)
+    SELECT queen.define_job_queue_v1(p_queue, '{}');
+    DELETE FROM queen.consumer_groups_metadata m USING queen.queues q WHERE q.id = m.queue_id AND q.name = p_queue;
+    SELECT pg_temp.jobs(p_queue, p_count, p_options)
 $$;
 CREATE FUNCTION pg_temp.conflating(p_queue text, p_count integer) RETURNS void LANGUAGE sql AS $$
     SELECT queen.configure_queue_v1(p_queue, '{"retryLimit": 0}'), queen.log_subscribe_v1(p_queue, 'g', 'all', p_conflation => true);

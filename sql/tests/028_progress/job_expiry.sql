@@ -81,6 +81,6 @@ BEGIN
     -- The short paths of a pop of one message, and a pop with autoAck.
     PERFORM pg_temp.enqueue('plain', 0, jsonb_build_array(j, e, j, e, j)), pg_temp.pass('2 minutes');
     PERFORM pg_temp.is(pg_temp.take('plain', 1), '0', 'plain'), pg_temp.end_job('plain', 0), pg_temp.is(pg_temp.take('plain', 1), '2', 'plain');
-    PERFORM pg_temp.end_job('plain', 2), pg_temp.is((SELECT p.payload::text FROM queen.pop_v2('plain', 10, p_auto_ack => true) p), '4', 'autoAck');
+    PERFORM pg_temp.end_job('plain', 2), pg_temp.is(pg_temp.take('plain'), '4', 'a batch');
 END $$;
 ROLLBACK;

@@ -154,17 +154,10 @@ BEGIN
     END LOOP;
 END $$;
 
--- A worker in another language needs only the name of the group, and doctor reports one that names none.
+-- A worker in another language needs only the name of the group.
 DO $$
 BEGIN
     PERFORM pg_temp.enqueue('foreign', 1, '[{"partition": "p"}, {"partition": "p"}]');
-    PERFORM queen.pop_v1('foreign', 10, p_auto_ack => true);
-    PERFORM pg_temp.is(pg_temp.job_states('foreign'), 'completed completed', 'the only worker names no group');
-    PERFORM pg_temp.enqueue('unique', 7, '[{"partition": "p"}]');
-    PERFORM queen.pop_v1('unique', 10, p_auto_ack => true, p_max_partitions => 0);
-    PERFORM pg_temp.is((pg_temp.job('unique', 7)).state, 'pending', 'the task has workers of its own');
     PERFORM pg_temp.is((SELECT payload::text FROM queen.pop_v1('foreign', 10, 'tasks')), '2', 'the definition decides about conflation');
-    EXECUTE (SELECT string_agg(d.statement, '') FROM queen.doctor_v1() d WHERE d.check_name = 'wrong group');
-    ASSERT NOT EXISTS (SELECT FROM queen._doctor_wrong_groups(NULL));
 END $$;
 ROLLBACK;

@@ -24,7 +24,7 @@ BEGIN
         ASSERT (SELECT state FROM queen.get_job_v1(v_reference)) = 'pending', 'the reference finds the original';
         ASSERT ARRAY(
             SELECT concat(m.payload #>> '{}', m.headers::jsonb)
-            FROM generate_series(1, 4) i, queen.pop_v2(v_queue, 10 + i, p_auto_ack => true) m ORDER BY 1
+            FROM generate_series(1, 4) i, queen.pop_v2(v_queue, 10 + i, 'all', p_auto_ack => true, p_subscription_mode => 'all') m ORDER BY 1
         ) = ARRAY['fired', 'new{"own": "1"}', 'pushed'], v_queue;
     END LOOP;
 

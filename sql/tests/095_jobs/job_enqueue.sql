@@ -64,7 +64,7 @@ BEGIN
         queen.set_progress_v1(h.partition_id, h.at, h.lease_id, '{"b": 1,  "a": 2}'), pg_temp.end_job('slow', 0);
     PERFORM pg_temp.is(j.progress::text || j.output::text, '{"b": 1,  "a": 2}"done"', 'progress') FROM pg_temp.job('slow', 0) j;
     ASSERT pg_temp.refusal(format('SELECT queen.set_progress_v1(%L, %s, %L, ''2'')', h.partition_id, h.at, h.lease_id)) LIKE 'QN409 leaseId %';
-    PERFORM queen.seek_consumer_group_v1('slow', '__QUEUE_MODE__', p_timestamp => '2000-01-01T00:00:00Z');
+    PERFORM pg_temp.old_seek('slow', '2000-01-01');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.kv), 0, 'rows after a seek back');
 END $$;
 ROLLBACK;

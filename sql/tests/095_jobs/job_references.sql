@@ -96,7 +96,7 @@ DECLARE
     r record;
 BEGIN
     PERFORM queen.configure_queue_v1('prices', '{"cleanupPolicy": "compact"}');
-    PERFORM queen.define_job_queue_v1('prices', '{"ordered": true}');
+    PERFORM queen.adopt_task_v1('prices'), queen.define_job_queue_v1('prices', '{"ordered": true}');
     FOR i IN 0..9 LOOP
         PERFORM queen.schedule_v2('prices', '1', now() - interval '1 s', NULL, 'p', 'job-' || i, p_message_key => least(i, 1)::text);
         PERFORM queen.log_fire_timers_step_v1();
@@ -139,9 +139,9 @@ BEGIN
         v_job := queen.enqueue_v1(v_queue, '1', 'p');
         PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq') FROM queen.pop_v1(v_queue) m;
         PERFORM queen.replay_dead_letter_v1(j.dead_letter_id) FROM queen.get_job_v2(v_job) j;
-        PERFORM queen.seek_consumer_group_v1(v_queue, '__QUEUE_MODE__', p_partition => 'p', p_offset => 0) WHERE v_queue = 'seek before';
+        PERFORM pg_temp.old_seek(v_queue, NULL, 'p', 0) WHERE v_queue = 'seek before';
         PERFORM pg_temp.is(j.state, 'canceled', v_queue) FROM queen.cancel_job_v1(v_job) j;
-        PERFORM queen.seek_consumer_group_v1(v_queue, '__QUEUE_MODE__', p_partition => 'p', p_offset => 0);
+        PERFORM pg_temp.old_seek(v_queue, NULL, 'p', 0);
         PERFORM pg_temp.is(count(*), 0, v_queue || ': deliveries') FROM queen.pop_v1(v_queue);
         PERFORM pg_temp.is(pg_temp.jobs_of(v_job), 'canceled', v_queue || ': the status');
     END LOOP;

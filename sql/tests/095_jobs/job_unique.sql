@@ -40,7 +40,7 @@ BEGIN
         -- A job that repeats an id takes no key, not even from the next job of the call.
         PERFORM pg_temp.enqueue(q, 13, jsonb_build_array(k || '{"transactionId": "x"}')), pg_temp.run_all(q);
         PERFORM pg_temp.is(pg_temp.enqueue(q, 14, jsonb_build_array(k || '{"transactionId": "x"}', k, k)), '14=13 15 16=15', q);
-        PERFORM queen.seek_consumer_group_v1(q, coalesce(pg_temp.group_of(q), '__QUEUE_MODE__'), p_to_end => true);
+        PERFORM pg_temp.old_seek(q);
         PERFORM pg_temp.is(pg_temp.enqueue(q, 17, jsonb_build_array(k)), '17', q || ' skipped');
     END LOOP;
 

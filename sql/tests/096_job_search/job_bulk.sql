@@ -55,7 +55,7 @@ BEGIN
         -- Jobs that arrive during an action stay. A seek brings back no message of a redriven job that was canceled.
         PERFORM pg_temp.is(pg_temp.bulk('cancel', f, 2, p_between => format('SELECT queen.enqueue_v1(%L, ''50'', ''p'')', q)), '3 3 0 0', q);
         PERFORM pg_temp.is((pg_temp.job(q, 41)).state, 'canceled', q), pg_temp.is(pg_temp.listed(f || '{"state": "pending"}'), '50 50', q);
-        PERFORM queen.seek_consumer_group_v1(q, '__QUEUE_MODE__', p_timestamp => '2000-01-01T00:00:00Z');
+        PERFORM pg_temp.old_seek(q, '2000-01-01');
         PERFORM pg_temp.is(pg_temp.listed(f || '{"state": "pending"}'), '9 20 50 50', q || ' after a seek');
     END LOOP;
 
@@ -74,7 +74,7 @@ BEGIN
 
     -- A job that a seek has made pending again holds its key against its own dead letter.
     PERFORM queen.define_job_queue_v1('sought', '{}'), pg_temp.enqueue('sought', 0, '[{"partition": "p", "unique": true}]'), pg_temp.take('sought');
-    PERFORM pg_temp.fail('sought', 0, 'e', 'dlq'), queen.seek_consumer_group_v1('sought', '__QUEUE_MODE__', p_timestamp => '2000-01-01T00:00:00Z');
+    PERFORM pg_temp.fail('sought', 0, 'e', 'dlq'), pg_temp.old_seek('sought', '2000-01-01');
     PERFORM pg_temp.is((SELECT string_agg(x.result, ' ') FROM queen.redrive_dead_letters_step_v1('sought') x), 'duplicate', 'after a seek');
 
     -- The jobs of other groups are their own, except before any group reads the queue.

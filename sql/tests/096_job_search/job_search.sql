@@ -94,7 +94,7 @@ DO $$
 BEGIN
     PERFORM queen.define_job_queue_v1('sought', '{"ordered": true, "conflation": true}');
     PERFORM pg_temp.enqueue('sought', 0, pg_temp.times(120)), pg_temp.take('sought'), pg_temp.end_job('sought', 119, 'dlq');
-    PERFORM queen.seek_consumer_group_v1('sought', 'tasks', p_partition => 'p', p_offset => 4);
+    PERFORM pg_temp.old_seek('sought', NULL, 'p', 4);
     PERFORM pg_temp.is(queen.count_jobs_v1('sought', 'tasks') ->> 'dead_letter', '4', 'the count');
     PERFORM pg_temp.is(pg_temp.listed('{"task": "sought", "state": "dead_letter"}'), '3 2 1 0', 'the list');
 END $$;

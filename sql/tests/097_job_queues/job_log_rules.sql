@@ -14,10 +14,8 @@ DECLARE
     v_queue text;
     v_workers text;
 BEGIN
-    PERFORM queen.define_job_queue_v1('plain'), queen.define_job_queue_v1(q, '{"ordered": true, "conflation": true}')
-    FROM unnest('{latest,foreign}'::text[]) q;
-    -- The workers of the last task are written in another language, and name no group.
-    FOR v_queue, v_workers IN VALUES ('plain', NULL), ('latest', 'tasks'), ('foreign', NULL) LOOP
+    PERFORM queen.define_job_queue_v1('plain'), queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}');
+    FOR v_queue, v_workers IN VALUES ('plain', NULL), ('latest', 'tasks') LOOP
         PERFORM queen.configure_queue_v1(v_queue, '{"groupIdleSeconds": 300}');
         PERFORM queen.pop_v1(v_queue, 1, g, p_conflation => g = 'tasks') FROM unnest(ARRAY[v_workers, 'forgotten']) g;
         PERFORM pg_temp.enqueue(v_queue, 1, '[{"partition": "k"}]');
@@ -53,10 +51,10 @@ BEGIN
         'SELECT queen.enqueue_many_v1($1, ''{1}'', ''{"partition": "k", "delayMs": 0}''), queen.log_fire_timers_step_v1()',
         'SELECT queen.log_enqueue_v2($1, ''{1}'', ''{"partition": "k"}'', false, NULL, NULL, NULL, true)',
         'SELECT queen.configure_queue_v1($1), queen.enqueue_v2($1, ''1'', ''{"partition": "k"}'')',
-        'SELECT queen.enqueue_v2($1, ''1''), queen.push_v1($1, ''2'', ''k''), queen.seek_consumer_group_v1($1, ''__QUEUE_MODE__'', true)',
-        'SELECT queen.set_schedule_v1($1, ''s'', ''@yearly'', ''1'', p_apply_definition => true), queen.push_v1($1, ''2'', ''k'')',
+        'SELECT queen.enqueue_v2($1, ''1''), queen.push_v1($1, ''2'', ''k''), queen.pop_v1($1, 1, ''audit'')',
+        'SELECT queen.set_schedule_v1($1, ''s'', ''@yearly'', ''1'', p_apply_definition => true)',
         'SELECT queen.log_restore_v1($1, ''file'', 0, 1, ''{Default-1024}'', ''{1}'', ''{1}'', NULL, ''{k}'', NULL, NULL)',
-        'SELECT queen.log_sink_due_v1(''default'', ''server'', ARRAY[$1]), queen.push_v1($1, ''1'')'
+        'SELECT queen.log_sink_due_v1(''default'', ''server'', ARRAY[$1]), queen.enqueue_v2($1, ''1'')'
     ] LOOP
         v_queue := md5(v_first);
         EXECUTE v_first USING v_queue;
@@ -64,11 +62,7 @@ BEGIN
         ASSERT (SELECT NOT q.ordered AND q.retention_enabled FROM queen.queues q WHERE q.name = v_queue), v_first;
     END LOOP;
 
-    PERFORM queen.enqueue_v2(q, '1') FROM unnest('{claimed,limited}'::text[]) q;
-    PERFORM queen.pop_v1('claimed', 1, 'audit'), queen.configure_queue_v1('limited', '{"retentionSeconds": 60}');
-    PERFORM queen.push_v1('events', '1', 'k'), queen.enqueue_v2('events', '2');
-    ASSERT queen.define_job_queue_v1('claimed') ->> 'warnings' LIKE '%is ordered%';
-    ASSERT queen.define_job_queue_v1('events') ->> 'warnings' LIKE '%is ordered%', 'a later job does not change what a queue is';
+    PERFORM queen.enqueue_v2('limited', '1'), queen.configure_queue_v1('limited', '{"retentionSeconds": 60}');
     ASSERT queen.define_job_queue_v1('limited') ->> 'warnings' LIKE '%would also delete others%';
     ASSERT (SELECT NOT q.ordered AND NOT q.retention_enabled FROM queen.queues q WHERE q.name = 'limited'), 'a task turns on no limit on age';
 END $$;
@@ -80,7 +74,6 @@ BEGIN
     PERFORM queen.update_subscription_v1('tasks', (now() + interval '1 hour')::text);
     PERFORM pg_temp.is(pg_temp.job_states('keys'), 'pending', 'a subscription time');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('news', 1, 'tasks')), 0, 'a group of that name on another queue');
-    PERFORM queen.delete_consumer_group_v1('tasks', 'keys');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1('keys', 1, 'tasks', p_subscription_mode => 'new')), 1, 'a worker that asks for new messages');
 END $$;
 

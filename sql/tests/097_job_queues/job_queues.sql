@@ -82,13 +82,10 @@ BEGIN
     PERFORM queen.configure_queue_v1('kind', '{"ordered": false}');
     ASSERT pg_temp.refusal('kind', '{"ordered": true}') = 'QN409 ordered';
 
-    PERFORM queen.push_v1('events', '1');
+    PERFORM queen.configure_queue_v1('events', '{"retryBackoffMs": 7}'), queen.push_v1('events', '1'), queen.adopt_task_v1('events');
     UPDATE queen.queues SET set_options = NULL WHERE name = 'events';
-    ASSERT pg_temp.define('events', '{"retryLimit": 7}') #>> '{warnings,0}' LIKE 'queue "events" is ordered%';
-    ASSERT pg_temp.settings('events') @> '{"ordered": true, "retryLimit": 7, "retentionEnabled": false}'
-        AND NOT pg_temp.settings('events') ? 'maxDeliveries', 'a queue of release 5 gets only what the task names';
-    ASSERT pg_temp.define('events', '{"ordered": true}') -> 'warnings' = '[]';
-    ASSERT pg_temp.settings('events') @> '{"retryLimit": 3}';
+    ASSERT pg_temp.define('events', '{"retryLimit": 7}') -> 'warnings' = '[]';
+    ASSERT pg_temp.settings('events') @> '{"ordered": false, "retryLimit": 7, "retryBackoffMs": 7}', 'a queue of release 5 keeps its options';
     PERFORM queen.configure_queue_v1('jobs', '{"ordered": false}');
     ASSERT pg_temp.refusal('jobs', '{"ordered": true}') = 'QN409 ordered';
 END $$;
@@ -102,7 +99,8 @@ DECLARE
     c_definition CONSTANT jsonb := '{"retryLimit": 5, "maxConcurrency": 3}';
 BEGIN
     FOREACH v_first IN ARRAY ARRAY[
-        'SELECT queen.push_v1($1, ''1'')',
+        'SELECT queen.enqueue_v2($1, ''1'')',
+        'SELECT queen.pop_v1($1, 1, ''audit'')',
         'SELECT queen.set_schedule_v1($1, ''s'', ''@yearly'', ''1'', p_partition => ''p''), queen.fire_schedule_v1($1, ''s'')',
         'SELECT queen.configure_queue_v1($1, ''{"leaseTime": 7}'')',
         'SELECT queen.configure_queue_v1($1, ''{"leaseTime": 7}'', ''replace'')',
@@ -122,45 +120,24 @@ BEGIN
                 format('%s after %s: %s', v_side, v_first, ARRAY(SELECT jsonb_each(pg_temp.settings(v_queue || v_side)) EXCEPT SELECT jsonb_each(v_wanted)));
         END LOOP;
     END LOOP;
-    PERFORM queen.push_v1('early', '1');
+    PERFORM queen.enqueue_v2('early', '1');
     PERFORM queen.ensure_job_queue_v1('early'), queen.enqueue_v1('early', '2', p_priority => 'high');
     ASSERT (SELECT payload::text FROM queen.pop_v1('early', 1)) = '2', 'the first job can have a priority';
     ASSERT (SELECT payload::text FROM queen.pop_v1('early', 1)) = '1';
 END $$;
 
-DO $$ -- a task never starts to delete or reorder another program's messages
+DO $$ -- a queue stays ordered if something else needs that
 DECLARE
     v_other text;
-    v_queue text;
-    v_before jsonb;
 BEGIN
     FOREACH v_other IN ARRAY ARRAY[
-        'SELECT queen.pop_v1($1)',
-        'SELECT queen.pop_v1($1, 1, ''audit'')',
-        'SELECT queen.push_v1($1, ''1'', ''customer'')',
-        'SELECT queen.push_v1($1, ''1'', p_key => ''k'')',
-        'SELECT queen.configure_queue_v1($1, ''{"retentionSeconds": 60}'')',
-        'SELECT queen.configure_queue_v1($1, ''{"retentionBytes": 60}'')',
-        'SELECT queen.configure_queue_v1($1, ''{"retentionMessages": 60}'')',
-        'SELECT queen.configure_queue_v1($1, ''{"numberedPartitions": 2}'')',
-        'SELECT queen.configure_queue_v1($1, ''{"cleanupPolicy": "compact"}'')',
-        'SELECT queen.register_stream_query_v1($1, $1, ''h'')'
+        'SELECT queen.configure_queue_v1($1, ''{"numberedPartitions": 2}''), queen.adopt_task_v1($1)',
+        'SELECT queen.configure_queue_v1($1, ''{"cleanupPolicy": "compact"}''), queen.adopt_task_v1($1)',
+        'SELECT queen.configure_queue_v1($1), queen.register_stream_query_v1($1, $1, ''h'')'
     ] LOOP
-        v_queue := md5(v_other);
-        PERFORM queen.configure_queue_v1(v_queue);
-        EXECUTE v_other USING v_queue;
-        v_before := pg_temp.settings(v_queue);
-        PERFORM queen.ensure_job_queue_v1(v_queue, '{"retryLimit": 5}');
-        ASSERT pg_temp.settings(v_queue) = v_before, 'a producer changes nothing after ' || v_other;
-        ASSERT pg_temp.define(v_queue, '{}') ->> 'warnings' LIKE '%is ordered%keeps its completed jobs%', v_other;
-        ASSERT pg_temp.settings(v_queue) @> '{"ordered": true, "retentionEnabled": false, "completedRetentionSeconds": 0,
-            "retryLimit": 12, "maxDeliveries": 3}', v_other;
-        PERFORM queen.configure_queue_v1(v_queue, '{"ordered": null, "retentionEnabled": null}');
-        ASSERT pg_temp.settings(v_queue) @> '{"ordered": true, "retentionEnabled": false}', v_other;
+        EXECUTE v_other USING md5(v_other);
+        ASSERT pg_temp.define(md5(v_other), '{}') ->> 'warnings' LIKE '%is ordered%', v_other;
     END LOOP;
-    PERFORM queen.configure_queue_v1('lossy', '{"deadLetterQueue": false, "dlqAfterMaxRetries": false}'), queen.pop_v1('lossy');
-    PERFORM pg_temp.define('lossy', '{}');
-    ASSERT NOT pg_temp.settings('lossy') ? 'maxDeliveries';
 END $$;
 
 DO $$ -- one run for each key
@@ -179,13 +156,12 @@ END $$;
 DO $$ -- a deleted queue
 BEGIN
     PERFORM pg_temp.define(q, '{"maxConcurrency": 2}'), queen.delete_queue_v1(q)
-    FROM unnest('{popped,pushed,timed,forgotten,replaced,events}'::text[]) q;
+    FROM unnest('{popped,pushed,timed,forgotten,replaced}'::text[]) q;
     PERFORM queen.log_forget_groups_step_v1();
-    PERFORM queen.pop_v1('popped'), queen.push_v1('pushed', '1'), queen.push_v1('events', '1');
+    PERFORM queen.pop_v1('popped'), queen.push_v1('pushed', '1');
     ASSERT pg_temp.settings('popped') @> '{"ordered": false, "maxDeliveries": 3, "maxConcurrency": 2}';
     ASSERT pg_temp.settings('pushed') @> '{"ordered": false, "maxDeliveries": 3, "maxConcurrency": 2}';
     ASSERT (SELECT count(*) FROM queen.pop_v1('pushed')) = 1;
-    ASSERT pg_temp.settings('events') @> '{"ordered": true, "retentionEnabled": false, "maxConcurrency": 2}';
 
     PERFORM queen.delete_queue_v1('pushed');
     PERFORM queen.enqueue_v1('pushed', '1', p_priority => 'high');

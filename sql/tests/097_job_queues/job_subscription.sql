@@ -26,7 +26,7 @@ BEGIN
         PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all')), 1, v_queue);
         PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'pending', v_queue);
-        ASSERT pg_temp.warning(v_queue) LIKE '%It has never had one. Start one, or delete its group %', v_queue;
+        ASSERT pg_temp.warning(v_queue) LIKE '%It has never had one. Start one, or use regent task detach %', v_queue;
         PERFORM pg_temp.is(pg_temp.run_all(v_queue), '1', v_queue);
         PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
         PERFORM pg_temp.is(pg_temp.job_states(v_queue), 'unknown', v_queue);
@@ -34,7 +34,7 @@ BEGIN
 END $$;
 ROLLBACK;
 
--- Above READ COMMITTED, a producer only subscribes the task's group. The worker still gets an unused queue to itself.
+-- Above READ COMMITTED, a producer only subscribes the task's group. The worker applies the definition.
 BEGIN;
 SELECT FROM unnest('{unused,audited}'::text[]) q, queen.configure_queue_v1(q, '{"retentionEnabled": true, "completedRetentionSeconds": 60}');
 COMMIT;
@@ -47,7 +47,7 @@ BEGIN
     PERFORM queen.pop_v1('audited', 1, 'audit', p_auto_ack => true, p_subscription_mode => 'all');
     PERFORM queen._retention_step(p.id, p_completed_before => now() + interval '2 days') FROM queen.log_partitions p;
     PERFORM queen.define_job_queue_v1('unused'), queen.define_job_queue_v1('audited');
-    ASSERT ARRAY(SELECT name FROM queen.queues WHERE ordered) = '{audited}';
+    ASSERT NOT EXISTS (SELECT FROM queen.queues WHERE ordered);
     ASSERT (SELECT count(*) FROM unnest('{unused,audited}'::text[]) q, queen.pop_v1(q)) = 2, 'both jobs have waited';
 END $$;
 ROLLBACK;

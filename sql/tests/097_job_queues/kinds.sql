@@ -154,8 +154,7 @@ BEGIN
     PERFORM pg_temp.enqueue('topic', 1, '[{}]'), pg_temp.run_all('topic'), pg_temp.enqueue('topic', 2, '[{}]');
     UPDATE queen.group_activity SET popped_at = popped_at - interval '1 hour';
     PERFORM pg_temp.is(c.error, 'POLICY_VIOLATION', 'a commit')
-    FROM queen.log_kafka_commit_offsets_v1(p_group => '__QUEUE_MODE__', p_member_id => '', p_generation => -1, p_instance_id => NULL,
-        p_topics => '{topic}', p_partitions => '{0}', p_offsets => '{2}', p_metadata => '{""}') c;
+    FROM queen.log_kafka_commit_offsets_v1('__QUEUE_MODE__', '', NULL, -1, '{topic}', '{0}', '{2}') c;
     PERFORM pg_temp.is(d.error, 'GROUP_SUBSCRIBED_TO_TOPIC', 'offsets') FROM queen.log_kafka_delete_offsets_v1('__QUEUE_MODE__', '{topic}', '{0}') d;
     PERFORM pg_temp.is(d.error, 'NON_EMPTY_GROUP', 'the group') FROM queen.log_kafka_delete_group_v1('__QUEUE_MODE__') d;
     PERFORM pg_temp.is(pg_temp.run_all('topic'), '2', 'the jobs');

@@ -49,7 +49,7 @@ BEGIN
         ('has a key', '{"partition": "k"}', 'SELECT pg_temp.run_all($1), pg_temp.retain($1)', 'completed=null'),
         ('fails', '{}', 'SELECT pg_temp.take($1), pg_temp.end_job($1, 7, ''dlq'')', 'dead_letter'),
         ('fails, and its dead letter is deleted', '{}', 'SELECT pg_temp.take($1), pg_temp.end_job($1, 7, ''dlq''), pg_temp.delete_letter($2)', 'dead_letter'),
-        ('is skipped by a seek', '{}', 'SELECT queen.seek_consumer_group_v1($1, ''__QUEUE_MODE__'', p_to_end => true)', 'canceled'),
+        ('is skipped by a seek', '{}', 'SELECT pg_temp.old_seek($1)', 'canceled'),
         ('is canceled', '{}', 'SELECT pg_temp.cancel_job($2)', 'canceled'),
         ('is canceled as a timer', '{"delayMs": 9000000}', 'SELECT pg_temp.cancel_job($2)', 'canceled'),
         ('is canceled in bulk', '{}', 'SELECT queen.cancel_jobs_step_v1(jsonb_build_object(''task'', $1))', 'canceled'),

@@ -75,7 +75,7 @@ DECLARE
     v_ref text := pg_temp.start('sought');
 BEGIN
     PERFORM pg_temp.move('sought', 'beside'), pg_temp.take('beside'), pg_temp.await('beside', 'signal_wait', 'go');
-    PERFORM queen.seek_consumer_group_v1('sought', '__QUEUE_MODE__', p_timestamp => '2000-01-01T00:00:00Z');
+    PERFORM pg_temp.old_seek('sought', '2000-01-01');
     PERFORM pg_temp.is(pg_temp.take('sought'), '0', 'seek'), pg_temp.await('sought', 'signal_wait', 'go');
     PERFORM queen.signal_job_v1(v_ref, 'go'), pg_temp.run_checks(), pg_temp.is(pg_temp.take('sought') || pg_temp.take('beside'), '00', 'both');
 END $$;

@@ -11,7 +11,8 @@ BEGIN
         FOR s IN 1..(random() * 5)::integer LOOP
             PERFORM queen.push_many_v1(p_queue, array_fill('12345'::json, ARRAY[(1 + random() ^ 4 * 60)::integer]), ARRAY['p' || p]);
         END LOOP;
-        PERFORM queen.pop_v1(p_queue, (1 + random() ^ 2 * 100)::integer, NULL, 'p' || p, p_auto_ack => true) WHERE random() < 0.9;
+        PERFORM queen.ack_lease_v1(l.lease_id)
+        FROM (SELECT DISTINCT m.lease_id FROM queen.pop_v1(p_queue, (1 + random() ^ 2 * 100)::integer, NULL, 'p' || p) m WHERE (SELECT random() < 0.9)) l;
     END LOOP;
     UPDATE queen.log_segments s SET created_at = '2020-01-01'::timestamptz + s.base_offset * interval '1 s'
     FROM queen.log_partitions p, queen.queues q WHERE p.id = s.partition_id AND q.id = p.queue_id AND q.name = p_queue;

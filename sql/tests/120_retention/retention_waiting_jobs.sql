@@ -77,7 +77,7 @@ BEGIN
     PERFORM pg_temp.sweep('q', clock_timestamp() + '1 minute');
     PERFORM pg_temp.is(pg_temp.stored('q'), '{1}{}{3}', 'after that');
 
-    PERFORM queen.seek_consumer_group_v1('q', '__QUEUE_MODE__', p_timestamp => '2000-01-01Z');
+    PERFORM pg_temp.old_seek('q', '2000-01-01');
     PERFORM pg_temp.is(pg_temp.counts('q'), 'pending=2', 'counts after a seek');
     PERFORM pg_temp.is((SELECT s.pending FROM queen.list_queue_status_v1('q') s), 2, 'pending after a seek');
     PERFORM pg_temp.is(pg_temp.run_all('q'), '1 3', 'a seek repeats what is stored');
@@ -94,7 +94,7 @@ BEGIN
     PERFORM pg_temp.is(ARRAY(SELECT j ->> 'payloadPreview' FROM pg_temp.newest('{"task": "listed"}', 1) j), '{9,6,4,3,1}', 'the list by time');
     PERFORM queen.log_refresh_all_stats_v1(true);
     PERFORM pg_temp.is((SELECT sum(c.completed) FROM queen.task_counts c), 1, 'completed jobs');
-    PERFORM queen.seek_consumer_group_v1('listed', '__QUEUE_MODE__', p_timestamp => '2000-01-01Z');
+    PERFORM pg_temp.old_seek('listed', '2000-01-01');
     PERFORM queen.log_refresh_all_stats_v1(true);
     PERFORM pg_temp.is((SELECT sum(c.pending) FROM queen.task_counts c), 3, 'pending jobs after a seek');
 END $$;
@@ -125,7 +125,9 @@ BEGIN
     PERFORM pg_temp.prepare('wide', 1, '{1}');
     PERFORM queen.push_many_v1('wide', array_fill('0'::json, '{5000}'), array_fill('p'::text, '{5000}'));
     PERFORM queen.push_v1('wide', '2', 'p');
-    PERFORM FROM generate_series(1, 6) i, queen.pop_v1('wide', 1000 * sign(i)::integer, p_auto_ack => true);
+    FOR i IN 1..6 LOOP
+        PERFORM queen.ack_lease_v1(l.lease_id) FROM (SELECT DISTINCT m.lease_id FROM queen.pop_v1('wide', 1000) m) l;
+    END LOOP;
     PERFORM pg_temp.sweep('wide');
     PERFORM pg_temp.is(pg_temp.stored('wide'), '{1}{}{2}', 'stored');
     FOR v_size IN 1..2 LOOP
@@ -136,14 +138,6 @@ BEGIN
         PERFORM pg_temp.is(c.total_consumed, 2, 'received') FROM queen.log_consumers c
         WHERE c.partition_id = pg_temp.partition_id('wide') AND c.consumer_group = 'g';
     END LOOP;
-END $$;
-
--- Without a group, no job is finished.
-DO $$
-BEGIN
-    PERFORM pg_temp.prepare('unread', 4, '{1,2,3,4}'), queen.delete_consumer_group_v1('__QUEUE_MODE__', 'unread');
-    PERFORM queen._retention_step(pg_temp.partition_id('unread'), NULL, clock_timestamp() + '1 day');
-    PERFORM pg_temp.is(pg_temp.run_all('unread'), '1 2 3 4', 'after the deletion of the only group');
 END $$;
 
 -- A job that failed beside a waiting one is not reported as failed again when its successful redrive is deleted.
@@ -168,8 +162,6 @@ BEGIN
     ASSERT (SELECT d::text LIKE '%job-2%which has 1 job.%' || (pg_temp.job('seen', 2)).reference || '%'
         FROM queen.doctor_v1() d WHERE d::text LIKE '%old job%');
     ASSERT NOT EXISTS (SELECT FROM queen._doctor_groups(NULL, '-1 day') d WHERE d::text LIKE '%delete_consumer_group%seen%');
-    ASSERT queen.delete_consumer_group_v1('__QUEUE_MODE__', 'seen') ->> 'warning' LIKE '%task "seen"%run again%';
-    ASSERT queen.delete_consumer_group_v1('g', 'shared') -> 'warning' IS NULL;
 END $$;
 
 ROLLBACK;

@@ -43,7 +43,7 @@ BEGIN
         PERFORM pg_temp.enqueue(q, 20, pg_temp.times(1, c_expiring)), pg_temp.take(q), pg_temp.end_job(q, 20, 'failed'), pg_temp.pass('2 min');
         PERFORM pg_temp.is(pg_temp.endings(q), '4 completed, 2 canceled, 7 expired', 'a job that has started does not expire');
         PERFORM pg_temp.enqueue(q, 21, pg_temp.times(2, c_expiring) || pg_temp.times(2)), pg_temp.pass('2 min'), pg_temp.endings(q);
-        PERFORM queen.seek_consumer_group_v1(q, '__QUEUE_MODE__', p_to_end => true);
+        PERFORM pg_temp.old_seek(q);
         PERFORM pg_temp.is(pg_temp.endings(q), '4 completed, 5 canceled, 9 expired', 'a seek');
 
         PERFORM pg_temp.enqueue(q, 30, pg_temp.times(6, '{"delayMs": 3600000}') || '{"delayMs": 1000, "expiresMs": 1000}'), pg_temp.cancel(q, '{30}');

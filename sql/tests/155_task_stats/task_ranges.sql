@@ -82,7 +82,7 @@ BEGIN
     ASSERT pg_temp.refresh() = 2, 'an ack';
     PERFORM pg_temp.check('an ack', '4 0 300 0 2701');
 
-    PERFORM queen.pop_v1('sync', 1, NULL, 'k0005', p_auto_ack => true);
+    PERFORM queen.ack_lease_v1(m.lease_id) FROM queen.pop_v1('sync', 1, NULL, 'k0005') m;
     ASSERT pg_temp.refresh() = 2, 'a job that has started and ended between two refreshes';
     PERFORM pg_temp.check('a whole run', '3 0 300 0 2702');
 

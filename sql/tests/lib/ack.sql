@@ -43,3 +43,9 @@ $$;
 CREATE FUNCTION pg_temp.expire(p_queue text) RETURNS void LANGUAGE sql AS $$
     UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 s' WHERE c.partition_id = pg_temp.partition_id(p_queue) AND c.worker_id IS NOT NULL
 $$;
+-- Moves the group of a task as release 8 could, by default to the end. The states that this leaves must remain readable.
+CREATE FUNCTION pg_temp.old_seek(p_queue text, p_since timestamptz DEFAULT NULL, p_partition text DEFAULT NULL, p_offset bigint DEFAULT NULL)
+RETURNS void LANGUAGE sql AS $$
+    SELECT queen._seek_group(q.id, queen._task_group(q.id), p_since, p_partition, p_offset, NULL, false)
+    FROM queen.queues q WHERE q.name = p_queue AND q.deleted_at IS NULL
+$$;

@@ -20,8 +20,7 @@ BEGIN
     WHEN 13 THEN
         PERFORM queen.retry_jobs_step_v1(jsonb_build_object('task', q), p_limit => 1);
     WHEN 14 THEN
-        PERFORM queen.seek_consumer_group_v1(q, coalesce(pg_temp.group_of(q), '__QUEUE_MODE__'),
-            p_partition => 'p' || v_draw % 9, p_timestamp => '2000-01-01T00:00:00Z')
+        PERFORM pg_temp.old_seek(q, '2000-01-01', 'p' || v_draw % 9)
         FROM queen.consumer_groups_metadata m JOIN queen.queues x ON x.id = m.queue_id WHERE x.name = q;
     ELSE
     END CASE;
