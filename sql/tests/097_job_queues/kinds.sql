@@ -172,7 +172,8 @@ BEGIN
     ASSERT ARRAY(SELECT name::text FROM queen.queues WHERE name IN ('removed', 'kept') AND deleted_at IS NULL) = '{kept}';
     PERFORM queen.push_v2('removed', '1');
     PERFORM pg_temp.is(pg_temp.kind('removed'), 'task', 'after a push');
-    PERFORM queen.delete_queue_v1('removed'), queen.configure_queue_v1('removed'), queen.push_v2('removed', '1');
+    PERFORM queen.delete_queue_v1('removed'), queen.configure_queue_v1('removed');
+    PERFORM queen.push_v2('removed', '1');
     PERFORM pg_temp.is(pg_temp.kind('removed'), 'task', 'after a configuration and a push');
 END $$;
 ROLLBACK;
