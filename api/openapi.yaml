@@ -1529,6 +1529,9 @@ components:
         from:
           description: Only failures at or after this time.
           type: string
+        includeCaught:
+          description: "Redrive only: also redrive the child jobs whose parents have continued without them."
+          type: boolean
         limit:
           description: Dead letters in this step. The default is 100.
           examples:
@@ -3331,7 +3334,7 @@ components:
           format: int64
           type: integer
         kept:
-          description: The jobs that could not be redriven or enqueued again.
+          description: The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
           examples:
             - 0
           format: int64
@@ -3396,6 +3399,9 @@ components:
         from:
           description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
           type: string
+        includeCaught:
+          description: "Redrive only: also redrive the children whose parents have continued without them."
+          type: boolean
         kind:
           description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
           type: string
@@ -5268,12 +5274,12 @@ components:
           description: Whether the job has been canceled.
           type: boolean
         entries:
-          description: The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+          description: The steps, waits and spawns that have ended. It has no signals.
           items:
             $ref: "#/components/schemas/JournalEntry"
           type: array
         journalId:
-          description: A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+          description: A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
           type: string
       required:
         - journalId
@@ -8017,12 +8023,46 @@ components:
           $ref: "#/components/schemas/JournalEntry"
           description: The entry that the step already had. It counts in place of this request.
       type: object
+    RedriveJobRequest:
+      additionalProperties: false
+      properties:
+        dryRun:
+          description: Only list the entries.
+          type: boolean
+        fromStep:
+          description: The name of a step, wait or spawn. That entry and all later ones are forgotten too.
+          examples:
+            - hotel
+          maxLength: 255
+          minLength: 1
+          type: string
+      type: object
+    RedriveJobResponse:
+      properties:
+        forgotten:
+          description: The entries that are deleted, so that the job repeats their calls.
+          items:
+            $ref: "#/components/schemas/JournalEntry"
+          type: array
+        kept:
+          description: The entries that the job replays, in the order in which they were created.
+          items:
+            $ref: "#/components/schemas/JournalEntry"
+          type: array
+      required:
+        - kept
+        - forgotten
+      type: object
     RedriveResponse:
       properties:
         busy:
           description: Kept, because another session held a lock. Another redrive can move them.
           examples:
             - 0
+          format: int64
+          type: integer
+        caught:
+          description: "Left out without includeCaught, and not listed in kept: child jobs whose parents have continued without them."
           format: int64
           type: integer
         duplicate:
@@ -8098,6 +8138,7 @@ components:
             - failed
             - busy
             - gone
+            - caught
           type: string
         transactionId:
           type: string
@@ -8173,6 +8214,7 @@ components:
             - "null"
         kind:
           enum:
+            - step
             - signal_wait
             - child_wait
           type: string
@@ -20521,6 +20563,153 @@ paths:
       tags:
         - jobs
       x-access-level: read-only
+  /api/v1/jobs/{reference}/redrive:
+    post:
+      description: A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+      operationId: redrive-job
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+      requestBody:
+        content:
+          application/json:
+            example:
+              fromStep: hotel
+              dryRun: true
+            schema:
+              $ref: "#/components/schemas/RedriveJobRequest"
+        description: Where the job continues.
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                kept:
+                  - kind: step
+                    name: charge
+                    number: 0
+                    state: completed
+                    value:
+                      receipt: 4711
+                    createdAt: "2026-01-15T09:30:00Z"
+                forgotten: []
+              schema:
+                $ref: "#/components/schemas/RedriveJobResponse"
+          description: The entries of its journal.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "408":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-408"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Timeout
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "413":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-413"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Request Entity Too Large
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Run a job that is a dead letter again
+      tags:
+        - jobs
+      x-access-level: read-write
   /api/v1/jobs/{reference}/retry:
     post:
       description: Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -21186,7 +21375,7 @@ paths:
       x-access-level: read-write
   /api/v1/journal/reopen:
     post:
-      description: A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+      description: A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
       operationId: reopen-entry
       requestBody:
         content:
@@ -21297,7 +21486,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Let a redrive repeat a failed wait
+      summary: Let a redrive forget a failed entry
       tags:
         - jobs
       x-access-level: read-write

@@ -199,6 +199,37 @@ func (q *Queries) OpenJournal(ctx context.Context, arg OpenJournalParams) ([]byt
 	return log_open_journal_v1, err
 }
 
+const redriveJob = `-- name: RedriveJob :one
+SELECT queen.redrive_job_v1(
+    p_reference => $1::text,
+    p_from_step => $2::text,
+    p_dry_run => $3::boolean,
+    p_tenant_id => $4::uuid,
+    p_sealed_payload => $5::text)
+`
+
+type RedriveJobParams struct {
+	Reference     string
+	FromStep      *string
+	DryRun        bool
+	TenantID      *uuid.UUID
+	SealedPayload *string
+}
+
+// RedriveJob redrives or rewinds a dead letter, and returns the entries of its journal that are kept and forgotten.
+func (q *Queries) RedriveJob(ctx context.Context, arg RedriveJobParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, redriveJob,
+		arg.Reference,
+		arg.FromStep,
+		arg.DryRun,
+		arg.TenantID,
+		arg.SealedPayload,
+	)
+	var redrive_job_v1 []byte
+	err := row.Scan(&redrive_job_v1)
+	return redrive_job_v1, err
+}
+
 const reopenEntry = `-- name: ReopenEntry :exec
 SELECT queen.log_reopen_entry_v1(
     p_partition_id => $1::uuid,
@@ -222,7 +253,7 @@ type ReopenEntryParams struct {
 	TenantID      uuid.UUID
 }
 
-// ReopenEntry lets a leased job repeat a wait that has failed.
+// ReopenEntry marks a failed entry of a leased job, so that a redrive forgets it.
 func (q *Queries) ReopenEntry(ctx context.Context, arg ReopenEntryParams) error {
 	_, err := q.db.Exec(ctx, reopenEntry,
 		arg.PartitionID,

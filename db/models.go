@@ -730,7 +730,7 @@ type RefusalRow struct {
 	LeasesOnly bool
 }
 
-// The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name the destination; transaction_id is that of the original message.
+// The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed, caught or busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name the destination; transaction_id is that of the original message.
 type ReplayRow struct {
 	DlqID         uuid.UUID
 	Result        string

@@ -500,6 +500,8 @@ type Querier interface {
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// RecordTrace records a trace event for a message and returns the trace id.
 	RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error)
+	// RedriveJob redrives or rewinds a dead letter, and returns the entries of its journal that are kept and forgotten.
+	RedriveJob(ctx context.Context, arg RedriveJobParams) ([]byte, error)
 	// RedriveJobsStep redrives the next jobs that match Filter, or only counts them.
 	RedriveJobsStep(ctx context.Context, arg RedriveJobsStepParams) ([]byte, error)
 	// RedriveMatchingStep moves a batch of matching dead letters back to their partitions, oldest first, and returns one
@@ -527,7 +529,7 @@ type Querier interface {
 	RemoveWorker(ctx context.Context, iD uuid.UUID, tenantID uuid.UUID) (bool, error)
 	// RenewTask extends a task claim, or returns false if the claim was lost or the task was paused.
 	RenewTask(ctx context.Context, task string, fence int64) (bool, error)
-	// ReopenEntry lets a leased job repeat a wait that has failed.
+	// ReopenEntry marks a failed entry of a leased job, so that a redrive forgets it.
 	ReopenEntry(ctx context.Context, arg ReopenEntryParams) error
 	// RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
 	// find, and repairs that.

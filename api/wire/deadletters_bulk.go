@@ -46,6 +46,8 @@ type DeadLetterBatchRequest struct {
 	Limit   *int32 `json:"limit,omitempty" minimum:"1" maximum:"1000" doc:"Dead letters in this step. The default is 100." example:"500"`
 	After   string `json:"after,omitempty" doc:"The value of next from the previous step."`
 	Details bool   `json:"details,omitempty" doc:"Redrive only: list the result for each dead letter."`
+
+	IncludeCaught bool `json:"includeCaught,omitempty" doc:"Redrive only: also redrive the child jobs whose parents have continued without them."`
 }
 
 // RedriveResponse counts the results of one step of a redrive.
@@ -54,6 +56,7 @@ type RedriveResponse struct {
 	Duplicate int              `json:"duplicate" doc:"Kept, because the partition already has the transactionId, or an unfinished job has the unique key." example:"0"`
 	Failed    int              `json:"failed" doc:"Kept, because the payload cannot be pushed." example:"0"`
 	Busy      int              `json:"busy" doc:"Kept, because another session held a lock. Another redrive can move them." example:"0"`
+	Caught    int              `json:"caught,omitempty" doc:"Left out without includeCaught, and not listed in kept: child jobs whose parents have continued without them."`
 	Gone      int              `json:"gone" doc:"Redriven or deleted concurrently." example:"0"`
 	Kept      []KeptDeadLetter `json:"kept"`
 	Next      string           `json:"next,omitempty" doc:"Pass as after to continue. Absent when the redrive is complete."`
@@ -63,7 +66,7 @@ type RedriveResponse struct {
 // RedriveResult tells what a redrive has done with one dead letter.
 type RedriveResult struct {
 	DlqID         string    `json:"dlqId" format:"uuid"`
-	Result        string    `json:"result" enum:"moved,duplicate,failed,busy,gone"`
+	Result        string    `json:"result" enum:"moved,duplicate,failed,busy,gone,caught"`
 	Queue         string    `json:"queue"`
 	Partition     string    `json:"partition"`
 	ConsumerGroup string    `json:"consumerGroup"`

@@ -55,6 +55,8 @@ type JobStepRequest struct {
 	Limit  *int32 `json:"limit,omitempty" minimum:"1" maximum:"5000" doc:"Jobs in this step. The default is 1000." example:"1000"`
 	After  string `json:"after,omitempty" doc:"The value of next from the previous step."`
 
+	IncludeCaught bool `json:"includeCaught,omitempty" doc:"Redrive only: also redrive the children whose parents have continued without them."`
+
 	Strict     bool   `json:"strict,omitempty" doc:"Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all."`
 	Parameters string `json:"parameters,omitempty" doc:"As in POST /api/v1/jobs/query."`
 }
@@ -64,7 +66,7 @@ type JobStep struct {
 	Matched   int64           `json:"matched" doc:"The jobs that this step has found." example:"1000"`
 	Changed   int64           `json:"changed" doc:"Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept." example:"1000"`
 	Canceling int64           `json:"canceling" doc:"Those of the canceled jobs that a consumer has." example:"0"`
-	Kept      int64           `json:"kept" doc:"The jobs that could not be redriven or enqueued again." example:"0"`
+	Kept      int64           `json:"kept" doc:"The jobs that could not be redriven or enqueued again, or that are left out without includeCaught." example:"0"`
 	Reason    string          `json:"reason,omitempty" doc:"Why the first of those is kept."`
 	Queues    []JobStateCount `json:"queues" doc:"The jobs that it has found, by queue and state."`
 	Before    string          `json:"before" doc:"The time from which on later jobs are left alone." example:"2026-07-30T09:12:44.011204Z"`
@@ -97,4 +99,17 @@ func (f JobFilter) Document(all bool) ([]byte, error) {
 		Match json.RawMessage `json:"match,omitempty"`
 		All   bool            `json:"all,omitempty"`
 	}{f, json.RawMessage(f.Match), all})
+}
+
+// WithOptions adds the options of the action to a result of Document.
+func (r JobStepRequest) WithOptions(filter []byte) ([]byte, error) {
+	if !r.IncludeCaught {
+		return filter, nil
+	}
+	var members map[string]json.RawMessage
+	if err := json.Unmarshal(filter, &members); err != nil {
+		return nil, err
+	}
+	members["includeCaught"] = json.RawMessage("true")
+	return json.Marshal(members)
 }

@@ -64,6 +64,19 @@ type SignalResponse struct {
 	Duplicate bool `json:"duplicate" doc:"Whether the job already had a signal with this name, which it keeps."`
 }
 
+// RedriveJobRequest redrives a job that is a dead letter.
+type RedriveJobRequest struct {
+	_        struct{} `additionalProperties:"false"`
+	FromStep *string  `json:"fromStep,omitempty" minLength:"1" maxLength:"255" doc:"The name of a step, wait or spawn. That entry and all later ones are forgotten too." example:"hotel"`
+	DryRun   bool     `json:"dryRun,omitempty" doc:"Only list the entries."`
+}
+
+// RedriveJobResponse tells what a redrive does to a job's journal.
+type RedriveJobResponse struct {
+	Kept      []JournalEntry `json:"kept" nullable:"false" doc:"The entries that the job replays, in the order in which they were created."`
+	Forgotten []JournalEntry `json:"forgotten" nullable:"false" doc:"The entries that are deleted, so that the job repeats their calls."`
+}
+
 // JobLease names a job that a worker holds.
 type JobLease struct {
 	PartitionID   string  `json:"partitionId" doc:"The value from the popped message." example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
@@ -80,8 +93,8 @@ type OpenJournalRequest struct {
 
 // OpenJournalResponse has the entries that a job replays.
 type OpenJournalResponse struct {
-	JournalID string         `json:"journalId" doc:"A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace."`
-	Entries   []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened."`
+	JournalID string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
+	Entries   []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals."`
 	Canceled  bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 }
 
@@ -132,10 +145,10 @@ type AwaitResponse struct {
 	Canceled   bool         `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 }
 
-// ReopenRequest names a wait whose failure the job's function has not handled.
+// ReopenRequest names an entry whose failure ends the run of a job.
 type ReopenRequest struct {
 	JobLease
-	Kind   string `json:"kind" enum:"signal_wait,child_wait"`
+	Kind   string `json:"kind" enum:"step,signal_wait,child_wait"`
 	Name   string `json:"name" example:"approved"`
 	Number int32  `json:"number,omitempty" minimum:"0"`
 }

@@ -24,6 +24,15 @@ SELECT queen.list_children_v1(
     p_failed => @failed::boolean,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 
+-- name: RedriveJob :one
+-- RedriveJob redrives or rewinds a dead letter, and returns the entries of its journal that are kept and forgotten.
+SELECT queen.redrive_job_v1(
+    p_reference => @reference::text,
+    p_from_step => sqlc.narg('from_step')::text,
+    p_dry_run => @dry_run::boolean,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid,
+    p_sealed_payload => sqlc.narg('sealed_payload')::text);
+
 -- name: OpenJournal :one
 -- OpenJournal returns the entries that a leased job replays, or only one step.
 SELECT queen.log_open_journal_v1(
@@ -80,7 +89,7 @@ SELECT queen.log_await_entry_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: ReopenEntry :exec
--- ReopenEntry lets a leased job repeat a wait that has failed.
+-- ReopenEntry marks a failed entry of a leased job, so that a redrive forgets it.
 SELECT queen.log_reopen_entry_v1(
     p_partition_id => @partition_id::uuid,
     p_offset => @message_offset::bigint,

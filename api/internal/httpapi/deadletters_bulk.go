@@ -68,7 +68,7 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 	if last := len(rows) - 1; last >= 0 {
 		next = l.cursorAfter(rows[last].FailedAt, rows[last].DlqID)
 	}
-	h.replayKept(ctx, rows, in.Body.AllGroups)
+	h.replayKept(ctx, rows, in.Body)
 	counts, kept := map[string]int{}, []wire.KeptDeadLetter{}
 	var results []wire.RedriveResult
 	for _, row := range rows {
@@ -79,12 +79,12 @@ func (h *letterBulkHandler) redrive(ctx context.Context, in *letterBatchInput) (
 		if row.Result == "moved" {
 			h.waiting.Poke()
 			h.notifier.Pushed(l.TenantID, row.Queue)
-		} else if row.Result != "gone" {
+		} else if row.Result != "gone" && row.Result != "caught" {
 			kept = append(kept, wire.KeptDeadLetter{ID: row.DlqID.String(), Result: row.Result, Error: codec.Deref(row.Error)})
 		}
 	}
 	return &typedReply[wire.RedriveResponse]{wire.RedriveResponse{Moved: counts["moved"], Duplicate: counts["duplicate"],
-		Failed: counts["failed"], Busy: counts["busy"], Gone: counts["gone"], Kept: kept, Next: next, Results: results}}, nil
+		Failed: counts["failed"], Busy: counts["busy"], Caught: counts["caught"], Gone: counts["gone"], Kept: kept, Next: next, Results: results}}, nil
 }
 
 func redriveResultOf(row db.ReplayRow) wire.RedriveResult {
@@ -94,13 +94,14 @@ func redriveResultOf(row db.ReplayRow) wire.RedriveResult {
 }
 
 // replayKept individually replays the dead letters that a step skipped because their partition was locked or their
-// payload must be encrypted. It stops at the first error, so that a step waits for at most one lock timeout.
-func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow, allGroups bool) {
+// payload must be encrypted, and on request the caught children. It stops at the first error, so that a step waits for at
+// most one lock timeout.
+func (h *letterBulkHandler) replayKept(ctx context.Context, rows []db.ReplayRow, request wire.DeadLetterBatchRequest) {
 	for i := range rows {
-		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, AllGroups: allGroups, TenantID: auth.Tenant(ctx)}
+		args := db.ReplayDeadLetterParams{ID: rows[i].DlqID, AllGroups: request.AllGroups, TenantID: auth.Tenant(ctx)}
 		result := rows[i : i+1]
 		var failed *statusReply
-		if rows[i].Result == "busy" {
+		if rows[i].Result == "busy" || rows[i].Result == "caught" && request.IncludeCaught {
 			result, failed = h.replayByID(ctx, args)
 		} else {
 			result, failed = h.replayEncrypted(ctx, result, args)
@@ -120,6 +121,8 @@ func (h *letterBulkHandler) purge(ctx context.Context, in *letterBatchInput) (*t
 		invalid = wire.BadField("allGroups", "applies only to a redrive")
 	} else if invalid == nil && in.Body.Details {
 		invalid = wire.BadField("details", "applies only to a redrive")
+	} else if invalid == nil && in.Body.IncludeCaught {
+		invalid = wire.BadField("includeCaught", "applies only to a redrive")
 	}
 	if invalid != nil {
 		return nil, invalid

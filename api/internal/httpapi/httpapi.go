@@ -135,6 +135,7 @@ func resources(b *base, d Deps) []resource {
 		&jobQueryHandler{b, d.Keyring},
 		&jobWorkerHandler{b, d.Keyring},
 		&journalHandler{b, d.Keyring},
+		&jobRedriveHandler{replays},
 		&journalWorkerHandler{&journalHandler{b, d.Keyring}, d.Committer},
 		&traceHandler{b},
 		&maintenanceHandler{b, d.Pause, d.Spool, d.Producer},

@@ -206,6 +206,9 @@ func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepI
 	}
 	filter, err := readSelection(wire.JobSelection{JobFilter: request.JobFilter, Parameters: request.Parameters, After: request.After},
 		request.All, request.Strict)
+	if err == nil {
+		filter, err = request.WithOptions(filter)
+	}
 	if err != nil {
 		return nil, err
 	}

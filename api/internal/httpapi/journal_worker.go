@@ -61,8 +61,9 @@ func (h *journalWorkerHandler) register(api *router) {
 		wire.AwaitRequest{JobLease: lease, Kind: "signal_wait", Name: "approved", TimeoutMs: new(int64(3600000))},
 		jsonReply[wire.AwaitResponse](api, "The wait.", wire.AwaitResponse{PostponeMs: 3600000,
 			Entry: wire.JournalEntry{Kind: "signal_wait", Name: "approved", State: "waiting", CreatedAt: exampleStep.CreatedAt}})), h.await)
-	route(api, auth.ReadWrite, operation("reopen-entry", "reopen", "Let a redrive repeat a failed wait",
-		"A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child.",
+	route(api, auth.ReadWrite, operation("reopen-entry", "reopen", "Let a redrive forget a failed entry",
+		"A worker sends it for each failure that the job's function has received since its last step or spawn began, before it "+
+			"fails the job. The mark lasts until the journal is opened again.",
 		wire.ReopenRequest{JobLease: lease, Kind: "child_wait", Name: "pages"}, nil), h.reopen)
 }
 

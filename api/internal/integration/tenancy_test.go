@@ -232,6 +232,7 @@ var routeBodies = map[string]string{
 	"set-progress":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","progress":1}`,
 	"enqueue-task-jobs":   `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"of-task"}]}`,
 	"enqueue-jobs":        `{"queue":"{queue}","jobs":[{"payload":1,"transactionId":"new","unique":true,"expiresMs":3600000},{"payload":2,"transactionId":"later","delayMs":3600000}]}`,
+	"redrive-job":         `{}`,
 	"signal-job":          `{"name":"go"}`,
 	"open-journal":        `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}"}`,
 	"record-result":       `{"partitionId":"{partitionId}","offset":1,"leaseId":"{leaseId}","consumerGroup":"{group}","name":"a"}`,

@@ -86,7 +86,10 @@ func (c *SQL) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, lim
 // JobStep implements Client.
 func (c *SQL) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (step wire.JobStep, err error) {
 	args := db.CancelJobsStepParams{After: Optional(r.After), DryRun: r.DryRun, MaxRows: *cmp.Or(r.Limit, new(int32(MaxPage)))}
-	if args.Filter, err = r.Document(r.All); err != nil {
+	if args.Filter, err = r.Document(r.All); err == nil {
+		args.Filter, err = r.WithOptions(args.Filter)
+	}
+	if err != nil {
 		return step, err
 	}
 	if r.Before != "" {

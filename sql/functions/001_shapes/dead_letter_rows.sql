@@ -33,7 +33,7 @@ SELECT
     NULL::text AS error
 WHERE false;
 COMMENT ON VIEW queen.replay_row IS
-'The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed or '
+'The result of replaying a dead letter: moved (message_id and offset identify the new message); duplicate, failed, caught or '
 'busy (the dead letter is kept and error gives the reason); gone; or movable in a dry run. queue and partition name '
 'the destination; transaction_id is that of the original message.';
 

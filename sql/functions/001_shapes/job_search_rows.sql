@@ -34,7 +34,8 @@ SELECT
     NULL::boolean AS postponed, -- selects among the retrying jobs, which in states include the postponed ones
     NULL::boolean AS is_strict,
     NULL::jsonb AS parameters, -- see payload_filter.sql
-    NULL::boolean AS returns_payloads
+    NULL::boolean AS returns_payloads,
+    NULL::boolean AS includes_caught -- in a redrive; see caught_children.sql
 WHERE false;
 
 -- Jobs of one partition that have the same state, or one timer. The columns up to at are a position, from which

@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen._move_dead_letters(
     p_partition_ids uuid[],
     p_only_group boolean,
     p_sealed_payload text,
-    p_by_id boolean DEFAULT false -- see _keep_outdated
+    p_by_id boolean DEFAULT false, -- see _keep_outdated
+    p_include_caught boolean DEFAULT false
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -25,6 +26,9 @@ DECLARE
     v_letters queen._replay[];
 BEGIN
     v_replays := queen._keep_outdated(r_queue, v_replays, p_by_id);
+    IF NOT (p_by_id OR p_include_caught) THEN
+        v_replays := queen._keep_caught(v_replays);
+    END IF;
     v_replays := queen._reserve_replay_keys(r_queue, v_replays);
     v_replays := queen._wait_behind_busy(r_queue, v_replays);
     -- A loop, because a segment is for all groups or for one.

@@ -10,8 +10,8 @@
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all}';
-    c_flags CONSTANT text[] := '{all,excludePostponed,strict}';
+    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all,includeCaught}';
+    c_flags CONSTANT text[] := '{all,excludePostponed,strict,includeCaught}';
     f queen._job_filter;
     r record;
 BEGIN
@@ -34,6 +34,7 @@ BEGIN
     END LOOP;
     f.tenant_id := p_tenant_id;
     f.is_strict := p_filter @> '{"strict": true}';
+    f.includes_caught := p_filter @> '{"includeCaught": true}';
     f.only_tasks := p_filter ? 'kind' OR f.is_strict AND NOT p_filter ?| '{queue,task}';
     f.queue := p_filter ->> 'queue';
     f.consumer_group := p_filter ->> 'consumerGroup';
@@ -54,7 +55,9 @@ BEGIN
     f.postponed := CASE WHEN p_filter -> 'excludePostponed' = 'true' THEN false
         WHEN 'postponed' = ANY (f.states) THEN CASE WHEN 'retrying' <> ALL (f.states) THEN true END
         WHEN f.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
-    IF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
+    IF f.includes_caught AND p_states <> '{dead_letter}' THEN
+        PERFORM queen._raise('QN400', 'includeCaught applies only to a redrive', 'includeCaught');
+    ELSIF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
         PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
     END IF;
     f.states := ARRAY(SELECT DISTINCT unnest(array_replace(f.states, 'postponed', 'retrying')));

@@ -16,4 +16,5 @@ BEGIN
 END $$;
 COMMENT ON PROCEDURE queen.redrive_jobs_v1(jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint) IS
 'Runs the dead letters that match a filter again. It is called like cancel_jobs_v1. If some are kept, for example '
-'because an unfinished job has the same unique key, a warning says why.';
+'because an unfinished job has the same unique key, a warning says why. A child whose parent has continued without it is '
+'kept unless the filter has "includeCaught": true.';

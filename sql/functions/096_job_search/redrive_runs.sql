@@ -44,6 +44,7 @@ BEGIN
     SELECT count(*) FILTER (WHERE x.result = 'moved'), count(*) FILTER (WHERE x.result NOT IN ('moved', 'gone')),
         (array_remove(array_agg(x.error), NULL))[1]
     INTO r.changed, r.kept, r.reason
-    FROM queen._move_dead_letters(r_queue, r_letters.ids, r_letters.destinations, p_only_group => true, p_sealed_payload => NULL) x;
+    FROM queen._move_dead_letters(r_queue, r_letters.ids, r_letters.destinations, p_only_group => true, p_sealed_payload => NULL,
+        p_include_caught => f.includes_caught) x;
     RETURN r;
 END $$;

@@ -36,12 +36,6 @@ BEGIN
     v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
         SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0) FROM queen._entry(j.journal_id, j.journal_offset, 'signal', p_name, 0) s)
         ELSE 0 END);
-    IF NOT v_is_new THEN
-        UPDATE queen.job_journal e SET reopened = false, state = 'waiting', until = w.until, ended_at = NULL, value = NULL
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
-          AND e.number = p_number AND e.reopened;
-        v_is_new := FOUND;
-    END IF;
     SELECT * INTO w FROM queen.job_journal e
     WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
       AND e.number = p_number

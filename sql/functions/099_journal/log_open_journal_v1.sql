@@ -1,7 +1,8 @@
 /*
- * Returns the entries that a run of a job replays. From now on the job cannot expire, whatever postpones it.
+ * Returns the entries that a run of a job replays, and removes the marks of the previous run. From now on the job cannot expire,
+ * whatever postpones it.
  *
- * Locks:     as _leased_job, then the job's expiry; waits at most 5 s for each.
+ * Locks:     as _leased_job, then the job's expiry and the marked entries; waits at most 5 s for each.
  * Bounds:    the journal.
  * Raises:    as _leased_job; 55P03.
  */
@@ -22,6 +23,8 @@ DECLARE
     v_entries json[];
 BEGIN
     DELETE FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
+    UPDATE queen.job_journal e SET reopened = false
+    WHERE p_step IS NULL AND e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.reopened;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     -- After a failover that has lost commits, another job can get the same place. The id of the first message tells them apart.
     IF (j.journal_id, j.journal_offset) = (p_partition_id, p_offset) THEN
@@ -33,11 +36,12 @@ BEGIN
         v_entries := ARRAY(
             SELECT queen._entry_document(e) FROM queen.job_journal e
             WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-              AND e.state NOT IN ('waiting', 'started') AND NOT e.reopened);
+              AND e.state NOT IN ('waiting', 'started'));
     ELSE
         v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e);
     END IF;
-    RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash)),
+    RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
+            queen._latest_rewind(p_partition_id, p_offset))),
         'entries', v_entries, 'canceled', j.canceled);
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS

@@ -22,6 +22,11 @@ DECLARE
     v_is_new boolean := false;
 BEGIN
     r.number := r_place.number;
+    IF j.state = 'dead_letter' THEN -- it replaces a signal whose value has ended the job
+        DELETE FROM queen.job_journal e
+        WHERE e.partition_id = r_place.partition_id AND e."offset" = r_place."offset" AND e.kind = 'signal' AND e.name = p_name COLLATE "C"
+          AND e.number = r.number AND e.reopened;
+    END IF;
     IF j.state NOT IN ('completed', 'canceled') THEN
         v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted));
     ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r.number)) THEN
@@ -39,7 +44,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.signal_job_v1(text, text, json, uuid) IS
 'Sends a signal with up to 1 MiB of JSON to a job with steps, which may be delayed or may not wait for it yet. It returns true for '
-'a duplicate: the first signal of each name counts. On an encrypted queue, the value must be null.';
+'a duplicate: the first signal of each name counts, unless its type has made the job a dead letter. On an encrypted queue, the value must be null.';
 
 /*
  * Returns the status of a job. If that has no message yet, it stays so until the transaction ends, so that the firing of its

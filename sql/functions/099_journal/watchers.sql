@@ -67,11 +67,12 @@ END $$;
  * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
  * so that its cancellation reaches its children. Another queue begins to look for journals.
  *
- * Locks:     the caller holds the dead letters. That queue, SKIP LOCKED, because it precedes them in the lock order.
+ * Locks:     the caller holds the dead letters. As _forget_entries; that queue, SKIP LOCKED, because it precedes them in the lock order.
  */
 CREATE OR REPLACE FUNCTION queen._follow_redrives(p_ids uuid[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
+    PERFORM queen._forget_failures(p_ids);
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, watched_id, watched_offset)
     SELECT k.*, u.partition_id, u.at FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
     CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
@@ -115,9 +116,11 @@ BEGIN
                 WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
-        RETURNING d.partition_id, d."offset", d.kind
+        RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND d.state <> 'waiting' AND NOT d.reopened AS has_waited
     )
     SELECT count(*) AS entries, array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
+        array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,
+        array_agg(e.name) FILTER (WHERE e.has_waited) AS waits,
         ARRAY(
             SELECT l.ctid FROM span u CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_checks x
@@ -125,10 +128,11 @@ BEGIN
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max) AS watchers
     INTO r FROM entries e;
-    IF r.parents IS NULL AND r.watchers = '{}' THEN
+    IF r.parents IS NULL AND r.waits IS NULL AND r.watchers = '{}' THEN
         RETURN r.entries;
     END IF;
     BEGIN
+        PERFORM queen._record_caught(w.partition_id, w."offset", r.waits[w.ordinality]) FROM unnest(r.waiters) WITH ORDINALITY w;
         INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r.parents) p;
         UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL WHERE k.ctid = ANY (r.watchers);
         RETURN r.entries + cardinality(r.watchers);

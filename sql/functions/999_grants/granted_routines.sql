@@ -80,7 +80,7 @@ LANGUAGE sql STABLE AS $$
                 'nack_v1', 'partitions_changed_v1', 'pause_queue_v1', 'pause_schedule_v1', 'pop_discovery_v1', 'pop_discovery_v2', 'pop_v1',
                 'pop_v2', 'push_jsonb_v1', 'push_jsonb_v2', 'push_many_jsonb_v1', 'push_many_jsonb_v2', 'push_many_v1', 'push_many_v2',
                 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v1', 'read_v2', 'record_result_v1', 'record_trace_v1', 'redrive_dead_letters_step_v1',
-                'redrive_jobs_step_v1', 'redrive_jobs_v1', 'reference_v1', 'refuse_job_v1', 'register_stream_query_v1', 'repair_clock_v1',
+                'redrive_job_v1', 'redrive_jobs_step_v1', 'redrive_jobs_v1', 'reference_v1', 'refuse_job_v1', 'register_stream_query_v1', 'repair_clock_v1',
                 'repair_sequences_v1', 'replay_dead_letter_v1', 'rerun_jobs_step_v1', 'rerun_jobs_v1',
                 'resume_queue_v1', 'retire_definition_v1', 'retry_job_v1',
                 'retry_jobs_step_v1', 'retry_jobs_v1', 'retry_message_v1', 'revoke_api_key_v1', 'run_maintenance_v1', 'schedule_v1',

@@ -647,6 +647,7 @@ func (e QueueOptionListKind) Valid() bool {
 
 // Defines values for RedriveResultResult.
 const (
+	Caught           RedriveResultResult = "caught"
 	RedriveBusy      RedriveResultResult = "busy"
 	RedriveDuplicate RedriveResultResult = "duplicate"
 	RedriveFailed    RedriveResultResult = "failed"
@@ -657,6 +658,8 @@ const (
 // Valid indicates whether the value is a known member of the RedriveResultResult enum.
 func (e RedriveResultResult) Valid() bool {
 	switch e {
+	case Caught:
+		return true
 	case RedriveBusy:
 		return true
 	case RedriveDuplicate:
@@ -676,6 +679,7 @@ func (e RedriveResultResult) Valid() bool {
 const (
 	ReopenRequestKindChildWait  ReopenRequestKind = "child_wait"
 	ReopenRequestKindSignalWait ReopenRequestKind = "signal_wait"
+	ReopenRequestKindStep       ReopenRequestKind = "step"
 )
 
 // Valid indicates whether the value is a known member of the ReopenRequestKind enum.
@@ -684,6 +688,8 @@ func (e ReopenRequestKind) Valid() bool {
 	case ReopenRequestKindChildWait:
 		return true
 	case ReopenRequestKindSignalWait:
+		return true
+	case ReopenRequestKindStep:
 		return true
 	default:
 		return false
@@ -1887,6 +1893,9 @@ type DeadLetterBatchRequest struct {
 	// From Only failures at or after this time.
 	From *string `json:"from,omitempty"`
 
+	// IncludeCaught Redrive only: also redrive the child jobs whose parents have continued without them.
+	IncludeCaught *bool `json:"includeCaught,omitempty"`
+
 	// Limit Dead letters in this step. The default is 100.
 	//
 	// Example: 500
@@ -3062,7 +3071,7 @@ type JobStep struct {
 	// Example: 1000
 	Changed int64 `json:"changed"`
 
-	// Kept The jobs that could not be redriven or enqueued again.
+	// Kept The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
 	//
 	// Example: 0
 	Kept int64 `json:"kept"`
@@ -3113,6 +3122,9 @@ type JobStepRequest struct {
 
 	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
 	From *string `json:"from,omitempty"`
+
+	// IncludeCaught Redrive only: also redrive the children whose parents have continued without them.
+	IncludeCaught *bool `json:"includeCaught,omitempty"`
 
 	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
 	Kind *string `json:"kind,omitempty"`
@@ -4283,10 +4295,10 @@ type OpenJournalResponse struct {
 	// Canceled Whether the job has been canceled.
 	Canceled *bool `json:"canceled,omitempty"`
 
-	// Entries The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+	// Entries The steps, waits and spawns that have ended. It has no signals.
 	Entries []JournalEntry `json:"entries"`
 
-	// JournalID A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+	// JournalID A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
 	JournalID string `json:"journalId"`
 }
 
@@ -5961,12 +5973,35 @@ type RecordResultResponse struct {
 	Earlier  *JournalEntry `json:"earlier,omitempty"`
 }
 
+// RedriveJobRequest defines model for RedriveJobRequest.
+type RedriveJobRequest struct {
+	// DryRun Only list the entries.
+	DryRun *bool `json:"dryRun,omitempty"`
+
+	// FromStep The name of a step, wait or spawn. That entry and all later ones are forgotten too.
+	//
+	// Example: hotel
+	FromStep *string `json:"fromStep,omitempty"`
+}
+
+// RedriveJobResponse defines model for RedriveJobResponse.
+type RedriveJobResponse struct {
+	// Forgotten The entries that are deleted, so that the job repeats their calls.
+	Forgotten []JournalEntry `json:"forgotten"`
+
+	// Kept The entries that the job replays, in the order in which they were created.
+	Kept []JournalEntry `json:"kept"`
+}
+
 // RedriveResponse defines model for RedriveResponse.
 type RedriveResponse struct {
 	// Busy Kept, because another session held a lock. Another redrive can move them.
 	//
 	// Example: 0
 	Busy int64 `json:"busy"`
+
+	// Caught Left out without includeCaught, and not listed in kept: child jobs whose parents have continued without them.
+	Caught *int64 `json:"caught,omitempty"`
 
 	// Duplicate Kept, because the partition already has the transactionId, or an unfinished job has the unique key.
 	//
@@ -9925,6 +9960,9 @@ type RerunJobsJSONRequestBody = JobStepRequest
 // RetryJobsJSONRequestBody defines body for RetryJobs for application/json ContentType.
 type RetryJobsJSONRequestBody = JobStepRequest
 
+// RedriveJobJSONRequestBody defines body for RedriveJob for application/json ContentType.
+type RedriveJobJSONRequestBody = RedriveJobRequest
+
 // SignalJobJSONRequestBody defines body for SignalJob for application/json ContentType.
 type SignalJobJSONRequestBody = SignalRequest
 
@@ -11048,6 +11086,24 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
 	GetJournal(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// RedriveJobWithBody Run a job that is a dead letter again
+	//
+	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+	//
+	// Takes any type of body and a specified content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+	RedriveJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// RedriveJob Run a job that is a dead letter again
+	//
+	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+	//
+	// Takes a body of the `application/json` content type.
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+	RedriveJob(ctx context.Context, reference string, body RedriveJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// RetryJob End the back-off of a job
 	//
 	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -11127,18 +11183,18 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
 	RecordResult(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ReopenEntryWithBody Let a redrive repeat a failed wait
+	// ReopenEntryWithBody Let a redrive forget a failed entry
 	//
-	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
 	ReopenEntryWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// ReopenEntry Let a redrive repeat a failed wait
+	// ReopenEntry Let a redrive forget a failed entry
 	//
-	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13639,6 +13695,44 @@ func (c *Client) GetJournal(ctx context.Context, reference string, params *GetJo
 	return c.Client.Do(req)
 }
 
+// RedriveJobWithBody Run a job that is a dead letter again
+//
+// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+//
+// Takes any type of body and a specified content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+func (c *Client) RedriveJobWithBody(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRedriveJobRequestWithBody(c.Server, reference, contentType, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// RedriveJob Run a job that is a dead letter again
+//
+// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+//
+// Takes a body of the `application/json` content type.
+//
+// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+func (c *Client) RedriveJob(ctx context.Context, reference string, body RedriveJobJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewRedriveJobRequest(c.Server, reference, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // RetryJob End the back-off of a job
 //
 // Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -13808,9 +13902,9 @@ func (c *Client) RecordResult(ctx context.Context, body RecordResultJSONRequestB
 	return c.Client.Do(req)
 }
 
-// ReopenEntryWithBody Let a redrive repeat a failed wait
+// ReopenEntryWithBody Let a redrive forget a failed entry
 //
-// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13827,9 +13921,9 @@ func (c *Client) ReopenEntryWithBody(ctx context.Context, contentType string, bo
 	return c.Client.Do(req)
 }
 
-// ReopenEntry Let a redrive repeat a failed wait
+// ReopenEntry Let a redrive forget a failed entry
 //
-// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -19995,6 +20089,53 @@ func NewGetJournalRequest(server string, reference string, params *GetJournalPar
 	if err != nil {
 		return nil, err
 	}
+
+	return req, nil
+}
+
+// NewRedriveJobRequest calls the generic RedriveJob builder with application/json body
+func NewRedriveJobRequest(server string, reference string, body RedriveJobJSONRequestBody) (*http.Request, error) {
+	var bodyReader io.Reader
+	buf, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	bodyReader = bytes.NewReader(buf)
+	return NewRedriveJobRequestWithBody(server, reference, "application/json", bodyReader)
+}
+
+// NewRedriveJobRequestWithBody constructs an http.Request for the RedriveJob method, with any body, and a specified content type
+func NewRedriveJobRequestWithBody(server string, reference string, contentType string, body io.Reader) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/redrive", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodPost, queryURL.String(), body)
+	if err != nil {
+		return nil, err
+	}
+
+	req.Header.Add("Content-Type", contentType)
 
 	return req, nil
 }
@@ -26939,6 +27080,24 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/jobs/{reference}/journal (the `GetJournal` operationId).
 	GetJournalWithResponse(ctx context.Context, reference string, params *GetJournalParams, reqEditors ...RequestEditorFn) (*GetJournalReply, error)
 
+	// RedriveJobWithBodyWithResponse Run a job that is a dead letter again
+	//
+	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+	//
+	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+	RedriveJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RedriveJobReply, error)
+
+	// RedriveJobWithResponse Run a job that is a dead letter again
+	//
+	// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+	//
+	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+	RedriveJobWithResponse(ctx context.Context, reference string, body RedriveJobJSONRequestBody, reqEditors ...RequestEditorFn) (*RedriveJobReply, error)
+
 	// RetryJobWithResponse End the back-off of a job
 	//
 	// Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -27020,18 +27179,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
 	RecordResultWithResponse(ctx context.Context, body RecordResultJSONRequestBody, reqEditors ...RequestEditorFn) (*RecordResultReply, error)
 
-	// ReopenEntryWithBodyWithResponse Let a redrive repeat a failed wait
+	// ReopenEntryWithBodyWithResponse Let a redrive forget a failed entry
 	//
-	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/journal/reopen (the `ReopenEntry` operationId).
 	ReopenEntryWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*ReopenEntryReply, error)
 
-	// ReopenEntryWithResponse Let a redrive repeat a failed wait
+	// ReopenEntryWithResponse Let a redrive forget a failed entry
 	//
-	// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+	// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -34244,6 +34403,131 @@ func (r GetJournalReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r GetJournalReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// RedriveJobReply429Headers the declared response headers of an HTTP 429 response for RedriveJob
+type RedriveJobReply429Headers struct {
+	RetryAfter *int
+}
+
+// RedriveJobReply503Headers the declared response headers of an HTTP 503 response for RedriveJob
+type RedriveJobReply503Headers struct {
+	RetryAfter *int
+}
+
+type RedriveJobReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *RedriveJobResponse
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON408 the response for an HTTP 408 `application/json` response
+	JSON408 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON413 the response for an HTTP 413 `application/json` response
+	JSON413 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *RedriveJobReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *RedriveJobReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r RedriveJobReply) GetJSON200() *RedriveJobResponse {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r RedriveJobReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r RedriveJobReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r RedriveJobReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r RedriveJobReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON408 returns the response for an HTTP 408 `application/json` response
+func (r RedriveJobReply) GetJSON408() *Error {
+	return r.JSON408
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r RedriveJobReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON413 returns the response for an HTTP 413 `application/json` response
+func (r RedriveJobReply) GetJSON413() *Error {
+	return r.JSON413
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r RedriveJobReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r RedriveJobReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r RedriveJobReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r RedriveJobReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r RedriveJobReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r RedriveJobReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r RedriveJobReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -46913,6 +47197,36 @@ func (c *ClientWithResponses) GetJournalWithResponse(ctx context.Context, refere
 	return ParseGetJournalReply(rsp)
 }
 
+// RedriveJobWithBodyWithResponse Run a job that is a dead letter again
+//
+// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+//
+// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+func (c *ClientWithResponses) RedriveJobWithBodyWithResponse(ctx context.Context, reference string, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RedriveJobReply, error) {
+	rsp, err := c.RedriveJobWithBody(ctx, reference, contentType, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRedriveJobReply(rsp)
+}
+
+// RedriveJobWithResponse Run a job that is a dead letter again
+//
+// A job with steps forgets the failure that has ended it, and with fromStep also that entry and all later ones. Returns 409 unless the job is a dead letter.
+//
+// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
+//
+// Corresponds with POST /api/v1/jobs/{reference}/redrive (the `RedriveJob` operationId).
+func (c *ClientWithResponses) RedriveJobWithResponse(ctx context.Context, reference string, body RedriveJobJSONRequestBody, reqEditors ...RequestEditorFn) (*RedriveJobReply, error) {
+	rsp, err := c.RedriveJob(ctx, reference, body, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseRedriveJobReply(rsp)
+}
+
 // RetryJobWithResponse End the back-off of a job
 //
 // Applies to all groups unless consumerGroup is given. A job in another state than retrying is left as it is; redrive a dead letter instead.
@@ -47048,9 +47362,9 @@ func (c *ClientWithResponses) RecordResultWithResponse(ctx context.Context, body
 	return ParseRecordResultReply(rsp)
 }
 
-// ReopenEntryWithBodyWithResponse Let a redrive repeat a failed wait
+// ReopenEntryWithBodyWithResponse Let a redrive forget a failed entry
 //
-// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47063,9 +47377,9 @@ func (c *ClientWithResponses) ReopenEntryWithBodyWithResponse(ctx context.Contex
 	return ParseReopenEntryReply(rsp)
 }
 
-// ReopenEntryWithResponse Let a redrive repeat a failed wait
+// ReopenEntryWithResponse Let a redrive forget a failed entry
 //
-// A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed child. Returns 409 without the lease. The request is safe to retry.
+// A worker sends it for each failure that the job's function has received since its last step or spawn began, before it fails the job. The mark lasts until the journal is opened again. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -54762,6 +55076,125 @@ func ParseGetJournalReply(rsp *http.Response) (*GetJournalReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers GetJournalReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseRedriveJobReply parses an HTTP response from a RedriveJobWithResponse call
+func ParseRedriveJobReply(rsp *http.Response) (*RedriveJobReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &RedriveJobReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest RedriveJobResponse
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 408:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON408 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 413:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON413 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers RedriveJobReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers RedriveJobReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -938,6 +938,10 @@ export type DeadLetterBatchRequest = {
      */
     from?: string;
     /**
+     * Redrive only: also redrive the child jobs whose parents have continued without them.
+     */
+    includeCaught?: boolean;
+    /**
      * Dead letters in this step. The default is 100.
      */
     limit?: number;
@@ -2139,7 +2143,7 @@ export type JobStep = {
      */
     changed: number;
     /**
-     * The jobs that could not be redriven or enqueued again.
+     * The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
      */
     kept: number;
     /**
@@ -2201,6 +2205,10 @@ export type JobStepRequest = {
      * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
      */
     from?: string;
+    /**
+     * Redrive only: also redrive the children whose parents have continued without them.
+     */
+    includeCaught?: boolean;
     /**
      * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
      */
@@ -3371,11 +3379,11 @@ export type OpenJournalResponse = {
      */
     canceled?: boolean;
     /**
-     * The steps, waits and spawns that have ended. It has no signals, and no wait that has been reopened.
+     * The steps, waits and spawns that have ended. It has no signals.
      */
     entries: Array<JournalEntry>;
     /**
-     * A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version 5 of its name in this namespace.
+     * A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
      */
     journalId: string;
 };
@@ -4942,11 +4950,37 @@ export type RecordResultResponse = {
     earlier?: JournalEntry;
 };
 
+export type RedriveJobRequest = {
+    /**
+     * Only list the entries.
+     */
+    dryRun?: boolean;
+    /**
+     * The name of a step, wait or spawn. That entry and all later ones are forgotten too.
+     */
+    fromStep?: string;
+};
+
+export type RedriveJobResponse = {
+    /**
+     * The entries that are deleted, so that the job repeats their calls.
+     */
+    forgotten: Array<JournalEntry>;
+    /**
+     * The entries that the job replays, in the order in which they were created.
+     */
+    kept: Array<JournalEntry>;
+};
+
 export type RedriveResponse = {
     /**
      * Kept, because another session held a lock. Another redrive can move them.
      */
     busy: number;
+    /**
+     * Left out without includeCaught, and not listed in kept: child jobs whose parents have continued without them.
+     */
+    caught?: number;
     /**
      * Kept, because the partition already has the transactionId, or an unfinished job has the unique key.
      */
@@ -4985,7 +5019,7 @@ export type RedriveResult = {
     offset: number | null;
     partition: string;
     queue: string;
-    result: 'moved' | 'duplicate' | 'failed' | 'busy' | 'gone';
+    result: 'moved' | 'duplicate' | 'failed' | 'busy' | 'gone' | 'caught';
     transactionId: string;
 };
 
@@ -5028,7 +5062,7 @@ export type ReopenRequest = {
      * Group that received the message.
      */
     consumerGroup?: string | null;
-    kind: 'signal_wait' | 'child_wait';
+    kind: 'step' | 'signal_wait' | 'child_wait';
     /**
      * The value from the popped message.
      */
@@ -11273,6 +11307,75 @@ export type GetJournalResponses = {
 };
 
 export type GetJournalResponse = GetJournalResponses[keyof GetJournalResponses];
+
+export type RedriveJobData = {
+    /**
+     * Where the job continues.
+     */
+    body: RedriveJobRequest;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: never;
+    url: '/api/v1/jobs/{reference}/redrive';
+};
+
+export type RedriveJobErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Request Timeout
+     */
+    408: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Request Entity Too Large
+     */
+    413: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type RedriveJobError = RedriveJobErrors[keyof RedriveJobErrors];
+
+export type RedriveJobResponses = {
+    /**
+     * The entries of its journal.
+     */
+    200: RedriveJobResponse;
+};
+
+export type RedriveJobResponse2 = RedriveJobResponses[keyof RedriveJobResponses];
 
 export type RetryJobData = {
     body?: never;

@@ -270,6 +270,8 @@ _MODULES = {
     "RateLimitType0": "rate_limit_type_0",
     "RecordResultRequest": "record_result_request",
     "RecordResultResponse": "record_result_response",
+    "RedriveJobRequest": "redrive_job_request",
+    "RedriveJobResponse": "redrive_job_response",
     "RedriveResponse": "redrive_response",
     "RedriveResult": "redrive_result",
     "RedriveResultResult": "redrive_result_result",
@@ -699,6 +701,8 @@ __all__ = (
     "RateLimitType0",
     "RecordResultRequest",
     "RecordResultResponse",
+    "RedriveJobRequest",
+    "RedriveJobResponse",
     "RedriveResponse",
     "RedriveResult",
     "RedriveResultResult",
@@ -1128,6 +1132,8 @@ if TYPE_CHECKING:
     from .rate_limit_type_0 import RateLimitType0
     from .record_result_request import RecordResultRequest
     from .record_result_response import RecordResultResponse
+    from .redrive_job_request import RedriveJobRequest
+    from .redrive_job_response import RedriveJobResponse
     from .redrive_response import RedriveResponse
     from .redrive_result import RedriveResult
     from .redrive_result_result import RedriveResultResult

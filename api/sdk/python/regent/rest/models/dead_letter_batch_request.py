@@ -31,6 +31,8 @@ class DeadLetterBatchRequest:
         details (bool | Unset): Redrive only: list the result for each dead letter.
         all_groups (bool | Unset): Deliver a redriven message to every group, including those that have already handled
             it.
+        include_caught (bool | Unset): Redrive only: also redrive the child jobs whose parents have continued without
+            them.
     """
 
     after: str | Unset = UNSET
@@ -47,6 +49,7 @@ class DeadLetterBatchRequest:
     only_group: bool | Unset = UNSET
     details: bool | Unset = UNSET
     all_groups: bool | Unset = UNSET
+    include_caught: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -77,6 +80,8 @@ class DeadLetterBatchRequest:
         details = self.details
 
         all_groups = self.all_groups
+
+        include_caught = self.include_caught
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -109,6 +114,8 @@ class DeadLetterBatchRequest:
             field_dict["details"] = details
         if all_groups is not UNSET:
             field_dict["allGroups"] = all_groups
+        if include_caught is not UNSET:
+            field_dict["includeCaught"] = include_caught
 
         return field_dict
 
@@ -143,6 +150,8 @@ class DeadLetterBatchRequest:
 
         all_groups = d.pop("allGroups", UNSET)
 
+        include_caught = d.pop("includeCaught", UNSET)
+
         dead_letter_batch_request = cls(
             after=after,
             all_=all_,
@@ -158,6 +167,7 @@ class DeadLetterBatchRequest:
             only_group=only_group,
             details=details,
             all_groups=all_groups,
+            include_caught=include_caught,
         )
 
         dead_letter_batch_request.additional_properties = d

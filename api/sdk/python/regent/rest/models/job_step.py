@@ -23,7 +23,7 @@ class JobStep:
         canceling (int): Those of the canceled jobs that a consumer has.
         changed (int): Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The
             others were due, had finished meanwhile, were duplicates, or are kept.
-        kept (int): The jobs that could not be redriven or enqueued again.
+        kept (int): The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
         matched (int): The jobs that this step has found.
         queues (list[JobStateCount]): The jobs that it has found, by queue and state.
         next_ (str | Unset): Pass it as after to continue, even if this step has found nothing. Absent when the action

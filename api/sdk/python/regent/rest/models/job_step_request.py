@@ -43,6 +43,8 @@ class JobStepRequest:
             failed.
         parameters (str | Unset): As in POST /api/v1/jobs/query.
         strict (bool | Unset): Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
+        include_caught (bool | Unset): Redrive only: also redrive the children whose parents have continued without
+            them.
     """
 
     after: str | Unset = UNSET
@@ -64,6 +66,7 @@ class JobStepRequest:
     exclude_postponed: bool | Unset = UNSET
     parameters: str | Unset = UNSET
     strict: bool | Unset = UNSET
+    include_caught: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -104,6 +107,8 @@ class JobStepRequest:
         parameters = self.parameters
 
         strict = self.strict
+
+        include_caught = self.include_caught
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -146,6 +151,8 @@ class JobStepRequest:
             field_dict["parameters"] = parameters
         if strict is not UNSET:
             field_dict["strict"] = strict
+        if include_caught is not UNSET:
+            field_dict["includeCaught"] = include_caught
 
         return field_dict
 
@@ -190,6 +197,8 @@ class JobStepRequest:
 
         strict = d.pop("strict", UNSET)
 
+        include_caught = d.pop("includeCaught", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -210,6 +219,7 @@ class JobStepRequest:
             exclude_postponed=exclude_postponed,
             parameters=parameters,
             strict=strict,
+            include_caught=include_caught,
         )
 
         job_step_request.additional_properties = d

@@ -19,10 +19,9 @@ T = TypeVar("T", bound="OpenJournalResponse")
 class OpenJournalResponse:
     """
     Attributes:
-        entries (list[JournalEntry]): The steps, waits and spawns that have ended. It has no signals, and no wait that
-            has been reopened.
-        journal_id (str): A UUID that is unique to the job, and survives redrives. The key of a step is the UUID version
-            5 of its name in this namespace.
+        entries (list[JournalEntry]): The steps, waits and spawns that have ended. It has no signals.
+        journal_id (str): A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a
+            step is the UUID version 5 of its name in this namespace.
         canceled (bool | Unset): Whether the job has been canceled.
     """
 

@@ -29,6 +29,8 @@ class RedriveResponse:
         moved (int): Appended to their partitions and deleted.
         next_ (str | Unset): Pass as after to continue. Absent when the redrive is complete.
         results (list[RedriveResult] | Unset): Only with details.
+        caught (int | Unset): Left out without includeCaught, and not listed in kept: child jobs whose parents have
+            continued without them.
     """
 
     busy: int
@@ -39,6 +41,7 @@ class RedriveResponse:
     moved: int
     next_: str | Unset = UNSET
     results: list[RedriveResult] | Unset = UNSET
+    caught: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -66,6 +69,8 @@ class RedriveResponse:
                 results_item = results_item_data.to_dict()
                 results.append(results_item)
 
+        caught = self.caught
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -82,6 +87,8 @@ class RedriveResponse:
             field_dict["next"] = next_
         if results is not UNSET:
             field_dict["results"] = results
+        if caught is not UNSET:
+            field_dict["caught"] = caught
 
         return field_dict
 
@@ -119,6 +126,8 @@ class RedriveResponse:
 
                 results.append(results_item)
 
+        caught = d.pop("caught", UNSET)
+
         redrive_response = cls(
             busy=busy,
             duplicate=duplicate,
@@ -128,6 +137,7 @@ class RedriveResponse:
             moved=moved,
             next_=next_,
             results=results,
+            caught=caught,
         )
 
         redrive_response.additional_properties = d

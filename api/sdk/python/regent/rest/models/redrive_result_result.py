@@ -3,6 +3,7 @@ from enum import StrEnum
 
 class RedriveResultResult(StrEnum):
     BUSY = "busy"
+    CAUGHT = "caught"
     DUPLICATE = "duplicate"
     FAILED = "failed"
     GONE = "gone"

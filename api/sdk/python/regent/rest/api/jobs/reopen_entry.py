@@ -103,10 +103,11 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: ReopenRequest,
 ) -> Response[Any | Error]:
-    """Let a redrive repeat a failed wait
+    """Let a redrive forget a failed entry
 
-     A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed
-    child. Returns 409 without the lease. The request is safe to retry.
+     A worker sends it for each failure that the job's function has received since its last step or spawn
+    began, before it fails the job. The mark lasts until the journal is opened again. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (ReopenRequest):
@@ -135,10 +136,11 @@ def sync(
     client: AuthenticatedClient,
     body: ReopenRequest,
 ) -> Any | Error | None:
-    """Let a redrive repeat a failed wait
+    """Let a redrive forget a failed entry
 
-     A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed
-    child. Returns 409 without the lease. The request is safe to retry.
+     A worker sends it for each failure that the job's function has received since its last step or spawn
+    began, before it fails the job. The mark lasts until the journal is opened again. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (ReopenRequest):
@@ -162,10 +164,11 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: ReopenRequest,
 ) -> Response[Any | Error]:
-    """Let a redrive repeat a failed wait
+    """Let a redrive forget a failed entry
 
-     A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed
-    child. Returns 409 without the lease. The request is safe to retry.
+     A worker sends it for each failure that the job's function has received since its last step or spawn
+    began, before it fails the job. The mark lasts until the journal is opened again. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (ReopenRequest):
@@ -192,10 +195,11 @@ async def asyncio(
     client: AuthenticatedClient,
     body: ReopenRequest,
 ) -> Any | Error | None:
-    """Let a redrive repeat a failed wait
+    """Let a redrive forget a failed entry
 
-     A worker sends it before it makes a dead letter of a job that has not handled a timeout or a failed
-    child. Returns 409 without the lease. The request is safe to retry.
+     A worker sends it for each failure that the job's function has received since its last step or spawn
+    began, before it fails the job. The mark lasts until the journal is opened again. Returns 409
+    without the lease. The request is safe to retry.
 
     Args:
         body (ReopenRequest):

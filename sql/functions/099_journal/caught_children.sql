@@ -1,0 +1,69 @@
+-- A child's failure is caught if its parent has waited for it and has continued without it. A bulk redrive leaves such a child out.
+
+/*
+ * Reports whether the failure of a dead letter is caught, or that of an ancestor which has failed with it.
+ *
+ * Bounds:    100 ancestors.
+ */
+CREATE OR REPLACE FUNCTION queen._is_caught(p_partition_id uuid, p_offset bigint, p_depth integer DEFAULT 0) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    -- Release 8 has let several parents share a child.
+    RETURN (
+        SELECT bool_and(CASE
+            WHEN (
+                SELECT w.state <> 'waiting' AND NOT w.reopened FROM queen.job_journal w
+                WHERE w.partition_id = p.partition_id AND w."offset" = p."offset" AND w.kind = 'child_wait' AND w.name = p.name
+                ORDER BY w.number DESC LIMIT 1) THEN true
+            ELSE p_depth < 100 AND EXISTS (
+                SELECT FROM queen._journal_messages(p.partition_id, p."offset") m CROSS JOIN LATERAL (
+                    SELECT x.caught FROM queen.log_dlq x WHERE x.partition_id = m.partition_id AND x."offset" = m.at OFFSET 0) d
+                WHERE d.caught OR queen._is_caught(m.partition_id, m.at, p_depth + 1)) END)
+        FROM (
+            SELECT DISTINCT k.partition_id, k."offset", k.name FROM queen.job_checks k
+            WHERE k.watched_id = p_partition_id AND k.watched_offset = p_offset AND (k.item > 0 AND p_offset >= 0) IS TRUE) p
+    ) IS TRUE;
+END $$;
+
+/*
+ * Records in the dead letters of a spawn's children that they are caught, because the journal that tells so is being deleted.
+ *
+ * Locks:     the dead letters, SKIP LOCKED.
+ * Bounds:    the children that have not completed.
+ */
+CREATE OR REPLACE FUNCTION queen._record_caught(p_partition_id uuid, p_offset bigint, p_name text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.log_dlq d SET caught = true
+    WHERE d.ctid = ANY (ARRAY(
+        SELECT l.ctid FROM queen.job_checks k CROSS JOIN LATERAL (
+            SELECT x.ctid FROM queen.log_dlq x WHERE x.partition_id = k.watched_id AND x."offset" = k.watched_offset AND x.caught IS NULL
+            FOR NO KEY UPDATE SKIP LOCKED) l
+        WHERE k.partition_id = p_partition_id AND k."offset" = p_offset AND k.name = p_name COLLATE "C"
+          AND (k.item > 0 AND k.watched_offset >= 0) IS TRUE));
+END $$;
+
+-- Returns the reason why a bulk redrive leaves a dead letter out, or NULL.
+CREATE OR REPLACE FUNCTION queen._caught_error(d queen.log_dlq) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN strpos(d.headers, 'regent-parent') > 0 THEN CASE WHEN d.caught OR queen._is_caught(d.partition_id, d."offset") THEN
+        'its parent has continued without it; to run it anyway, redrive it alone or include caught children' END END
+$$;
+
+-- Returns replays in which those of caught children have the result caught.
+CREATE OR REPLACE FUNCTION queen._keep_caught(p_replays queen._replay[]) RETURNS queen._replay[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN
+        SELECT u.item, d.error FROM unnest(p_replays) u CROSS JOIN LATERAL (
+            SELECT queen._caught_error(x) AS error FROM queen.log_dlq x WHERE x.id = u.dlq_id OFFSET 0) d
+        WHERE d.error IS NOT NULL AND u.result IS DISTINCT FROM 'duplicate'
+    LOOP
+        p_replays[r.item].result := 'caught';
+        p_replays[r.item].code := NULL;
+        p_replays[r.item].error := r.error;
+    END LOOP;
+    RETURN p_replays;
+END $$;

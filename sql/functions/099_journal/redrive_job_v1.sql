@@ -1,0 +1,62 @@
+/*
+ * Redrives the dead letter of a job. With p_from_step it rewinds the job: see redrives.sql. p_sealed_payload is as in
+ * replay_dead_letter_v1.
+ *
+ * Locks:     to rewind a job with children, the advisory lock of the checks; then as replay_dead_letter_v1 and _forget_entries.
+ *            It waits at most 5 s for each. None in a dry run.
+ * Isolation: READ COMMITTED only, except in a dry run.
+ * Bounds:    the journal, and the children of the spawns and waits that it forgets.
+ * Raises:    QN400 for an unknown p_from_step; QN404 for an unknown job; QN409 for one that is not a dead letter or cannot be
+ *            redriven; as get_job_v2 and replay_dead_letter_v1.
+ */
+CREATE OR REPLACE FUNCTION queen.redrive_job_v1(
+    p_reference text,
+    p_from_step text DEFAULT NULL,
+    p_dry_run boolean DEFAULT false,
+    p_tenant_id uuid DEFAULT NULL,
+    p_sealed_payload text DEFAULT NULL
+) RETURNS json
+LANGUAGE plpgsql VOLATILE SECURITY DEFINER
+SET search_path = queen, pg_catalog, pg_temp AS $$
+DECLARE
+    v_timeout text := queen._limit_lock_wait();
+    v_tenant uuid := queen._tenant(p_tenant_id);
+    j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, NULL);
+    r_place queen.job_journal := queen._signal_place(v_tenant, j);
+    v_forgotten queen.job_journal[];
+    v_result json;
+    r queen.replay_row;
+BEGIN
+    IF p_dry_run IS NULL THEN
+        PERFORM queen._raise('QN400', 'p_dry_run must not be null', 'p_dry_run');
+    ELSIF j.dead_letter_id IS NULL OR j.state <> 'dead_letter' THEN
+        PERFORM queen._raise('QN409', CASE WHEN j.state = 'dead_letter' THEN 'the dead letter of the job has been deleted'
+            ELSE format('the job is %s, and only a dead letter can be redriven', j.state) END, 'reference');
+    END IF;
+    v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
+    SELECT json_build_object(
+        'kept', coalesce(json_agg(e.document ORDER BY e.position, e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
+        'forgotten', coalesce(json_agg(e.document ORDER BY e.position, e.created_at) FILTER (WHERE e.is_forgotten), '[]'))
+    INTO v_result
+    FROM (
+        SELECT x.position, x.created_at, (x.kind, x.name, x.number) IN (SELECT f.kind, f.name, f.number FROM unnest(v_forgotten) f) AS is_forgotten,
+            queen._entry_document(x, CASE WHEN x.kind = 'spawn' THEN (
+                SELECT to_json(c) FROM queen._child_counts(x.partition_id, x."offset", x.name) c) END) AS document
+        FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0
+    ) e;
+    IF NOT p_dry_run THEN
+        PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks')) WHERE EXISTS (SELECT FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
+        SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);
+        IF r.result <> 'moved' THEN
+            PERFORM queen._raise('QN409', coalesce(r.error, 'the dead letter has just been redriven or deleted'),
+                CASE WHEN r.result = 'failed' THEN 'payload' ELSE 'reference' END);
+        ELSIF p_from_step IS NOT NULL THEN
+            PERFORM queen._rewind(v_tenant, j, v_forgotten);
+        END IF;
+    END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN v_result;
+END $$;
+COMMENT ON FUNCTION queen.redrive_job_v1(text, text, boolean, uuid, text) IS
+'Runs a job that is a dead letter again, and returns the entries of its journal as kept and forgotten. With p_from_step, it also '
+'forgets the step, wait or spawn of that name and all later entries. p_dry_run only returns the lists.';

@@ -1,0 +1,127 @@
+-- What a redrive does to a journal. A worker marks the entries whose failure has ended its run, and every redrive forgets those. A
+-- rewind is a redrive that also forgets an entry of the operator's choice and all later ones.
+
+/*
+ * Returns the entries that a redrive forgets, or a rewind to p_from_step unless that is NULL.
+ *
+ * Raises:    QN400 if the journal has no step, wait or spawn of that name.
+ */
+CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offset bigint, p_from_step text) RETURNS queen.job_journal[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_from integer;
+BEGIN
+    IF p_from_step IS NOT NULL THEN
+        v_from := (
+            SELECT min(e.position) FROM queen.job_journal e
+            WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C" AND e.kind <> 'signal');
+        IF v_from IS NULL THEN
+            PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
+        END IF;
+    END IF;
+    RETURN ARRAY(
+        WITH entries AS MATERIALIZED (
+            SELECT x AS entry, x.kind, x.name, x.state, (x.reopened OR x.state = 'retrying' OR x.position >= v_from
+                OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
+            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset
+        )
+        -- A wait has no copy of its signal's value, so it cannot outlast the signal.
+        SELECT e.entry FROM entries e
+        WHERE e.is_forgotten
+           OR e.kind = 'signal_wait' AND e.state = 'completed' AND e.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
+END $$;
+
+/*
+ * Deletes entries of one journal. The failed children of a forgotten wait are to run again, and the repeated wait does not end
+ * before a check has arranged that.
+ *
+ * Locks:     the entries.
+ * Bounds:    the entries, and those children.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_entries(p_entries queen.job_journal[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    WITH deleted AS (
+        DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
+            SELECT e.ctid FROM unnest(p_entries) f CROSS JOIN LATERAL (
+                SELECT x.ctid FROM queen.job_journal x
+                WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name AND x.number = f.number
+                  AND x.created_at = f.created_at -- a signal may have been replaced
+                OFFSET 0) e))
+        RETURNING d.partition_id, d."offset", d.kind, d.name
+    )
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, redrives)
+    SELECT w.partition_id, w."offset", w.name, c.item, true, true
+    FROM (SELECT DISTINCT * FROM deleted d WHERE d.kind = 'child_wait') w
+    CROSS JOIN LATERAL (
+        SELECT x.item FROM queen.job_children x
+        WHERE x.partition_id = w.partition_id AND x."offset" = w."offset" AND x.name = w.name AND x.state NOT IN ('unfinished', 'completed')
+        OFFSET 0) c;
+END $$;
+
+-- Forgets what a redrive of dead letters forgets. The caller holds them.
+CREATE OR REPLACE FUNCTION queen._forget_failures(p_ids uuid[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._forget_entries(queen._entries_to_forget(k.partition_id, k."offset", NULL))
+    FROM unnest(p_ids) u (id)
+    CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" >= 0) IS TRUE OFFSET 0) d
+    CROSS JOIN LATERAL queen._journal_of(d.partition_id, d."offset") k
+    WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" LIMIT 1);
+END $$;
+
+/*
+ * Completes the rewind of a job whose dead letter has just been redriven. j is its status from before that.
+ *
+ * Locks:     as _forget_entries and _forget_spawn.
+ */
+CREATE OR REPLACE FUNCTION queen._rewind(p_tenant_id uuid, j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
+BEGIN
+    UPDATE queen.log_redrives x SET rewound = true WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset";
+    PERFORM queen._forget_entries(p_entries);
+    PERFORM queen._forget_spawn(p_tenant_id, e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
+    -- A forgotten step can be in the generator of a spawn that is kept. That must read its items again.
+    UPDATE queen.job_journal s SET state = 'started', ended_at = NULL
+    WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.kind = 'spawn' AND EXISTS (
+        SELECT FROM unnest(p_entries) e WHERE e.kind <> 'signal' AND e.created_at > s.created_at AND e.created_at < s.ended_at);
+END $$;
+
+/*
+ * Cancels the unfinished children of a spawn, and deletes its rows, so that the job can start it afresh.
+ *
+ * Locks:     the caller holds the advisory lock of the checks. As cancel_job_v1, then the rows.
+ * Bounds:    the children.
+ */
+CREATE OR REPLACE FUNCTION queen._forget_spawn(p_tenant_id uuid, e queen.job_journal) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen.cancel_job_v1(c.reference, NULL, p_tenant_id) FROM queen.job_children c
+    WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name AND c.follows AND c.state IN ('unfinished', 'dead_letter');
+    PERFORM queen._record_caught(e.partition_id, e."offset", e.name);
+    WITH children AS (
+        DELETE FROM queen.job_children c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name RETURNING c.key
+    )
+    DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c));
+    DELETE FROM queen.job_checks k WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0) IS TRUE;
+    DELETE FROM queen.job_child_counts c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name;
+    DELETE FROM queen.job_spawns s WHERE s.partition_id = e.partition_id AND s."offset" = e."offset" AND s.name = e.name;
+END $$;
+
+-- Identifies the latest rewind of the job of a message, or returns NULL if it has had none.
+CREATE OR REPLACE FUNCTION queen._latest_rewind(p_partition_id uuid, p_offset bigint) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen.log_redrives;
+BEGIN
+    LOOP
+        SELECT * INTO r FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
+        IF r.rewound OR (r.origin_offset >= 0) IS NOT TRUE THEN
+            RETURN CASE WHEN r.rewound THEN concat_ws('/', p_partition_id, p_offset) END;
+        END IF;
+        p_partition_id := r.origin_partition_id;
+        p_offset := r.origin_offset;
+    END LOOP;
+END $$;
