@@ -19,7 +19,7 @@ func keyedJobs(task string, keys int) string {
 	return fmt.Sprintf(`
 		SELECT queen.define_job_queue_v1('%[1]s', '{"ordered": true}');
 		SELECT FROM queen.push_many_v1('%[1]s', array_fill('1'::json, '{%[2]d}'), ARRAY(SELECT 'key-' || generate_series(1, %[2]d)));
-		SELECT FROM queen.pop_v1('%[1]s', %[2]d, p_auto_ack => true, p_max_partitions => %[2]d);`, task, keys)
+		SELECT queen.ack_lease_v1(l) FROM (SELECT DISTINCT lease_id FROM queen.pop_v1('%[1]s', %[2]d, p_max_partitions => %[2]d)) m (l);`, task, keys)
 }
 
 // twoDaysPass makes everything that is stored older than the default retention of a task.

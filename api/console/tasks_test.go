@@ -3,6 +3,7 @@ package console_test
 import (
 	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,6 +47,18 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 
 	s.push(object{"queue": "orders", "payload": 1})
 	require.Equal(t, http.StatusNotFound, s.get("task?queue=orders").Code)
+}
+
+func TestTheGroupOfATaskCannotBeMovedOrDeleted(t *testing.T) {
+	s := newSite(t)
+	s.enqueue("emails", object{"payload": 1, "partition": "anna"}, object{"payload": 2, "delayMs": 3_600_000})
+	s.ok(s.get("/api/v1/pop/queue/emails?consumerGroup=audit&subscriptionMode=all"))
+	s.call("stats/refresh", object{})
+	for _, panel := range []string{"", "&panel=partitions"} {
+		require.Contains(t, s.text("group?queue=emails&group=audit"+panel), "Seek")
+		require.NotRegexp(t, "Seek|Skip |Delete group", strings.Replace(s.text("group?queue=emails&group=__QUEUE_MODE__"+panel), "Skip to", "", 1), panel)
+	}
+	require.Contains(t, s.follow(s.get("queue?queue=emails"), "Delete queue").text(), "also deletes 1 delayed job and 0 schedules")
 }
 
 func TestJobsThatEndWithoutARunAreShown(t *testing.T) {

@@ -29,7 +29,8 @@ func TestEnqueueIsSafeToRepeat(t *testing.T) {
 		{"payload":3,"transactionId":"c","expiresAt":"2020-01-01T00:00:00+02:00"}`
 	first := enqueueJobs(ts, jobs)
 	ts.FireTimers()
-	require.Contains(t, string(ts.Get("/api/v1/pop/queue/q?autoAck=true").Body), `{"b": 1.0,  "a":"\u0000"}`)
+	require.Contains(t, string(ts.Get("/api/v1/pop/queue/q").Body), `{"b": 1.0,  "a":"\u0000"}`)
+	ts.Exec(`SELECT queen.ack_lease_v1(worker_id) FROM queen.log_consumers WHERE worker_id IS NOT NULL`)
 	for i, again := range enqueueJobs(ts, jobs) {
 		require.Equal(t, []any{false, true, first[i].TransactionID}, []any{first[i].Duplicate, again.Duplicate, again.TransactionID})
 		require.Equal(t, jobOf(ts, first[i].Reference).Offset, jobOf(ts, again.Reference).Offset)

@@ -63,7 +63,7 @@ func TestEveryDeadLetterOfATaskReachesItsHook(t *testing.T) {
 		hook := queue + ".on_failure"
 		notified := func() []wire.PoppedMessage {
 			ts.Exec(`SELECT queen.log_fire_timers_step_v1()`)
-			return ts.Pop(hook, "autoAck=true&partitions=100").Messages
+			return ts.Pop(hook, "consumerGroup=copy&subscriptionMode=all&autoAck=true&partitions=100").Messages
 		}
 		pushJob(ts, queue)
 		ackIn(ts, `,"status":"dlq"`, ts.Pop(queue, "").Messages[0])

@@ -22,7 +22,7 @@ func TestJSONArgumentsCanComeFromStandardInput(t *testing.T) {
 			{"\n", "", `null`},
 		} {
 			s.pipe(0, c.stdin, "job enqueue Q "+c.argument)
-			require.Contains(s.t, s.run(0, "pop Q --auto-ack"), `"data":`+c.want+"}")
+			require.Contains(s.t, s.run(0, "pop Q --group copy --auto-ack"), `"data":`+c.want+"}")
 		}
 		s.pipe(0, `"later"`, "timer schedule Q - --in 1h --key k")
 		require.Contains(s.t, s.run(0, "timer show Q k"), `"later"`)

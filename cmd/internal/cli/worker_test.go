@@ -28,7 +28,7 @@ func TestWorkerCommands(t *testing.T) {
 		require.Regexp(t, queue+` +3\n`, run(0, "", "worker", "show", queue, "-o", "table").Out)
 		require.Contains(t, run(term.ExitUser, "", "worker", "show", "absent").Err, "no worker")
 
-		for _, statement := range []string{`SELECT queen.enqueue_v1($1, '1')`, `SELECT queen.pop_v2($1, 1, p_auto_ack => true)`,
+		for _, statement := range []string{`SELECT queen.enqueue_v1($1, '1')`, `SELECT queen.ack_lease_v1(lease_id) FROM queen.pop_v2($1, 1)`,
 			`SELECT $1::text, queen.log_refresh_all_stats_v1(true)`} {
 			_, err = conn.Exec(t.Context(), statement, queue)
 			require.NoError(t, err)
@@ -44,7 +44,9 @@ func TestWorkerCommands(t *testing.T) {
 		require.NoError(t, err)
 		run(0, "", "task", "limit", queue+"-latest", "--rate", "5/s")
 		require.Contains(t, run(0, "", "group", "limit", "tasks", queue+"-latest", "-o", "table").Out, "rate 5/1s")
-		require.Contains(t, run(term.ExitUser, "", "group", "delete", "tasks", queue+"-latest").Err, "run again, even the completed ones")
+		require.Contains(t, run(term.ExitUser, "", "group", "delete", "tasks", queue+"-latest").Err, "cannot be deleted")
+		require.Contains(t, run(term.ExitUser, "", "group", "delete", "tasks", queue+"-latest", "--yes").Err, "regent job rerun")
+		require.Contains(t, run(term.ExitUser, "", "group", "seek", "tasks", queue+"-latest", "--to", "latest", "--yes").Err, "regent job cancel")
 		require.Contains(t, run(term.ExitUser, "", "task", "limit", "absent").Err, `no task "absent"`)
 
 		require.Regexp(t, `2 +in_force .*"ordered":true.*\n1 +active`, run(0, "", "worker", "definitions", queue, "-o", "table").Out)

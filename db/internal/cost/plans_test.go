@@ -171,7 +171,7 @@ func TestCostIsLinear(t *testing.T) {
 func TestRefreshPlannedOnSmallTablesReadsNoHistory(t *testing.T) {
 	const refresh = `SELECT queen.log_refresh_all_stats_v1(p_due_only => true)`
 	const push = `SELECT queen.push_v1(q, '1', 'p') FROM unnest('{task,plain}'::text[]) q`
-	const pop = `SELECT queen.pop_v1(q, 1, p_auto_ack => true) FROM unnest('{task,plain}'::text[]) q`
+	const pop = `SELECT queen.ack_lease_v1(m.lease_id) FROM unnest('{task,plain}'::text[]) q, queen.pop_v1(q, 1) m`
 	conn := dbtest.New(t).Conn(t)
 	enginetest.ExecAll(t, conn, `SELECT queen.define_job_queue_v1('task', '{}')`, push, push, pop, refresh, `VACUUM ANALYZE`, push, refresh, push)
 	early := enginetest.RowsRead(t, conn, refresh)

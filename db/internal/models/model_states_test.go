@@ -159,7 +159,12 @@ func (r *statesRun) replaceGroup() {
 		return
 	}
 	r.note("delete %s", group)
-	r.exec(`SELECT queen.delete_consumer_group_v1($1, 'q')`, group)
+	_, err := r.conn.Exec(r.ctx, `SELECT queen.delete_consumer_group_v1($1, 'q')`, group)
+	if r.isTask && group == r.main {
+		require.Equal(r.t, "QN409", enginetest.SQLState(err), "the deletion of the task's group")
+		return
+	}
+	require.NoError(r.t, err)
 	if delete(r.groups, group); group == r.main {
 		r.subscribe(group, "all")
 	}

@@ -54,7 +54,7 @@ func TestCrossedKeysBothCommit(t *testing.T) {
 						state := enginetest.Scalar[string](t, r.DB, `SELECT state FROM queen.get_job_v2($1)`, reference)
 						require.Equal(t, "pending", state, "%s, %s partitions", name, partitions)
 					}
-					r.Exec(`SELECT count(*) FROM queen.pop_v1('q', 100, p_auto_ack => true, p_max_partitions => 0)`)
+					r.Exec(completeJobs)
 				}
 			}
 			r.Check()

@@ -22,19 +22,9 @@ func TestALaterRequestWaitsForTheCommitOfADebouncedJob(t *testing.T) {
 	}
 }
 
-func TestTheFirstJobsOfAConfiguredQueueDoNotWaitForEachOther(t *testing.T) {
-	r := enginetest.NewRace(t, `SELECT queen.configure_queue_v1('new')`)
-	r.A.Exec(t, enginetest.Begin)
-	r.A.Exec(t, `SELECT queen.enqueue_v2('new', '1', '{"partition": "a"}')`)
-	r.B.Exec(t, enginetest.FailOnWait)
-	r.B.Exec(t, `SELECT queen.enqueue_v2('new', '2', '{"partition": "b"}')`)
-	r.A.Exec(t, enginetest.Commit)
-	r.Wants(r.A, `SELECT queen.define_job_queue_v1('new') ->> 'warnings'`, "[]")
-}
-
 func TestACompletionDuringASeek(t *testing.T) {
 	const completeFirst = `SELECT a.success FROM queen.log_open_messages m, queen.ack_lease_v1(m.lease_id) a WHERE m."offset" = 0`
-	setup := []string{defineQ, `SELECT queen.enqueue_many_v2('q', '{1,2}', '{"partition": "p"}')`, `SELECT queen.pop_v1('q')`}
+	setup := []string{`SELECT queen.configure_queue_v1('q', '{"ordered": false}')`, `SELECT queen.push_many_v2('q', '{1,2}', '{p,p}')`, `SELECT queen.pop_v1('q')`}
 	t.Run("does not count as skipped", func(t *testing.T) {
 		r := enginetest.NewRace(t, setup...)
 		r.A.Exec(t, enginetest.Begin)

@@ -366,14 +366,15 @@ func TestActivityOfAGroupInAnOpenTransaction(t *testing.T) {
 	})
 }
 
-// A seek or a deletion removes the rows by which retention knows that the jobs below a cursor are unfinished.
+// A seek or a deletion removes the rows by which retention knows that the jobs below another group's cursor are unfinished.
 func TestRetentionKeepsWaitingJobsWhoseGroupStartsAgain(t *testing.T) {
 	for name, restart := range map[string]string{
-		"seek":     `SELECT queen.seek_consumer_group_v1('q', '__QUEUE_MODE__', p_timestamp => '2000-01-01Z')`,
-		"deletion": `SELECT queen.delete_consumer_group_v1('__QUEUE_MODE__', 'q')`,
+		"seek":     `SELECT queen.seek_consumer_group_v1('q', 'g', p_timestamp => '2000-01-01Z')`,
+		"deletion": `SELECT queen.delete_consumer_group_v1('g', 'q', false)`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := enginetest.NewRace(t, defineQ, `SELECT queen.enqueue_v1('q', '1', 'p') FROM generate_series(1, 4)`, `SELECT queen.pop_v1('q', 4)`)
+			r := enginetest.NewRace(t, defineQ, `SELECT queen.enqueue_v1('q', '1', 'p') FROM generate_series(1, 4)`, completeJobs,
+				`SELECT queen.pop_v1('q', 4, 'g', p_subscription_mode => 'all')`)
 			r.A.Exec(t, enginetest.Begin)
 			r.A.Exec(t, restart)
 			r.A.Exec(t, `LOCK queen.log_kept_segments`) // stops the step just before it examines the segments
@@ -381,7 +382,7 @@ func TestRetentionKeepsWaitingJobsWhoseGroupStartsAgain(t *testing.T) {
 				FROM queen.log_partitions p WHERE p.name = 'p'`)
 			r.A.Exec(t, enginetest.Commit)
 			r.Done(r.B)
-			r.Wants(r.A, completeJobs, int64(4))
+			r.Wants(r.A, `SELECT count(*) FROM queen.pop_v1('q', 4, 'g')`, int64(4))
 		})
 	}
 }

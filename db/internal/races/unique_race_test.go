@@ -16,8 +16,9 @@ const (
 	defineQ       = `SELECT queen.define_job_queue_v1('q')`
 	enqueueUnique = `SELECT duplicate FROM queen.enqueue_many_v1('q', '{1}', '{"uniqueKey": "k"}')`
 	enqueueLater  = `SELECT duplicate FROM queen.enqueue_many_v1('q', '{1}', '{"uniqueKey": "k", "delayMs": 3600000}')`
-	completeJobs  = `SELECT count(*) FROM queen.pop_v1('q', 1000, p_auto_ack => true, p_max_partitions => 0)`
-	holderState   = `SELECT j.state FROM queen.unique_keys k, queen.get_job_v2(k.reference) j`
+	completeJobs  = `WITH m AS MATERIALIZED (SELECT * FROM queen.pop_v1('q', 1000, p_max_partitions => 0))
+		SELECT count(*) FROM m, (SELECT count(*) FROM (SELECT DISTINCT lease_id FROM m) l, queen.ack_lease_v1(l.lease_id)) a`
+	holderState = `SELECT j.state FROM queen.unique_keys k, queen.get_job_v2(k.reference) j`
 )
 
 func TestAnOpenTransactionDecidesWhoGetsAKey(t *testing.T) {

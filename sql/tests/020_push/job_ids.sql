@@ -157,8 +157,8 @@ DO $$
 BEGIN
     PERFORM queen.configure_queue_v1('adopted', '{"ordered": false}'), queen.push_v1('adopted', '0');
     PERFORM pg_temp.x('adopted', 1);
-    PERFORM queen.define_job_queue_v1('adopted', '{}'), queen.define_job_queue_v1('upgraded', '{}');
-    UPDATE queen.queues SET records_completions = false WHERE name = 'upgraded';
+    PERFORM queen.adopt_task_v1('adopted'), queen.define_job_queue_v1('adopted', '{}'), queen.define_job_queue_v1('upgraded', '{}');
+    UPDATE queen.queues SET kind = 'log', records_completions = false WHERE name = 'upgraded';
     PERFORM queen.push_v1('upgraded', '0');
     PERFORM pg_temp.x('upgraded', 1);
     UPDATE queen.queues SET records_completions = true, ids_recorded_from = NULL WHERE name = 'upgraded';

@@ -24,7 +24,7 @@ func TestAlertForJobsWithoutWorker(t *testing.T) {
 	const (
 		report   = `SELECT queen.log_report_worker_v1(gen_random_uuid(), $1, jsonb_build_array(jsonb_build_object('queue', $1::text, 'definition', '{}'::jsonb, 'running', 0)), '[]', true, %s)`
 		crash    = `UPDATE queen.workers SET reported_at = now() - interval '2 minutes' WHERE name = $1`
-		popOne   = `SELECT queen.pop_v2($1, 1, p_auto_ack => true)`
+		popOne   = `SELECT queen.ack_lease_v1(lease_id) FROM queen.pop_v2($1, 1)`
 		inactive = `UPDATE queen.group_activity SET last_active_at = now() - interval '3 minutes' WHERE queue_id = (SELECT id FROM queen.queues WHERE name = $1)`
 	)
 	ownWorker, foreignWorker := fmt.Sprintf(report, "NULL"), fmt.Sprintf(report, "gen_random_uuid()")

@@ -70,7 +70,7 @@ func TestPrometheusSeriesMatchTheGoldenFile(t *testing.T) {
 	restrictGroups(ts)
 	ts.Exec(`SELECT queen.define_job_queue_v1('task', '{}')`)
 	ts.Exec(`SELECT queen.enqueue_v1('task', '{"task": "shop.mail", "args": []}')`)
-	ts.Exec(`SELECT queen.pop_v2('task', 1, p_auto_ack => true)`)
+	ts.Exec(`SELECT queen.ack_lease_v1(lease_id) FROM queen.pop_v2('task', 1)`)
 	ts.Exec(`SELECT queen._fold_attempts(now())`)
 	families := ts.Scrape()
 	ts.PushOne("q", "p", `1`)

@@ -12,6 +12,35 @@ import (
 
 // supervisorScenarios are about a worker for several queues.
 var supervisorScenarios = []scenario{
+	{name: "a task with the name of a log waits for its adoption while the others run", run: func(f *fixture) {
+		f.exec(`SELECT queen.push_v2('events', '"unused"'); SELECT queen.pop_v2('events', p_auto_ack => true)`)
+		r := newRemote(f, workerConfig{Tasks: []remoteTask{{Name: "events", Hook: true}, {Name: "mail"}}})
+		f.await(1, "regent task adopt events")
+		r.enqueue("events", "message", "{}")
+		r.enqueue("mail", "job", "{}")
+		r.awaitCall("job", 1)
+		require.NotContains(f, f.output.String(), "run message")
+		f.exec(`SELECT queen.adopt_task_v1('events')`)
+		r.awaitCall("message", 1)
+	}},
+	{name: "a worker whose only task has the name of a log stops", run: func(f *fixture) {
+		f.exec(`SELECT queen.push_v2('events', '"unused"')`)
+		f.start(workerConfig{Program: "remoteWorker", Tasks: []remoteTask{{Name: "events", Hook: true}}})
+		f.await(1, "regent task adopt events")
+		require.Error(f, f.worker.Wait())
+	}},
+	{name: "a handler of events is refused the jobs of a task", run: func(f *fixture) {
+		f.exec(`SELECT queen.define_job_queue_v1('q')`)
+		f.push("a", "ok")
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool { // as if the handler named no group
+			r.URL.RawQuery = strings.Replace(r.URL.RawQuery, "consumerGroup=g", "consumerGroup=__QUEUE_MODE__", 1)
+			return false
+		})
+		f.start(workerConfig{})
+		f.await(1, "a consumer group of its own")
+		require.Empty(f, f.lines("run"))
+		require.Equal(f, []string{"pending"}, f.query(`SELECT state FROM queen.jobs`))
+	}},
 	{name: "a signal lets the handlers of all queues finish, and its handling is then restored", run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.query(`SELECT status FROM queen.push_v1('batches', '{"n":7,"do":"wait"}')`)

@@ -166,7 +166,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 		for _, program := range examplesWith(t, "within") {
 			p.run(program)
 			require.Equal(t, []string{"17"}, p.query(`DELETE FROM orders RETURNING id::text`), program)
-			require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders', p_auto_ack => true)`), program)
+			require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders', 1, 'copy', p_auto_ack => true, p_subscription_mode => 'all')`), program)
 		}
 	})
 

@@ -152,7 +152,8 @@ var failureHook = jobCase{"failure hook", isTask, func(q *jobQueue) func() {
 			q.exec(`SELECT queen.log_fire_timers_step_v1()`)
 			got = append(got, q.query(`
 				SELECT concat_ws(' ', m.payload, m.headers ->> 'regent-failure-error', m.headers ->> 'regent-failure-dead-letter', j.state)
-				FROM queen.pop_v2($1, 10, p_auto_ack => true) m, LATERAL queen.get_job_v2(m.headers ->> 'regent-failure-reference') j`, hook)...)
+				FROM queen.pop_v2($1, 10, 'copy', p_auto_ack => true, p_subscription_mode => 'all') m,
+				 LATERAL queen.get_job_v2(m.headers ->> 'regent-failure-reference') j`, hook)...)
 			return len(got) >= len(want)
 		})
 		require.ElementsMatch(q.t, want, got)

@@ -285,12 +285,16 @@ func (q *jobQueue) retry(j *job) *job {
 	return j
 }
 
-func (q *jobQueue) seekToEnd() {
-	q.exec(`SELECT queen.seek_consumer_group_v1($1, $2, p_to_end => true)`, q.queue, q.group)
-}
+func (q *jobQueue) seekToEnd()   { q.seek(`p_to_end => true`) }
+func (q *jobQueue) seekToStart() { q.seek(`p_timestamp => '2000-01-01T00:00:00Z'`) }
 
-func (q *jobQueue) seekToStart() {
-	q.exec(`SELECT queen.seek_consumer_group_v1($1, $2, p_timestamp => '2000-01-01T00:00:00Z')`, q.queue, q.group)
+// seek shows what a release has recorded about the jobs behind a cursor. The current one moves only the groups of logs.
+func (q *jobQueue) seek(target string) {
+	if len(q.query(`SELECT name FROM queen.queues q WHERE name = $1 AND to_jsonb(q) ->> 'kind' = 'task'`, q.queue)) > 0 {
+		q.exec(`UPDATE queen.queues SET kind = 'log' WHERE name = $1`, q.queue)
+		defer q.exec(`UPDATE queen.queues SET kind = 'task' WHERE name = $1`, q.queue)
+	}
+	q.exec(`SELECT queen.seek_consumer_group_v1($1, $2, `+target+`)`, q.queue, q.group)
 }
 
 // requireNoDelivery pops in SQL, because a server may take a moment to notice a change.
