@@ -383,6 +383,9 @@ components:
           type: boolean
         entry:
           $ref: "#/components/schemas/JournalEntry"
+        lastAttempt:
+          description: The job has no retry left. It replaces the value from the popped message.
+          type: boolean
         postponeMs:
           description: Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
           format: int64
@@ -3487,8 +3490,17 @@ components:
           format: date-time
           type: string
         error:
-          description: The error of a failed step.
+          description: The latest error of a step, or for a child_wait that of the first child that has failed.
           type: string
+        errorType:
+          description: The name of the type of a step's error.
+          examples:
+            - TimeoutError
+          type: string
+        errors:
+          description: How often a step that is retrying or has failed has had an error.
+          format: int32
+          type: integer
         kind:
           description: One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
           examples:
@@ -3503,7 +3515,7 @@ components:
           format: int32
           type: integer
         state:
-          description: One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+          description: One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
           examples:
             - completed
           type: string
@@ -3512,7 +3524,7 @@ components:
           format: date-time
           type: string
         value:
-          description: The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+          description: The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
       required:
         - kind
         - name
@@ -5259,7 +5271,7 @@ components:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
         step:
-          description: Returns only the step with this name.
+          description: Returns only the step with this name. If it has ended, the job gets all of its attempts again, so send this after the commit of a step's transaction.
           type:
             - string
             - "null"
@@ -5281,6 +5293,9 @@ components:
         journalId:
           description: A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
           type: string
+        lastAttempt:
+          description: The job has no retry left. It replaces the value from the popped message.
+          type: boolean
       required:
         - journalId
         - entries
@@ -7985,13 +8000,23 @@ components:
             - string
             - "null"
         error:
-          description: Records that the step has failed for good, in place of a value.
+          description: The error of the step, in place of a value. It is counted once for each lease.
+          type:
+            - string
+            - "null"
+        errorType:
+          description: The name of the error's type.
+          examples:
+            - TimeoutError
           type:
             - string
             - "null"
         leaseId:
           description: The value from the popped message.
           type: string
+        mayRetry:
+          description: The error is final only if the step has no retry left. Without this, it is final.
+          type: boolean
         name:
           examples:
             - charge
@@ -8006,6 +8031,13 @@ components:
           examples:
             - 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
           type: string
+        retryLimit:
+          description: Replaces the limit of the job's task for this step.
+          format: int32
+          minimum: 0
+          type:
+            - integer
+            - "null"
         value:
           description: Any JSON value of at most 1 MiB; by default null.
       required:
@@ -8022,6 +8054,19 @@ components:
         earlier:
           $ref: "#/components/schemas/JournalEntry"
           description: The entry that the step already had. It counts in place of this request.
+        failure:
+          $ref: "#/components/schemas/JournalEntry"
+          description: The entry of the step, if the error of this request is final.
+        lastAttempt:
+          description: The job has no retry left. It replaces the value from the popped message.
+          type: boolean
+        retry:
+          description: The error is not final. End the attempt with it, and acknowledge the job as failed.
+          type: boolean
+        retryAfterMs:
+          description: The step has its own limit, so acknowledge the job with the status retry and this delay instead.
+          format: int32
+          type: integer
       type: object
     RedriveJobRequest:
       additionalProperties: false
@@ -9605,7 +9650,7 @@ components:
           maxItems: 1000
           type: array
         jobs:
-          description: Leave out generated ids, because the request is safe to repeat without them.
+          description: An id identifies a job only within the spawn, unless the job has an element in items. The request is safe to repeat without ids.
           items:
             $ref: "#/components/schemas/NewJob"
           maxItems: 1000
@@ -21244,7 +21289,7 @@ paths:
       x-access-level: read-write
   /api/v1/journal/record:
     post:
-      description: The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+      description: The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
       operationId: record-result
       requestBody:
         content:
@@ -21369,7 +21414,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Record the result of a step
+      summary: Record the result or an error of a step
       tags:
         - jobs
       x-access-level: read-write

@@ -391,8 +391,11 @@ SELECT queen.log_record_result_v1(
     p_name => $4::text,
     p_value => $5::json,
     p_error => $6::text,
-    p_group => $7::text,
-    p_tenant_id => $8::uuid)
+    p_error_type => $7::text,
+    p_may_retry => $8::boolean,
+    p_retry_limit => $9::integer,
+    p_group => $10::text,
+    p_tenant_id => $11::uuid)
 `
 
 type StoreResultParams struct {
@@ -402,11 +405,14 @@ type StoreResultParams struct {
 	Name          string
 	Value         []byte
 	Error         *string
+	ErrorType     *string
+	MayRetry      bool
+	RetryLimit    *int32
 	ConsumerGroup *string
 	TenantID      uuid.UUID
 }
 
-// StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
+// StoreResult records the result or an error of a step for a server, and returns the earlier entry if there is one.
 func (q *Queries) StoreResult(ctx context.Context, arg StoreResultParams) ([]byte, error) {
 	row := q.db.QueryRow(ctx, storeResult,
 		arg.PartitionID,
@@ -415,6 +421,9 @@ func (q *Queries) StoreResult(ctx context.Context, arg StoreResultParams) ([]byt
 		arg.Name,
 		arg.Value,
 		arg.Error,
+		arg.ErrorType,
+		arg.MayRetry,
+		arg.RetryLimit,
 		arg.ConsumerGroup,
 		arg.TenantID,
 	)

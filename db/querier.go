@@ -630,7 +630,7 @@ type Querier interface {
 	// StoreJobsV2 stores jobs for a server, which names the tenant and may have encrypted the payloads. It returns a row
 	// for each.
 	StoreJobsV2(ctx context.Context, arg StoreJobsV2Params) ([]EnqueuedJobV2, error)
-	// StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
+	// StoreResult records the result or an error of a step for a server, and returns the earlier entry if there is one.
 	StoreResult(ctx context.Context, arg StoreResultParams) ([]byte, error)
 	// StoreSchedule is SetSchedule for a server, which names the tenant and may have encrypted the payload.
 	StoreSchedule(ctx context.Context, arg StoreScheduleParams) (ScheduleRow, error)

@@ -10,10 +10,12 @@ type JournalEntry struct {
 	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others." example:"step"`
 	Name      string          `json:"name" example:"charge"`
 	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
-	State     string          `json:"state" doc:"One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
-	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed."`
+	State     string          `json:"state" doc:"One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
+	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead."`
-	Error     *string         `json:"error,omitempty" doc:"The error of a failed step."`
+	Error     *string         `json:"error,omitempty" doc:"The latest error of a step, or for a child_wait that of the first child that has failed."`
+	ErrorType *string         `json:"errorType,omitempty" doc:"The name of the type of a step's error." example:"TimeoutError"`
+	Errors    int32           `json:"errors,omitempty" doc:"How often a step that is retrying or has failed has had an error."`
 	CreatedAt time.Time       `json:"createdAt" doc:"When a step or signal was recorded, or when a wait or spawn began."`
 	EndedAt   *time.Time      `json:"endedAt,omitempty" doc:"When the end of a wait or spawn was recorded."`
 	Until     *time.Time      `json:"until,omitempty" doc:"When a sleep ends, or a wait times out."`
@@ -88,28 +90,36 @@ type JobLease struct {
 // OpenJournalRequest asks for the entries that a job replays.
 type OpenJournalRequest struct {
 	JobLease
-	Step *string `json:"step,omitempty" nullable:"true" doc:"Returns only the step with this name."`
+	Step *string `json:"step,omitempty" nullable:"true" doc:"Returns only the step with this name. If it has ended, the job gets all of its attempts again, so send this after the commit of a step's transaction."`
 }
 
 // OpenJournalResponse has the entries that a job replays.
 type OpenJournalResponse struct {
-	JournalID string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
-	Entries   []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals."`
-	Canceled  bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+	JournalID   string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
+	Entries     []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals."`
+	Canceled    bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+	LastAttempt bool           `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
 }
 
-// RecordResultRequest records the result of a step.
+// RecordResultRequest records the result or an error of a step.
 type RecordResultRequest struct {
 	JobLease
-	Name  string          `json:"name" example:"charge"`
-	Value json.RawMessage `json:"value,omitempty" doc:"Any JSON value of at most 1 MiB; by default null."`
-	Error *string         `json:"error,omitempty" nullable:"true" doc:"Records that the step has failed for good, in place of a value."`
+	Name       string          `json:"name" example:"charge"`
+	Value      json.RawMessage `json:"value,omitempty" doc:"Any JSON value of at most 1 MiB; by default null."`
+	Error      *string         `json:"error,omitempty" nullable:"true" doc:"The error of the step, in place of a value. It is counted once for each lease."`
+	ErrorType  *string         `json:"errorType,omitempty" nullable:"true" doc:"The name of the error's type." example:"TimeoutError"`
+	MayRetry   bool            `json:"mayRetry,omitempty" doc:"The error is final only if the step has no retry left. Without this, it is final."`
+	RetryLimit *int32          `json:"retryLimit,omitempty" nullable:"true" minimum:"0" doc:"Replaces the limit of the job's task for this step."`
 }
 
 // RecordResultResponse tells which result of a step counts.
 type RecordResultResponse struct {
-	Earlier  *JournalEntry `json:"earlier,omitempty" doc:"The entry that the step already had. It counts in place of this request."`
-	Canceled bool          `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+	Earlier      *JournalEntry `json:"earlier,omitempty" doc:"The entry that the step already had. It counts in place of this request."`
+	Failure      *JournalEntry `json:"failure,omitempty" doc:"The entry of the step, if the error of this request is final."`
+	Retry        bool          `json:"retry,omitempty" doc:"The error is not final. End the attempt with it, and acknowledge the job as failed."`
+	RetryAfterMs *int32        `json:"retryAfterMs,omitempty" doc:"The step has its own limit, so acknowledge the job with the status retry and this delay instead."`
+	LastAttempt  bool          `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
+	Canceled     bool          `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 }
 
 // SpawnRequest enqueues a chunk of a job's children.
@@ -119,7 +129,7 @@ type SpawnRequest struct {
 	Queue    string            `json:"queue" minLength:"1" maxLength:"255" doc:"The queue of the children's task, which the caller has already defined." example:"pages"`
 	Position int32             `json:"position" minimum:"0" doc:"The number of items that this lease has sent in its earlier chunks."`
 	Last     bool              `json:"last,omitempty" doc:"Whether this chunk ends the spawn. It may be empty."`
-	Jobs     []NewJob          `json:"jobs" nullable:"false" maxItems:"1000" doc:"Leave out generated ids, because the request is safe to repeat without them."`
+	Jobs     []NewJob          `json:"jobs" nullable:"false" maxItems:"1000" doc:"An id identifies a job only within the spawn, unless the job has an element in items. The request is safe to repeat without ids."`
 	Items    []json.RawMessage `json:"items,omitempty" maxItems:"1000" doc:"For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."`
 }
 
@@ -140,9 +150,10 @@ type AwaitRequest struct {
 
 // AwaitResponse has the result of a wait, or else the time for which the worker postpones the job.
 type AwaitResponse struct {
-	Entry      JournalEntry `json:"entry"`
-	PostponeMs int64        `json:"postponeMs,omitempty" doc:"Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end."`
-	Canceled   bool         `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+	Entry       JournalEntry `json:"entry"`
+	PostponeMs  int64        `json:"postponeMs,omitempty" doc:"Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end."`
+	LastAttempt bool         `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
+	Canceled    bool         `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 }
 
 // ReopenRequest names an entry whose failure ends the run of a job.

@@ -44,7 +44,7 @@ SELECT queen.log_open_journal_v1(
     p_tenant_id => @tenant_id::uuid);
 
 -- name: StoreResult :one
--- StoreResult records the result or failure of a step for a server, and returns the earlier entry if there is one.
+-- StoreResult records the result or an error of a step for a server, and returns the earlier entry if there is one.
 SELECT queen.log_record_result_v1(
     p_partition_id => @partition_id::uuid,
     p_offset => @message_offset::bigint,
@@ -52,6 +52,9 @@ SELECT queen.log_record_result_v1(
     p_name => @name::text,
     p_value => @value::json,
     p_error => sqlc.narg('error')::text,
+    p_error_type => sqlc.narg('error_type')::text,
+    p_may_retry => @may_retry::boolean,
+    p_retry_limit => sqlc.narg('retry_limit')::integer,
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => @tenant_id::uuid);
 

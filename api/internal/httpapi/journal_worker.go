@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -48,8 +49,8 @@ func (h *journalWorkerHandler) register(api *router) {
 		"A worker sends it before the first step, wait or spawn of a run. From then on, the job cannot expire.",
 		wire.OpenJournalRequest{JobLease: lease}, jsonReply[wire.OpenJournalResponse](api, "The journal.",
 			wire.OpenJournalResponse{JournalID: examplePartitionID, Entries: []wire.JournalEntry{exampleStep}})), h.open)
-	route(api, auth.ReadWrite, operation("record-result", "record", "Record the result of a step",
-		"The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.",
+	route(api, auth.ReadWrite, operation("record-result", "record", "Record the result or an error of a step",
+		"The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all.",
 		wire.RecordResultRequest{JobLease: lease, Name: exampleStep.Name, Value: exampleStep.Value},
 		jsonReply[wire.RecordResultResponse](api, "The step has a result.", wire.RecordResultResponse{Earlier: &exampleStep})), h.record)
 	route(api, auth.ReadWrite, operation("spawn-jobs", "spawn", "Enqueue children of a job",
@@ -115,6 +116,7 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	}
 	args := db.StoreResultParams{
 		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Name: body.Name,
+		ErrorType: codec.NilIfEmpty(codec.EscapeNUL(codec.Deref(body.ErrorType))), MayRetry: body.MayRetry, RetryLimit: body.RetryLimit,
 	}
 	var response wire.RecordResultResponse
 	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
@@ -138,7 +140,7 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	if err != nil {
 		return nil, h.fail(ctx, "record a step", err)
 	}
-	return &typedReply[wire.RecordResultResponse]{response}, h.openEntry(ctx, response.Earlier)
+	return &typedReply[wire.RecordResultResponse]{response}, h.openEntry(ctx, cmp.Or(response.Earlier, response.Failure))
 }
 
 func (h *journalWorkerHandler) spawn(ctx context.Context, in *spawnInput) (*typedReply[wire.SpawnResponse], error) {

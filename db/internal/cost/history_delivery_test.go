@@ -70,6 +70,8 @@ var journalHistory = []historyTopic{{
 	},
 	calls: []historyCall{
 		{name: "record_result_v1", sql: `SELECT queen.record_result_v1(p.id, p.at, p.lease, 'new', '1') FROM parent p`},
+		{name: "begin_step_v1", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'begun') FROM parent p`},
+		{name: "finish_step_v1", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'whole'), queen.finish_step_v1(p.id, p.at, p.lease, 'whole', '1') FROM parent p`},
 		{name: "log_record_result_v1", sql: `SELECT queen.log_record_result_v1(p.id, p.at, p.lease, '1', '1') FROM parent p`},
 		{name: "log_open_journal_v1, one step", sql: `SELECT queen.log_open_journal_v1(p.id, p.at, p.lease, p_step => '1') FROM parent p`},
 		{name: "log_await_entry_v1", sql: `SELECT queen.log_await_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go', 0, 0),

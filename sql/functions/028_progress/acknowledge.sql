@@ -80,6 +80,8 @@ BEGIN
         PERFORM queen._record_retries(ARRAY[queen._run_outcome(r_cursor, CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1
             ELSE r_decision.stop_offset END, r_decision.stop_offset, 'retrying', r_cursor.lease_conflated)])
         FROM queen._owner(r.partition_id) o WHERE NOT r_decision.canceled AND queen._records_completions(o.queue_id);
+    ELSIF r_decision.stop_status = 'retry' AND r_ack.stacks[v_item] <> '' AND NOT r_decision.finished THEN
+        r.last_stack := queen._clip_error(r_ack.stacks[v_item], 16000);
     ELSIF r.committed >= r.failed_offset THEN
         r.last_stack := NULL;
     END IF;

@@ -30,7 +30,7 @@ BEGIN
 END $$;
 
 /*
- * Gives a job that has reached a new wait all of its attempts again.
+ * Gives a job that has ended a step or reached a new wait all of its attempts again.
  *
  * Locks:     the cursor or the open message, if the job has had an earlier attempt.
  */

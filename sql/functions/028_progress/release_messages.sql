@@ -47,7 +47,7 @@ BEGIN
             failures = m.failures + d.fails::integer, handling = queen._next_handling(m.handling, d.status, d.retry_after_ms),
             last_error = coalesce(queen._reported_error(d.status, d.error), m.last_error),
             last_error_at = CASE WHEN queen._reported_error(d.status, d.error) IS NULL THEN m.last_error_at ELSE v_now END,
-            last_stack = CASE WHEN d.status = 'failed' THEN queen._clip_error(d.stack, 16000) ELSE m.last_stack END
+            last_stack = CASE WHEN d.status = 'failed' OR d.status = 'retry' AND d.stack <> '' THEN queen._clip_error(d.stack, 16000) ELSE m.last_stack END
         FROM decided d WHERE m.ctid = d.ctid AND NOT d.ends
     ), ended AS (
         DELETE FROM queen.log_open_messages m USING decided d WHERE m.ctid = d.ctid AND d.ends

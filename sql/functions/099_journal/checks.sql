@@ -219,11 +219,13 @@ BEGIN
         v_encrypted := queen._are_envelopes(ARRAY[v_output])
             AND (c.output IS NOT NULL OR EXISTS (SELECT FROM queen._named_queue(p_tenant_id, j.queue) q WHERE q.encryption_enabled));
     END IF;
-    INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed)
+    INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
     VALUES (c.partition_id, c."offset", c.name, queen._value_bytes(nullif(v_output, 'null'), v_encrypted), (p_state = 'completed')::integer,
-        (p_state NOT IN ('completed', 'unfinished'))::integer - (c.state = 'dead_letter')::integer)
+        (p_state NOT IN ('completed', 'unfinished'))::integer - (c.state = 'dead_letter')::integer,
+        CASE WHEN p_state <> 'unfinished' THEN CASE WHEN j.expired THEN j.expires_at ELSE j.finished_at END END)
     ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE
-    SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed, failed = n.failed + excluded.failed
+    SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed, failed = n.failed + excluded.failed,
+        ended_at = greatest(n.ended_at, excluded.ended_at)
     RETURNING n.output_bytes INTO v_bytes;
     IF v_bytes > 16777216 AND v_output <> 'null' THEN
         v_output := NULL;

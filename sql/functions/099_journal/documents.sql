@@ -31,6 +31,7 @@ BEGIN
         SELECT s.value, s.encrypted INTO e.value, e.encrypted FROM queen._entry(e.partition_id, e."offset", 'signal', e.name, 0) s;
     END IF;
     RETURN queen._with_json_member(json_build_object('kind', e.kind, 'name', e.name, 'number', e.number, 'state', e.state, 'error', e.error,
+        'errorType', e.error_type, 'errors', e.errors,
         'createdAt', queen._utc_ms(e.created_at), 'endedAt', CASE WHEN e.ended_at IS NOT NULL THEN queen._utc_ms(e.ended_at) END,
         'until', CASE WHEN e.until IS NOT NULL THEN queen._utc_ms(e.until) END,
         'children', p_children, 'encrypted', nullif(e.encrypted, false)), 'value', e.value);

@@ -43,15 +43,13 @@ BEGIN
 END $$;
 
 /*
- * Adds an entry to a journal, and reports whether it is new. p_bytes is the size of its value.
+ * Returns an entry as the next one of a journal. p_bytes is the size of its value.
  *
  * Each entry has the totals up to itself, so the limits need no count and no lock. Concurrent entries miss each other, which
  * an occasional count corrects.
- *
- * Locks:     the new row. It waits for a transaction that is adding the same one.
- * Raises:    QN413 beyond the limits of a journal.
  */
-CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._next_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer)
+RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     SELECT e.position, e.total_bytes INTO r.position, r.total_bytes FROM queen.job_journal e
@@ -60,22 +58,48 @@ BEGIN
     IF r.position % 100 = 0 OR p_bytes > 16384 THEN
         SELECT greatest(r.position, count(*)), greatest(r.total_bytes, sum(queen._value_bytes(e.value, e.encrypted)))
         INTO r.position, r.total_bytes FROM queen.job_journal e
-        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset;
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0 AND (e.kind, e.name) <> ('step', r.name);
     END IF;
+    r.partition_id := p_partition_id;
+    r."offset" := p_offset;
     r.position := coalesce(r.position, 0) + 1;
     r.total_bytes := coalesce(r.total_bytes, 0) + p_bytes;
-    INSERT INTO queen.job_journal (partition_id, "offset", created_at, ended_at, until, number, position, total_bytes, encrypted,
-        reopened, kind, name, state, error, value)
-    VALUES (p_partition_id, p_offset, coalesce(r.created_at, clock_timestamp()), r.ended_at, r.until, coalesce(r.number, 0), r.position,
-        r.total_bytes, r.encrypted IS TRUE, false, r.kind, r.name, r.state, r.error, r.value)
-    ON CONFLICT DO NOTHING;
-    IF NOT FOUND THEN
-        RETURN false;
-    ELSIF r.position > 10000 THEN
+    r.created_at := coalesce(r.created_at, clock_timestamp());
+    r.number := coalesce(r.number, 0);
+    r.encrypted := r.encrypted IS TRUE;
+    RETURN r;
+END $$;
+
+-- Raises QN413 if a new entry, whose value has p_bytes, exceeds the limits of a journal.
+CREATE OR REPLACE FUNCTION queen._check_journal_size(r queen.job_journal, p_bytes integer) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF r.position > 10000 THEN
         PERFORM queen._raise('QN413', 'the job has more than 10000 steps, waits, signals and spawns; move work to child jobs', 'name');
     ELSIF p_bytes > 0 AND r.total_bytes > 16777216 THEN
         PERFORM queen._raise('QN413', 'the values of the job''s steps and signals have more than 16 MiB in all', 'value');
     END IF;
+END $$;
+
+/*
+ * Adds a wait, signal or spawn to a journal, and reports whether it is new. p_bytes is the size of its value.
+ *
+ * Locks:     the new row. It waits for a transaction that is adding the same one.
+ * Raises:    as _check_journal_size.
+ */
+CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    r := queen._next_entry(p_partition_id, p_offset, r, p_bytes);
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, ended_at, until, number, position, total_bytes, encrypted,
+        reopened, kind, name, state, error, value)
+    VALUES (r.partition_id, r."offset", r.created_at, r.ended_at, r.until, r.number, r.position, r.total_bytes, r.encrypted,
+        false, r.kind, r.name, r.state, r.error, r.value)
+    ON CONFLICT DO NOTHING;
+    IF NOT FOUND THEN
+        RETURN false;
+    END IF;
+    PERFORM queen._check_journal_size(r, p_bytes);
     RETURN true;
 END $$;
 

@@ -42,15 +42,19 @@ BEGIN
     FOR UPDATE;
     IF w.state = 'waiting' THEN
         w := queen._current_wait(w);
+        IF w.kind = 'child_wait' AND w.state = 'completed' THEN
+            w := queen._with_child_error(j, w);
+        END IF;
         IF w.state <> 'waiting' THEN
-            UPDATE queen.job_journal e SET state = w.state, ended_at = w.ended_at, value = w.value
+            UPDATE queen.job_journal e SET state = w.state, ended_at = w.ended_at, value = w.value, error = w.error, encrypted = w.encrypted
             WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = w.kind AND e.name = w.name AND e.number = w.number;
         ELSIF v_is_new THEN
             PERFORM queen._reset_attempts(j);
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('entry', queen._entry_document(w), 'canceled', j.canceled, 'postponeMs', CASE WHEN w.state = 'waiting'
+    RETURN json_build_object('entry', queen._entry_document(w), 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j),
+        'postponeMs', CASE WHEN w.state = 'waiting'
         THEN greatest(ceil(1000 * least(date_part('epoch', w.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
 END $$;
 COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid) IS
@@ -78,5 +82,11 @@ BEGIN
     ELSIF w.kind = 'child_wait' AND NOT EXISTS (
         SELECT FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', w.name, 0) e WHERE e.state = 'completed') THEN
         PERFORM queen._raise('QN400', format('the job has not completed a spawn %s', to_json(w.name)), 'name');
+    ELSIF w.kind = 'child_wait' AND EXISTS (
+        SELECT FROM queen._child_counts(j.journal_id, j.journal_offset, w.name) c, queen._held_queue(j) q
+        WHERE q.ordered AND q.name = c.task COLLATE "C" AND c.unfinished > 0)
+        AND NOT EXISTS (SELECT FROM queen._entry(j.journal_id, j.journal_offset, w.kind, w.name, w.number)) THEN
+        PERFORM queen._raise('QN400', format('the job cannot wait for the children %s, because they are jobs of its own ordered task, '
+            'and two such parents can each hold up the other''s child; give the children a task of their own', to_json(w.name)), 'name');
     END IF;
 END $$;

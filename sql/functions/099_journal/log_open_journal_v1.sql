@@ -2,7 +2,8 @@
  * Returns the entries that a run of a job replays, and removes the marks of the previous run. From now on the job cannot expire,
  * whatever postpones it.
  *
- * Locks:     as _leased_job, then the job's expiry and the marked entries; waits at most 5 s for each.
+ * Locks:     as _leased_job, then the job's expiry and the marked entries, then as _reset_attempts;
+ *            waits at most 5 s for each.
  * Bounds:    the journal.
  * Raises:    as _leased_job; 55P03.
  */
@@ -25,7 +26,6 @@ BEGIN
     DELETE FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
     UPDATE queen.job_journal e SET reopened = false
     WHERE p_step IS NULL AND e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.reopened;
-    v_timeout := set_config('lock_timeout', v_timeout, true);
     -- After a failover that has lost commits, another job can get the same place. The id of the first message tells them apart.
     IF (j.journal_id, j.journal_offset) = (p_partition_id, p_offset) THEN
         v_id_hash := hashtextextended(queen._id_at(p_partition_id, 0, p_offset) COLLATE "C", 0);
@@ -36,13 +36,18 @@ BEGIN
         v_entries := ARRAY(
             SELECT queen._entry_document(e) FROM queen.job_journal e
             WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-              AND e.state NOT IN ('waiting', 'started'));
+              AND e.state NOT IN ('waiting', 'started', 'retrying'));
     ELSE
-        v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e);
+        v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e
+            WHERE e.state IN ('completed', 'failed'));
+        -- The step's own transaction must not do this: it would conflict with the renewals of the lease.
+        PERFORM queen._reset_attempts(j) WHERE cardinality(v_entries) > 0;
     END IF;
+    v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
-        'entries', v_entries, 'canceled', j.canceled);
+        'entries', v_entries, 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
-'Returns the steps, waits and spawns of a leased job that have ended, or with p_step only that step.';
+'Returns the steps, waits and spawns of a leased job that have ended, or with p_step only that step. If that has '
+'ended, the job gets all of its attempts again.';

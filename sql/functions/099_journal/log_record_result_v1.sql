@@ -1,9 +1,10 @@
 /*
- * Records a step for a server, which encrypts the value if necessary. With p_error, the step has failed for good.
+ * Records a step for a server, which encrypts the value or error if necessary. A step that has ended gives the job all of
+ * its attempts again.
  *
- * Locks:     as record_result_v1.
+ * Locks:     as _leased_job and _store_step, then as _reset_attempts; waits at most 5 s for each.
  * Isolation: READ COMMITTED.
- * Raises:    as _leased_job, _value_entry and _add_entry; 55P03.
+ * Raises:    as _leased_job, _value_entry, _error_entry, _store_step and _ended_step; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_record_result_v1(
     p_partition_id uuid,
@@ -13,27 +14,38 @@ CREATE OR REPLACE FUNCTION queen.log_record_result_v1(
     p_value json,
     p_error text DEFAULT NULL,
     p_group text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_error_type text DEFAULT NULL,
+    p_may_retry boolean DEFAULT false,
+    p_retry_limit integer DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_timeout text := queen._limit_lock_wait();
     j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    r queen.job_journal := queen._value_entry('step', p_name, CASE WHEN p_error IS NULL THEN p_value ELSE 'null' END, j.encrypted);
+    r queen.job_journal;
     v_earlier json;
 BEGIN
-    IF p_error IS NOT NULL THEN
-        r.state := 'failed';
-        r.error := queen._clip_error(p_error, 1000);
-        r.encrypted := j.encrypted AND strpos(r.error, '[encrypted:') > 0;
-        r.value := NULL;
+    IF p_error IS NULL THEN
+        r := queen._value_entry('step', p_name, p_value, j.encrypted);
+    ELSE
+        r := queen._error_entry(j, p_name, p_error, p_may_retry, p_retry_limit);
+        r.error_type := nullif(left(p_error_type, 255), '');
     END IF;
-    IF NOT queen._add_entry(j.journal_id, j.journal_offset, r, queen._value_bytes(r.value, r.encrypted)) THEN
-        v_earlier := (SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_name, 0) e);
+    r := queen._store_step(j, r);
+    IF r.name IS NULL THEN
+        v_earlier := queen._entry_document(queen._ended_step(j, p_name));
+    END IF;
+    IF r.state IS DISTINCT FROM 'retrying' THEN
+        PERFORM queen._reset_attempts(j);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('earlier', v_earlier, 'canceled', j.canceled);
+    RETURN json_build_object('earlier', v_earlier, 'canceled', j.canceled,
+        'lastAttempt', CASE WHEN r.state = 'retrying' THEN queen._is_last_attempt(j) ELSE NOT queen._has_retries(queen._held_queue(j), 0) END,
+        'failure', CASE WHEN r.state = 'failed' THEN queen._entry_document(r) END, 'retry', r.state = 'retrying',
+        'retryAfterMs', CASE WHEN r.state = 'retrying' AND p_retry_limit IS NOT NULL THEN queen._backoff_ms(queen._held_queue(j), r.errors - 1) END);
 END $$;
-COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid) IS
-'Records the result or the failure of a step of a leased job. If the step already has an entry, that counts and is returned.';
+COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid, text, boolean, integer) IS
+'Records the result or an error of a step of a leased job, and tells whether the error is final. If the step has already ended, '
+'that entry counts and is returned.';

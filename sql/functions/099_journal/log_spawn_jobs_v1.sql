@@ -2,7 +2,7 @@
  * Enqueues a chunk of a job's children for a server, after p_position items of the same lease. p_items identifies each job, and
  * p_keyed tells whether by keyed hashes. That must stay the same for a whole spawn, even if the queue's encryption changes.
  * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
- * whose id does not keep it from inheriting a priority.
+ * whose id is unique already.
  *
  * Locks:     as _leased_job, the spawn and its items, then as _store_jobs.
  * Isolation: READ COMMITTED.
@@ -42,13 +42,13 @@ BEGIN
         PERFORM queen._raise('QN400', 'items must have one element for each job', 'items');
     END IF;
     j := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, p_queue, p_options), NULL, 1000);
     s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE);
     IF s.name IS NULL OR p_position < s.items THEN
         v_jobs := NULL; -- the request has been repeated
     ELSIF (p_position = s.items) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', format('position must be %s, the number of items that this lease has sent', s.items), 'position');
     ELSE
+        v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options), NULL, 1000);
         SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs FROM queen._new_items(s, p_items) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;

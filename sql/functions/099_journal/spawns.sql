@@ -1,28 +1,34 @@
 -- The parts of log_spawn_jobs_v1.
 
 /*
- * Returns the options of children, with a header that names their parent, and with its priority. An id counts only within
- * its priority, so a child with one does not inherit that.
+ * Returns the options of the children of a spawn, with a header that names their parent, and with its priority.
+ *
+ * A child belongs to one parent, so nothing may make it the duplicate or replacement of another job. An item's id therefore
+ * gets a suffix that is unique to the spawn, and it has no debounce key.
  */
-CREATE OR REPLACE FUNCTION queen._child_options(j queen._held_job, p_queue text, p_options jsonb) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._child_options(j queen._held_job, s queen.job_spawns, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    v_scope text := (
+        SELECT concat_ws('/', e.partition_id, e."offset", extract(epoch FROM e.created_at), to_json(e.name))
+        FROM queen._entry(s.partition_id, s."offset", 'spawn', s.name, 0) e);
     r record;
 BEGIN
     SELECT queen._encode_reference(q.name, p.name, queen._id_at(p.id, p.log_start, j."offset"), j."offset", NULL) AS reference,
-        (SELECT nullif(s.headers[queen._frame_position(s, j."offset")]::json ->> 'regent-priority', 'normal')
-         FROM queen._segment_at(p.id, j."offset") s, queen._named_queue(j.tenant_id, p_queue) c WHERE NOT c.ordered) AS priority
+        (SELECT nullif(m.headers[queen._frame_position(m, j."offset")]::json ->> 'regent-priority', 'normal')
+         FROM queen._segment_at(p.id, j."offset") m, queen._named_queue(j.tenant_id, s.queue) c WHERE NOT c.ordered) AS priority
     INTO r FROM queen.log_partitions p, LATERAL (SELECT x.name FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
     WHERE p.id = j.partition_id;
     RETURN (
-        SELECT coalesce(jsonb_agg(o.value - 'generatedId' || jsonb_strip_nulls(jsonb_build_object(
+        SELECT coalesce(jsonb_agg(o.value - '{generatedId,debounceKey}'::text[] || jsonb_strip_nulls(jsonb_build_object(
             -- Only an id of many kilobytes makes the reference too long for a header.
             'headers', coalesce(nullif(o.value -> 'headers', 'null'), '{}')
                 || jsonb_build_object('regent-parent', CASE WHEN length(r.reference) <= 2000 THEN r.reference END),
+            'transactionId', CASE WHEN NOT o.value ? 'generatedId'
+                THEN left(i.id, 100) || '@' || left(replace(queen._hash_uuid(v_scope || i.id)::text, '-', ''), 20) END,
             'priority', CASE WHEN r.priority IN ('high', 'low') AND coalesce(o.value ->> 'priority', o.value #>> '{headers,regent-priority}',
-                nullif(o.value ->> 'partition', 'Default'), CASE WHEN NOT o.value ? 'generatedId' THEN o.value ->> 'transactionId' END) IS NULL
-                THEN r.priority END)) ORDER BY o.ordinality), '[]')
-        FROM jsonb_array_elements(p_options) WITH ORDINALITY o);
+                nullif(o.value ->> 'partition', 'Default')) IS NULL THEN r.priority END)) ORDER BY o.ordinality), '[]')
+        FROM jsonb_array_elements(p_options) WITH ORDINALITY o, nullif(o.value ->> 'transactionId', '') i (id));
 END $$;
 
 /*
@@ -110,8 +116,8 @@ BEGIN
 END $$;
 
 /*
- * Records stored jobs as the next children of a spawn, and watches them and their parent. A duplicate is awaited too, but
- * belongs to another caller, and may be ending.
+ * Records stored jobs as the next children of a spawn, and watches them and their parent. A duplicate is the child of an
+ * earlier item with the same id, and may be ending.
  *
  * Raises:    QN400 for a child that could never run, because an ancestor has its unique key or precedes it in an ordered partition.
  */

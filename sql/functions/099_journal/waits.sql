@@ -10,24 +10,52 @@ LANGUAGE sql STABLE AS $$
     WHERE s.partition_id = p_partition_id AND s."offset" = p_offset AND s.name = p_name COLLATE "C"
 $$;
 
--- Returns a wait as it is now: completed if its time, its signal or the end of its last child has come, or else timed out.
+/*
+ * Returns a wait as it is now: completed if its time, its signal or the end of its last child has come, or else timed out.
+ * What has come after the deadline does not count, however late a worker looks.
+ */
 CREATE OR REPLACE FUNCTION queen._current_wait(w queen.job_journal) RETURNS queen.job_journal
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_is_complete boolean := w.until <= v_now;
+    v_deadline timestamptz := greatest(coalesce(w.until, 'infinity'), w.created_at);
 BEGIN
     IF w.kind = 'signal_wait' THEN
-        v_is_complete := EXISTS (SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0));
+        v_is_complete := EXISTS (SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0) s WHERE s.created_at <= v_deadline);
     ELSIF w.kind = 'child_wait' THEN
         w.value := (
             SELECT json_build_object('completed', c.completed, 'failed', c.failed) FROM queen._child_counts(w.partition_id, w."offset", w.name) c
             WHERE c.unfinished = 0 AND NOT EXISTS (
-                SELECT FROM queen.job_checks k WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = w.name AND k.redriven));
+                SELECT FROM queen.job_checks k WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = w.name AND k.redriven)
+              AND NOT EXISTS (
+                SELECT FROM queen.job_child_counts n
+                WHERE n.partition_id = w.partition_id AND n."offset" = w."offset" AND n.name = w.name AND n.ended_at > v_deadline));
         v_is_complete := w.value IS NOT NULL;
     END IF;
     w.state := CASE WHEN v_is_complete THEN 'completed' WHEN w.until <= v_now THEN 'timed_out' ELSE 'waiting' END;
     w.ended_at := CASE WHEN w.state <> 'waiting' THEN v_now END;
+    RETURN w;
+END $$;
+
+/*
+ * Returns a completed wait for children with the task of its spawn and the error of the first child that has failed. The
+ * parent will quote that in its own error, so one that is not encrypted gets no encrypted text.
+ */
+CREATE OR REPLACE FUNCTION queen._with_child_error(j queen._held_job, w queen.job_journal) RETURNS queen.job_journal
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c queen.job_children := (
+        SELECT x FROM queen.job_children x
+        WHERE x.partition_id = w.partition_id AND x."offset" = w."offset" AND x.name = w.name AND x.state NOT IN ('unfinished', 'completed')
+        ORDER BY x.item LIMIT 1);
+BEGIN
+    w.value := (
+        SELECT json_build_object('completed', n.completed, 'failed', n.failed, 'task', n.task)
+        FROM queen._child_counts(w.partition_id, w."offset", w.name) n);
+    w.encrypted := c.encrypted IS TRUE AND j.encrypted;
+    w.error := CASE WHEN c.encrypted AND NOT j.encrypted THEN 'its error is encrypted' WHEN c.error IS NOT NULL THEN c.error
+        WHEN c.state = 'canceled' THEN 'it was canceled' WHEN c.state = 'unknown' THEN 'it was deleted' END;
     RETURN w;
 END $$;
 
