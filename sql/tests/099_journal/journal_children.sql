@@ -132,7 +132,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all('sole'), '5', 'the first'), pg_temp.pass('5 seconds'), pg_temp.is(pg_temp.run_all('sole'), '6', 'the next');
 END $$;
 
--- A child with the id of another job is awaited, but not canceled; one that could never run is refused.
+-- An id counts only within its spawn. A child that could never run is refused.
 DO $$
 DECLARE
     v_first text := pg_temp.start('first');
@@ -140,10 +140,14 @@ DECLARE
     q text;
 BEGIN
     PERFORM queen.define_job_queue_v1('shared', '{}');
-    PERFORM pg_temp.is(pg_temp.spawn(p, 'shared', '{1}', '{"transactionId": "x"}'), (p = 'first')::integer, p), pg_temp.await(p, 'child_wait', 'parts')
-    FROM unnest('{first,second}'::text[]) p;
-    PERFORM pg_temp.cancel_job(v_second), pg_temp.run_checks(), pg_temp.take('shared'), pg_temp.return('shared', 1, '5'), pg_temp.run_checks();
-    PERFORM pg_temp.is(pg_temp.children(v_first) || ' ' || pg_temp.children(v_second), 'completed=5 completed=5', 'shared');
+    PERFORM pg_temp.enqueue('shared', 0, '[{"transactionId": "x"}]');
+    PERFORM pg_temp.is(pg_temp.spawn('first', 'shared', '{1,2}', '{"transactionId": "x"}'), 1, 'equal ids in one spawn');
+    PERFORM pg_temp.is(pg_temp.spawn('first', 'shared', '{3}', '{"transactionId": "x"}', p_name => 'more'), 1, 'another spawn');
+    PERFORM pg_temp.is(pg_temp.spawn('second', 'shared', '{4}', '{"transactionId": "x"}'), 1, 'another parent');
+    PERFORM pg_temp.take('shared'), pg_temp.return('shared', 1, '1'), pg_temp.return('shared', 4, '4'), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_first) || ', ' || pg_temp.children(v_second), 'completed=1 completed=1, completed=4', 'own results');
+    PERFORM pg_temp.spawn(p, 'debounced', '{1}', '{"debounceKey": "k", "delayMs": 60000}', p_name => 'late') FROM unnest('{first,second}'::text[]) p;
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'debounced'), 2, 'no child replaces another');
 
     PERFORM pg_temp.start('ordered', '{"ordered": true}'), pg_temp.start('unique', '{}', '{"uniqueKey": "k"}');
     FOREACH q IN ARRAY '{ordered,unique}'::text[] LOOP
@@ -162,7 +166,7 @@ DECLARE
 BEGIN
     PERFORM queen.define_job_queue_v1('in order', '{"ordered": true}');
     FOR r IN SELECT * FROM (VALUES ('a', '{}', 'high'), ('b', '{"priority": "low"}', 'low'), ('c', '{"partition": "k"}', NULL),
-        ('d', '{"transactionId": "i"}', NULL), ('e', '{"transactionId": "i", "generatedId": true}', 'high'), ('in order', '{}', NULL)) t (q, options, priority)
+        ('d', '{"transactionId": "i"}', 'high'), ('e', '{"transactionId": "i", "generatedId": true}', 'high'), ('in order', '{}', NULL)) t (q, options, priority)
     LOOP
         PERFORM pg_temp.spawn('urgent', r.q, '{1}', r.options::jsonb, p_name => r.q), pg_temp.take(r.q);
         PERFORM pg_temp.is((SELECT h.headers ->> 'regent-priority' FROM held h WHERE h.queue = r.q), r.priority, r.q);

@@ -36,7 +36,7 @@ CREATE FUNCTION pg_temp.step(p_queue text, p_name text, p_value json DEFAULT 'nu
     SELECT pg_temp.refusal(format('SELECT queen.record_result_v1(%L, %s, %L, %L, %L)', h.partition_id, h.at, h.lease_id, p_name, p_value))
     FROM held h WHERE h.queue = p_queue AND h.n = p_n
 $$;
--- Returns the state and value of a wait, and postpones the job if it must wait.
+-- Returns the state and value of a wait, without the task of its children, and postpones the job if it must wait.
 CREATE FUNCTION pg_temp.await(p_queue text, p_kind text, p_name text, p_ms bigint DEFAULT NULL, p_number integer DEFAULT 0, p_n integer DEFAULT 0)
 RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
@@ -47,7 +47,7 @@ BEGIN
         ASSERT (SELECT a.success FROM queen.log_ack_v2(ARRAY[h.partition_id], '{__QUEUE_MODE__}', ARRAY[h.lease_id], '{1}', ARRAY[h.id], '{unstarted}',
             p_retry_after_ms => ARRAY[least((v ->> 'postponeMs')::bigint, 2000000000)::integer]) a);
     END IF;
-    RETURN concat_ws(' ', v #>> '{entry,state}', v #> '{entry,value}');
+    RETURN concat_ws(' ', v #>> '{entry,state}', regexp_replace((v #> '{entry,value}')::text, ', "task" : .*', '}'));
 END $$;
 -- Spawns children whose payloads and items are the given numbers, and returns how many are new.
 CREATE FUNCTION pg_temp.spawn(p_queue text, p_child text, p_items integer[], p_options jsonb DEFAULT '{}', p_position integer DEFAULT 0,
