@@ -1201,6 +1201,9 @@ type AwaitResponse struct {
 	Canceled *bool        `json:"canceled,omitempty"`
 	Entry    JournalEntry `json:"entry"`
 
+	// LastAttempt The job has no retry left. It replaces the value from the popped message.
+	LastAttempt *bool `json:"lastAttempt,omitempty"`
+
 	// PostponeMs Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
 	PostponeMs *int64 `json:"postponeMs,omitempty"`
 }
@@ -3200,8 +3203,16 @@ type JournalEntry struct {
 	// EndedAt When the end of a wait or spawn was recorded.
 	EndedAt *time.Time `json:"endedAt,omitempty"`
 
-	// Error The error of a failed step.
+	// Error The latest error of a step, or for a child_wait that of the first child that has failed.
 	Error *string `json:"error,omitempty"`
+
+	// ErrorType The name of the type of a step's error.
+	//
+	// Example: TimeoutError
+	ErrorType *string `json:"errorType,omitempty"`
+
+	// Errors How often a step that is retrying or has failed has had an error.
+	Errors *int32 `json:"errors,omitempty"`
 
 	// Kind One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
 	//
@@ -3214,7 +3225,7 @@ type JournalEntry struct {
 	// Number Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
 	Number int32 `json:"number"`
 
-	// State One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
 	//
 	// Example: completed
 	State string `json:"state"`
@@ -3222,7 +3233,7 @@ type JournalEntry struct {
 	// Until When a sleep ends, or a wait times out.
 	Until *time.Time `json:"until,omitempty"`
 
-	// Value The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+	// Value The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
@@ -4286,7 +4297,7 @@ type OpenJournalRequest struct {
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID string `json:"partitionId"`
 
-	// Step Returns only the step with this name.
+	// Step Returns only the step with this name. If it has ended, the job gets all of its attempts again, so send this after the commit of a step's transaction.
 	Step *string `json:"step,omitempty"`
 }
 
@@ -4300,6 +4311,9 @@ type OpenJournalResponse struct {
 
 	// JournalID A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
 	JournalID string `json:"journalId"`
+
+	// LastAttempt The job has no retry left. It replaces the value from the popped message.
+	LastAttempt *bool `json:"lastAttempt,omitempty"`
 }
 
 // OutputRequest defines model for OutputRequest.
@@ -5945,11 +5959,19 @@ type RecordResultRequest struct {
 	// Example: billing
 	ConsumerGroup *string `json:"consumerGroup,omitempty"`
 
-	// Error Records that the step has failed for good, in place of a value.
+	// Error The error of the step, in place of a value. It is counted once for each lease.
 	Error *string `json:"error,omitempty"`
+
+	// ErrorType The name of the error's type.
+	//
+	// Example: TimeoutError
+	ErrorType *string `json:"errorType,omitempty"`
 
 	// LeaseID The value from the popped message.
 	LeaseID string `json:"leaseId"`
+
+	// MayRetry The error is final only if the step has no retry left. Without this, it is final.
+	MayRetry *bool `json:"mayRetry,omitempty"`
 
 	// Name Example: charge
 	Name string `json:"name"`
@@ -5962,6 +5984,9 @@ type RecordResultRequest struct {
 	// Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID string `json:"partitionId"`
 
+	// RetryLimit Replaces the limit of the job's task for this step.
+	RetryLimit *int32 `json:"retryLimit,omitempty"`
+
 	// Value Any JSON value of at most 1 MiB; by default null.
 	Value json.RawMessage `json:"value,omitempty"`
 }
@@ -5971,6 +5996,16 @@ type RecordResultResponse struct {
 	// Canceled Whether the job has been canceled.
 	Canceled *bool         `json:"canceled,omitempty"`
 	Earlier  *JournalEntry `json:"earlier,omitempty"`
+	Failure  *JournalEntry `json:"failure,omitempty"`
+
+	// LastAttempt The job has no retry left. It replaces the value from the popped message.
+	LastAttempt *bool `json:"lastAttempt,omitempty"`
+
+	// Retry The error is not final. End the attempt with it, and acknowledge the job as failed.
+	Retry *bool `json:"retry,omitempty"`
+
+	// RetryAfterMs The step has its own limit, so acknowledge the job with the status retry and this delay instead.
+	RetryAfterMs *int32 `json:"retryAfterMs,omitempty"`
 }
 
 // RedriveJobRequest defines model for RedriveJobRequest.
@@ -6941,7 +6976,7 @@ type SpawnRequest struct {
 	// Items For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload.
 	Items *[]interface{} `json:"items,omitempty"`
 
-	// Jobs Leave out generated ids, because the request is safe to repeat without them.
+	// Jobs An id identifies a job only within the spawn, unless the job has an element in items. The request is safe to repeat without ids.
 	Jobs []NewJob `json:"jobs"`
 
 	// Last Whether this chunk ends the spawn. It may be empty.
@@ -11165,18 +11200,18 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
 	OpenJournal(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RecordResultWithBody Record the result of a step
+	// RecordResultWithBody Record the result or an error of a step
 	//
-	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
 	RecordResultWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// RecordResult Record the result of a step
+	// RecordResult Record the result or an error of a step
 	//
-	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13864,9 +13899,9 @@ func (c *Client) OpenJournal(ctx context.Context, body OpenJournalJSONRequestBod
 	return c.Client.Do(req)
 }
 
-// RecordResultWithBody Record the result of a step
+// RecordResultWithBody Record the result or an error of a step
 //
-// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13883,9 +13918,9 @@ func (c *Client) RecordResultWithBody(ctx context.Context, contentType string, b
 	return c.Client.Do(req)
 }
 
-// RecordResult Record the result of a step
+// RecordResult Record the result or an error of a step
 //
-// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -27161,18 +27196,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/journal/open (the `OpenJournal` operationId).
 	OpenJournalWithResponse(ctx context.Context, body OpenJournalJSONRequestBody, reqEditors ...RequestEditorFn) (*OpenJournalReply, error)
 
-	// RecordResultWithBodyWithResponse Record the result of a step
+	// RecordResultWithBodyWithResponse Record the result or an error of a step
 	//
-	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/journal/record (the `RecordResult` operationId).
 	RecordResultWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*RecordResultReply, error)
 
-	// RecordResultWithResponse Record the result of a step
+	// RecordResultWithResponse Record the result or an error of a step
 	//
-	// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+	// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -47332,9 +47367,9 @@ func (c *ClientWithResponses) OpenJournalWithResponse(ctx context.Context, body 
 	return ParseOpenJournalReply(rsp)
 }
 
-// RecordResultWithBodyWithResponse Record the result of a step
+// RecordResultWithBodyWithResponse Record the result or an error of a step
 //
-// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -47347,9 +47382,9 @@ func (c *ClientWithResponses) RecordResultWithBodyWithResponse(ctx context.Conte
 	return ParseRecordResultReply(rsp)
 }
 
-// RecordResultWithResponse Record the result of a step
+// RecordResultWithResponse Record the result or an error of a step
 //
-// The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+// The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

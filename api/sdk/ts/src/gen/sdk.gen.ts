@@ -794,9 +794,9 @@ export const openJournal = <ThrowOnError extends boolean = false>(options: Optio
 });
 
 /**
- * Record the result of a step
+ * Record the result or an error of a step
  *
- * The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
+ * The first result or final error of a step counts, and gives the job all of its attempts again. A job can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is safe to retry.
  */
 export const recordResult = <ThrowOnError extends boolean = false>(options: Options<RecordResultData, ThrowOnError>): RequestResult<RecordResultResponses, RecordResultErrors, ThrowOnError> => (options.client ?? client).post<RecordResultResponses, RecordResultErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -260,6 +260,10 @@ export type AwaitResponse = {
     canceled?: boolean;
     entry: JournalEntry;
     /**
+     * The job has no retry left. It replaces the value from the popped message.
+     */
+    lastAttempt?: boolean;
+    /**
      * Only while the state is waiting; at most 365 days. The job is delivered earlier if its signal arrives or its children end.
      */
     postponeMs?: number;
@@ -2292,9 +2296,17 @@ export type JournalEntry = {
      */
     endedAt?: string;
     /**
-     * The error of a failed step.
+     * The latest error of a step, or for a child_wait that of the first child that has failed.
      */
     error?: string;
+    /**
+     * The name of the type of a step's error.
+     */
+    errorType?: string;
+    /**
+     * How often a step that is retrying or has failed has had an error.
+     */
+    errors?: number;
     /**
      * One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
      */
@@ -2305,7 +2317,7 @@ export type JournalEntry = {
      */
     number: number;
     /**
-     * One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
+     * One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
      */
     state: string;
     /**
@@ -2313,7 +2325,7 @@ export type JournalEntry = {
      */
     until?: string;
     /**
-     * The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed.
+     * The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children.
      */
     value?: unknown;
 };
@@ -3368,7 +3380,7 @@ export type OpenJournalRequest = {
      */
     partitionId: string;
     /**
-     * Returns only the step with this name.
+     * Returns only the step with this name. If it has ended, the job gets all of its attempts again, so send this after the commit of a step's transaction.
      */
     step?: string | null;
 };
@@ -3386,6 +3398,10 @@ export type OpenJournalResponse = {
      * A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace.
      */
     journalId: string;
+    /**
+     * The job has no retry left. It replaces the value from the popped message.
+     */
+    lastAttempt?: boolean;
 };
 
 export type OutputRequest = {
@@ -4917,13 +4933,21 @@ export type RecordResultRequest = {
      */
     consumerGroup?: string | null;
     /**
-     * Records that the step has failed for good, in place of a value.
+     * The error of the step, in place of a value. It is counted once for each lease.
      */
     error?: string | null;
+    /**
+     * The name of the error's type.
+     */
+    errorType?: string | null;
     /**
      * The value from the popped message.
      */
     leaseId: string;
+    /**
+     * The error is final only if the step has no retry left. Without this, it is final.
+     */
+    mayRetry?: boolean;
     name: string;
     /**
      * The value from the popped message.
@@ -4933,6 +4957,10 @@ export type RecordResultRequest = {
      * The value from the popped message.
      */
     partitionId: string;
+    /**
+     * Replaces the limit of the job's task for this step.
+     */
+    retryLimit?: number | null;
     /**
      * Any JSON value of at most 1 MiB; by default null.
      */
@@ -4948,6 +4976,22 @@ export type RecordResultResponse = {
      * The entry that the step already had. It counts in place of this request.
      */
     earlier?: JournalEntry;
+    /**
+     * The entry of the step, if the error of this request is final.
+     */
+    failure?: JournalEntry;
+    /**
+     * The job has no retry left. It replaces the value from the popped message.
+     */
+    lastAttempt?: boolean;
+    /**
+     * The error is not final. End the attempt with it, and acknowledge the job as failed.
+     */
+    retry?: boolean;
+    /**
+     * The step has its own limit, so acknowledge the job with the status retry and this delay instead.
+     */
+    retryAfterMs?: number;
 };
 
 export type RedriveJobRequest = {
@@ -5824,7 +5868,7 @@ export type SpawnRequest = {
      */
     items?: Array<unknown>;
     /**
-     * Leave out generated ids, because the request is safe to repeat without them.
+     * An id identifies a job only within the spawn, unless the job has an element in items. The request is safe to repeat without ids.
      */
     jobs: Array<NewJob>;
     /**

@@ -23,11 +23,13 @@ class AwaitResponse:
         canceled (bool | Unset): Whether the job has been canceled.
         postpone_ms (int | Unset): Only while the state is waiting; at most 365 days. The job is delivered earlier if
             its signal arrives or its children end.
+        last_attempt (bool | Unset): The job has no retry left. It replaces the value from the popped message.
     """
 
     entry: JournalEntry
     canceled: bool | Unset = UNSET
     postpone_ms: int | Unset = UNSET
+    last_attempt: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -36,6 +38,8 @@ class AwaitResponse:
         canceled = self.canceled
 
         postpone_ms = self.postpone_ms
+
+        last_attempt = self.last_attempt
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -48,6 +52,8 @@ class AwaitResponse:
             field_dict["canceled"] = canceled
         if postpone_ms is not UNSET:
             field_dict["postponeMs"] = postpone_ms
+        if last_attempt is not UNSET:
+            field_dict["lastAttempt"] = last_attempt
 
         return field_dict
 
@@ -62,10 +68,13 @@ class AwaitResponse:
 
         postpone_ms = d.pop("postponeMs", UNSET)
 
+        last_attempt = d.pop("lastAttempt", UNSET)
+
         await_response = cls(
             entry=entry,
             canceled=canceled,
             postpone_ms=postpone_ms,
+            last_attempt=last_attempt,
         )
 
         await_response.additional_properties = d

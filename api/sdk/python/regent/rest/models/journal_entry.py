@@ -24,16 +24,18 @@ class JournalEntry:
         kind (str): One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others.
         name (str):
         number (int): Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
-        state (str): One of completed, failed (a step), waiting, timed_out (a wait) and started (a spawn that has not
-            read all of its items).
+        state (str): One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn
+            that has not read all of its items).
         children (ChildCounts | Unset):
         encrypted (bool | Unset): The value is still encrypted, because this server lacks its key. The routes for
             workers return 503 instead.
         ended_at (datetime.datetime | Unset): When the end of a wait or spawn was recorded.
-        error (str | Unset): The error of a failed step.
+        error (str | Unset): The latest error of a step, or for a child_wait that of the first child that has failed.
         until (datetime.datetime | Unset): When a sleep ends, or a wait times out.
         value (Any | Unset): The result of a step or the value of a signal. A completed child_wait has an object with
-            the numbers completed and failed.
+            the numbers completed and failed, and the task of the children.
+        error_type (str | Unset): The name of the type of a step's error.
+        errors (int | Unset): How often a step that is retrying or has failed has had an error.
     """
 
     created_at: datetime.datetime
@@ -47,6 +49,8 @@ class JournalEntry:
     error: str | Unset = UNSET
     until: datetime.datetime | Unset = UNSET
     value: Any | Unset = UNSET
+    error_type: str | Unset = UNSET
+    errors: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -78,6 +82,10 @@ class JournalEntry:
 
         value = self.value
 
+        error_type = self.error_type
+
+        errors = self.errors
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -101,6 +109,10 @@ class JournalEntry:
             field_dict["until"] = until
         if value is not UNSET:
             field_dict["value"] = value
+        if error_type is not UNSET:
+            field_dict["errorType"] = error_type
+        if errors is not UNSET:
+            field_dict["errors"] = errors
 
         return field_dict
 
@@ -146,6 +158,10 @@ class JournalEntry:
 
         value = d.pop("value", UNSET)
 
+        error_type = d.pop("errorType", UNSET)
+
+        errors = d.pop("errors", UNSET)
+
         journal_entry = cls(
             created_at=created_at,
             kind=kind,
@@ -158,6 +174,8 @@ class JournalEntry:
             error=error,
             until=until,
             value=value,
+            error_type=error_type,
+            errors=errors,
         )
 
         journal_entry.additional_properties = d

@@ -19,7 +19,8 @@ class OpenJournalRequest:
         offset (int): The value from the popped message.
         partition_id (str): The value from the popped message.
         consumer_group (None | str | Unset): Group that received the message.
-        step (None | str | Unset): Returns only the step with this name.
+        step (None | str | Unset): Returns only the step with this name. If it has ended, the job gets all of its
+            attempts again, so send this after the commit of a step's transaction.
     """
 
     lease_id: str

@@ -23,11 +23,13 @@ class OpenJournalResponse:
         journal_id (str): A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a
             step is the UUID version 5 of its name in this namespace.
         canceled (bool | Unset): Whether the job has been canceled.
+        last_attempt (bool | Unset): The job has no retry left. It replaces the value from the popped message.
     """
 
     entries: list[JournalEntry]
     journal_id: str
     canceled: bool | Unset = UNSET
+    last_attempt: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -40,6 +42,8 @@ class OpenJournalResponse:
 
         canceled = self.canceled
 
+        last_attempt = self.last_attempt
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -50,6 +54,8 @@ class OpenJournalResponse:
         )
         if canceled is not UNSET:
             field_dict["canceled"] = canceled
+        if last_attempt is not UNSET:
+            field_dict["lastAttempt"] = last_attempt
 
         return field_dict
 
@@ -69,10 +75,13 @@ class OpenJournalResponse:
 
         canceled = d.pop("canceled", UNSET)
 
+        last_attempt = d.pop("lastAttempt", UNSET)
+
         open_journal_response = cls(
             entries=entries,
             journal_id=journal_id,
             canceled=canceled,
+            last_attempt=last_attempt,
         )
 
         open_journal_response.additional_properties = d

@@ -20,8 +20,11 @@ class RecordResultRequest:
         offset (int): The value from the popped message.
         partition_id (str): The value from the popped message.
         consumer_group (None | str | Unset): Group that received the message.
-        error (None | str | Unset): Records that the step has failed for good, in place of a value.
+        error (None | str | Unset): The error of the step, in place of a value. It is counted once for each lease.
         value (Any | Unset): Any JSON value of at most 1 MiB; by default null.
+        error_type (None | str | Unset): The name of the error's type.
+        may_retry (bool | Unset): The error is final only if the step has no retry left. Without this, it is final.
+        retry_limit (int | None | Unset): Replaces the limit of the job's task for this step.
     """
 
     lease_id: str
@@ -31,6 +34,9 @@ class RecordResultRequest:
     consumer_group: None | str | Unset = UNSET
     error: None | str | Unset = UNSET
     value: Any | Unset = UNSET
+    error_type: None | str | Unset = UNSET
+    may_retry: bool | Unset = UNSET
+    retry_limit: int | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -56,6 +62,20 @@ class RecordResultRequest:
 
         value = self.value
 
+        error_type: None | str | Unset
+        if isinstance(self.error_type, Unset):
+            error_type = UNSET
+        else:
+            error_type = self.error_type
+
+        may_retry = self.may_retry
+
+        retry_limit: int | None | Unset
+        if isinstance(self.retry_limit, Unset):
+            retry_limit = UNSET
+        else:
+            retry_limit = self.retry_limit
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -72,6 +92,12 @@ class RecordResultRequest:
             field_dict["error"] = error
         if value is not UNSET:
             field_dict["value"] = value
+        if error_type is not UNSET:
+            field_dict["errorType"] = error_type
+        if may_retry is not UNSET:
+            field_dict["mayRetry"] = may_retry
+        if retry_limit is not UNSET:
+            field_dict["retryLimit"] = retry_limit
 
         return field_dict
 
@@ -106,6 +132,26 @@ class RecordResultRequest:
 
         value = d.pop("value", UNSET)
 
+        def _parse_error_type(data: object) -> None | str | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(None | str | Unset, data)
+
+        error_type = _parse_error_type(d.pop("errorType", UNSET))
+
+        may_retry = d.pop("mayRetry", UNSET)
+
+        def _parse_retry_limit(data: object) -> int | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(int | None | Unset, data)
+
+        retry_limit = _parse_retry_limit(d.pop("retryLimit", UNSET))
+
         record_result_request = cls(
             lease_id=lease_id,
             name=name,
@@ -114,6 +160,9 @@ class RecordResultRequest:
             consumer_group=consumer_group,
             error=error,
             value=value,
+            error_type=error_type,
+            may_retry=may_retry,
+            retry_limit=retry_limit,
         )
 
         record_result_request.additional_properties = d

@@ -21,10 +21,19 @@ class RecordResultResponse:
     Attributes:
         canceled (bool | Unset): Whether the job has been canceled.
         earlier (JournalEntry | Unset):
+        failure (JournalEntry | Unset):
+        last_attempt (bool | Unset): The job has no retry left. It replaces the value from the popped message.
+        retry (bool | Unset): The error is not final. End the attempt with it, and acknowledge the job as failed.
+        retry_after_ms (int | Unset): The step has its own limit, so acknowledge the job with the status retry and this
+            delay instead.
     """
 
     canceled: bool | Unset = UNSET
     earlier: JournalEntry | Unset = UNSET
+    failure: JournalEntry | Unset = UNSET
+    last_attempt: bool | Unset = UNSET
+    retry: bool | Unset = UNSET
+    retry_after_ms: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -34,6 +43,16 @@ class RecordResultResponse:
         if not isinstance(self.earlier, Unset):
             earlier = self.earlier.to_dict()
 
+        failure: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.failure, Unset):
+            failure = self.failure.to_dict()
+
+        last_attempt = self.last_attempt
+
+        retry = self.retry
+
+        retry_after_ms = self.retry_after_ms
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -41,6 +60,14 @@ class RecordResultResponse:
             field_dict["canceled"] = canceled
         if earlier is not UNSET:
             field_dict["earlier"] = earlier
+        if failure is not UNSET:
+            field_dict["failure"] = failure
+        if last_attempt is not UNSET:
+            field_dict["lastAttempt"] = last_attempt
+        if retry is not UNSET:
+            field_dict["retry"] = retry
+        if retry_after_ms is not UNSET:
+            field_dict["retryAfterMs"] = retry_after_ms
 
         return field_dict
 
@@ -58,9 +85,26 @@ class RecordResultResponse:
         else:
             earlier = JournalEntry.from_dict(_earlier)
 
+        _failure = d.pop("failure", UNSET)
+        failure: JournalEntry | Unset
+        if isinstance(_failure, Unset):
+            failure = UNSET
+        else:
+            failure = JournalEntry.from_dict(_failure)
+
+        last_attempt = d.pop("lastAttempt", UNSET)
+
+        retry = d.pop("retry", UNSET)
+
+        retry_after_ms = d.pop("retryAfterMs", UNSET)
+
         record_result_response = cls(
             canceled=canceled,
             earlier=earlier,
+            failure=failure,
+            last_attempt=last_attempt,
+            retry=retry,
+            retry_after_ms=retry_after_ms,
         )
 
         record_result_response.additional_properties = d

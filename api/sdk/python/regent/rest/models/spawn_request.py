@@ -19,7 +19,8 @@ T = TypeVar("T", bound="SpawnRequest")
 class SpawnRequest:
     """
     Attributes:
-        jobs (list[NewJob]): Leave out generated ids, because the request is safe to repeat without them.
+        jobs (list[NewJob]): An id identifies a job only within the spawn, unless the job has an element in items. The
+            request is safe to repeat without ids.
         lease_id (str): The value from the popped message.
         name (str):
         offset (int): The value from the popped message.

@@ -105,10 +105,11 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: RecordResultRequest,
 ) -> Response[Error | RecordResultResponse]:
-    """Record the result of a step
+    """Record the result or an error of a step
 
-     The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.
-    Returns 409 without the lease. The request is safe to retry.
+     The first result or final error of a step counts, and gives the job all of its attempts again. A job
+    can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is
+    safe to retry.
 
     Args:
         body (RecordResultRequest):
@@ -137,10 +138,11 @@ def sync(
     client: AuthenticatedClient,
     body: RecordResultRequest,
 ) -> Error | RecordResultResponse | None:
-    """Record the result of a step
+    """Record the result or an error of a step
 
-     The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.
-    Returns 409 without the lease. The request is safe to retry.
+     The first result or final error of a step counts, and gives the job all of its attempts again. A job
+    can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is
+    safe to retry.
 
     Args:
         body (RecordResultRequest):
@@ -164,10 +166,11 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: RecordResultRequest,
 ) -> Response[Error | RecordResultResponse]:
-    """Record the result of a step
+    """Record the result or an error of a step
 
-     The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.
-    Returns 409 without the lease. The request is safe to retry.
+     The first result or final error of a step counts, and gives the job all of its attempts again. A job
+    can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is
+    safe to retry.
 
     Args:
         body (RecordResultRequest):
@@ -194,10 +197,11 @@ async def asyncio(
     client: AuthenticatedClient,
     body: RecordResultRequest,
 ) -> Error | RecordResultResponse | None:
-    """Record the result of a step
+    """Record the result or an error of a step
 
-     The first record of a step counts. A job can have 10000 entries, with 16 MiB of values in all.
-    Returns 409 without the lease. The request is safe to retry.
+     The first result or final error of a step counts, and gives the job all of its attempts again. A job
+    can have 10000 entries, with 16 MiB of values in all. Returns 409 without the lease. The request is
+    safe to retry.
 
     Args:
         body (RecordResultRequest):
