@@ -90,17 +90,12 @@ func TestAnIDGivesOneJobInEveryWay(t *testing.T) {
 					id := fmt.Sprint(first, ", ", second, ", ", end)
 					r.A.Exec(t, enginetest.Begin)
 					r.A.Exec(t, waysWithID[first], id)
-					if strings.Contains(second, "timer") && first != second {
-						r.B.Exec(t, waysWithID[second], id) // the timer stays due
-						r.A.Exec(t, end)
+					r.Blocked(r.B, waysWithID[second], id)
+					r.A.Exec(t, end)
+					if err := r.B.Wait(t); second != "a transaction" || end != enginetest.Commit {
+						require.NoError(t, err, id)
 					} else {
-						r.Blocked(r.B, waysWithID[second], id)
-						r.A.Exec(t, end)
-						if err := r.B.Wait(t); second != "a transaction" || end != enginetest.Commit {
-							require.NoError(t, err, id)
-						} else {
-							require.Equal(t, "23505", enginetest.SQLState(err), id)
-						}
+						require.Equal(t, "23505", enginetest.SQLState(err), id)
 					}
 					r.Exec(fireDue)
 					requireOneJob(r, id)
@@ -108,6 +103,54 @@ func TestAnIDGivesOneJobInEveryWay(t *testing.T) {
 			}
 			r.Check()
 		})
+	}
+}
+
+// Only two different keys separate equal ids. Above READ COMMITTED, the second transaction is repeated.
+func TestAnIDGivesOneJobWhateverItsOptions(t *testing.T) {
+	t.Parallel()
+	const (
+		enqueue = `SELECT queen.enqueue_v2('q', '1', jsonb_build_object('transactionId', $1::text) || $2::text::jsonb, '{}')`
+		jobs    = `SELECT (` + jobsWithID + `) + (SELECT count(*) FROM queen.log_timers WHERE transaction_id = $1)`
+	)
+	options := []string{`{}`, `{"priority": "high"}`, `{"partition": "a"}`, `{"delayMs": 1800000}`, `{"delayMs": 1800000, "partition": "a"}`}
+	for _, level := range isolationLevels {
+		t.Run(level, func(t *testing.T) {
+			r := enginetest.NewRace(t, defineTask)
+			for _, first := range options {
+				for _, second := range options {
+					id := first + second
+					r.A.Exec(t, enginetest.Begin)
+					r.A.Exec(t, enqueue, id, first)
+					begin(t, r.B, level)
+					r.Blocked(r.B, enqueue, id, second)
+					r.A.Exec(t, enginetest.Commit)
+					if level == "READ COMMITTED" {
+						r.Done(r.B)
+					} else {
+						r.Fails(r.B, "40001")
+						r.B.Exec(t, "ROLLBACK AND CHAIN")
+						r.B.Exec(t, enqueue, id, second)
+					}
+					r.B.Exec(t, enginetest.Commit)
+					require.EqualValues(t, 1, enginetest.Scalar[int64](t, r.DB, jobs, id), id)
+				}
+			}
+			r.Check()
+		})
+	}
+}
+
+// Many customers have the same id. Only its first use makes the others wait.
+func TestKeysThatShareAnIDDoNotWait(t *testing.T) {
+	const enqueue = `SELECT duplicate FROM queen.enqueue_v2('q', '1', jsonb_build_object('transactionId', 'x', 'partition', $1::text, 'delayMs', $2::integer), '{}')`
+	r := enginetest.NewRace(t, defineTask)
+	r.Exec(enqueue, "first", nil)
+	for i, delay := range []any{nil, nil, 1000, 1000} {
+		s := r.Impatient("BEGIN ISOLATION LEVEL " + isolationLevels[i%2])
+		s.Exec(t, enqueue, fmt.Sprint(i), delay)
+		r.Got(s, false)
+		defer s.Exec(t, enginetest.Commit)
 	}
 }
 
@@ -204,8 +247,9 @@ func TestALockedIDDelaysOnlyItsOwnTimer(t *testing.T) {
 		(SELECT jsonb_agg(jsonb_build_object('transactionId', 'id-' || i, 'delayMs', 0)) FROM generate_series(1, 6) i))`,
 		`SELECT queen.enqueue_v1('q', '7', p_transaction_id => 'id-7', p_deliver_at => now())`)
 	r.A.Exec(t, enginetest.Begin)
-	r.A.Exec(t, enqueueID, "id-2")
-	r.A.Exec(t, enqueueID, "id-5")
+	// An enqueue would also take the timers. This leaves them, as one does that meets them while they are being fired.
+	r.A.Exec(t, `SELECT FROM queen.job_ids k, queen.queues q
+		WHERE k.hash IN (queen._id_hash(q.id, 'id-2'), queen._id_hash(q.id, 'id-5')) FOR UPDATE OF k`)
 	const left = `SELECT string_agg(transaction_id, ' ' ORDER BY transaction_id) FROM queen.log_timers`
 	// A step stops searching after a while, which a busy machine can reach.
 	for range 50 {
@@ -274,6 +318,6 @@ func TestCallsWithTheSameIDsDoNotDeadlock(t *testing.T) {
 		_, err := conn.Exec(t.Context(), `SELECT count(*) FROM queen.enqueue_many_v2('q', array_fill('1'::json, '{100}'),
 			(SELECT jsonb_agg(jsonb_build_object('transactionId', (50 * $1 + i)::text) ORDER BY random()) FROM generate_series(1, 100) i), '{}')`, round)
 		return err
-	}, nil)
+	}, func(int) { r.Exec(completeJobs) })
 	r.Check()
 }
