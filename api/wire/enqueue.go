@@ -22,7 +22,7 @@ type EnqueueRequest struct {
 type NewJob struct {
 	_             struct{}          `additionalProperties:"false"`
 	Payload       json.RawMessage   `json:"payload,omitempty" required:"true" doc:"Any JSON value, which is stored byte for byte."`
-	TransactionID *string           `json:"transactionId,omitempty" nullable:"true" doc:"Jobs with the same id, partition and priority are stored once within the deduplication window. A delayed job replaces one with its id that is still scheduled." example:"welcome-7"`
+	TransactionID *string           `json:"transactionId,omitempty" nullable:"true" doc:"Jobs with the same id are stored once within the deduplication window, and while the first is unfinished, unless they name different partitions. One that is still scheduled is replaced." example:"welcome-7"`
 	Partition     *string           `json:"partition,omitempty" nullable:"true" doc:"Defaults to Default."`
 	Priority      *string           `json:"priority,omitempty" nullable:"true" doc:"high, normal or low. It needs an unordered queue, and no partition." example:"high"`
 	Headers       map[string]string `json:"headers,omitempty" doc:"The server sets regent-unique-key and regent-expires-at, and drops them here."`
@@ -45,5 +45,5 @@ type EnqueuedJob struct {
 	Reference     string `json:"reference" doc:"Identifies the job in later calls."`
 	Duplicate     bool   `json:"duplicate" doc:"Whether its id or unique key was taken. reference and transactionId are then those of the first job."`
 	TransactionID string `json:"transactionId" example:"welcome-7"`
-	Canceling     bool   `json:"canceling,omitempty" doc:"It is a duplicate of a running job that has been canceled, so its work will not be done."`
+	Canceling     bool   `json:"canceling,omitempty" doc:"It repeats the id of a running job that has been canceled, so its work will not be done."`
 }

@@ -23,8 +23,8 @@ type EnqueueOptions struct {
 	Delay time.Duration
 	// At runs the job at this time. It cannot be combined with Delay.
 	At time.Time
-	// ID makes jobs with the same ID, key and priority be stored once within the deduplication window. One that is
-	// still scheduled is replaced.
+	// ID makes jobs with the same ID and key be stored once within the deduplication window, and while the first is
+	// unfinished. One that is still scheduled is replaced.
 	ID string
 	// Priority replaces that of the task.
 	Priority Priority

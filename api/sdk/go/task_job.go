@@ -101,8 +101,7 @@ func (j *Job[R]) Reference() string { return j.reference }
 // Duplicate reports whether the enqueue found its ID, unique key or debounce key taken. The job is then the earlier one.
 func (j *Job[R]) Duplicate() bool { return j.duplicate }
 
-// Canceling reports whether the job is a duplicate of a running one that has been canceled, so that its work will not be
-// done. Enqueue it again when that one has ended.
+// Canceling reports whether the job repeats the ID of a running one that has been canceled, so that its work will not be done.
 func (j *Job[R]) Canceling() bool { return j.canceling }
 
 // Status returns the job's state, attempts, last error, progress and output.

@@ -17,7 +17,7 @@ var errSpawnEnded = errors.New("add was called after the function of SpawnFrom h
 // replays. The parent's task needs Steps, and the name must differ from those of its other spawns.
 //
 // Canceling the parent cancels its unfinished children. A child inherits its parent's priority, unless it has a priority, a
-// key or an ID. A duplicate is awaited in place of a new job.
+// key or an ID. One with the ID of another job is awaited in its place.
 func (t *Task[P, R]) Spawn(ctx context.Context, name string, payload P) (*Child[R], error) {
 	return t.SpawnWith(ctx, name, payload, EnqueueOptions{})
 }

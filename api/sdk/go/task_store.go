@@ -90,7 +90,7 @@ func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.
 		return err
 	})
 	if slices.ContainsFunc(handles, func(h jobHandle) bool { return h.canceling }) {
-		slog.Warn("regent: job was not enqueued: the running job with its unique key is being canceled; enqueue it again when that has ended", "task", jobs[0].queue)
+		slog.Warn("regent: job was not enqueued: the running job with its id is being canceled; give it another id", "task", jobs[0].queue)
 	}
 	return handles, err
 }

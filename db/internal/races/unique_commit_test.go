@@ -21,8 +21,8 @@ const (
 
 var isolationLevels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
 
-// waysWithKey has the ways in which an application's transaction enqueues the payload 1 for the unique task q.
-var waysWithKey = map[string]string{
+// uniqueWays has the ways in which an application's transaction enqueues the payload 1 for the unique task q.
+var uniqueWays = map[string]string{
 	"enqueue_v2":      enqueueOne,
 	"a client":        `SELECT queen.enqueue_v2('q', '1', '{"unique": true}', '{"jobs": {"unique": true}}')`,
 	"with an id":      `SELECT queen.enqueue_v2('q', '1', jsonb_build_object('transactionId', random()::text))`,
@@ -65,12 +65,12 @@ func TestARunStartsAfterTheCommitOfADuplicate(t *testing.T) {
 		t.Run(level, func(t *testing.T) {
 			r := enginetest.NewRace(t, defineUnique)
 			r.B.Exec(t, enginetest.FailOnWait)
-			for _, name := range slices.Sorted(maps.Keys(waysWithKey)) {
+			for _, name := range slices.Sorted(maps.Keys(uniqueWays)) {
 				for _, holder := range []string{"waits", "runs", "has finished"} {
 					t.Logf("%s; at the commit, the first job %s", name, holder)
 					r.Wants(r.B, enqueueOne, false)
 					begin(t, r.A, level)
-					r.A.Exec(t, waysWithKey[name])
+					r.A.Exec(t, uniqueWays[name])
 					if holder != "waits" {
 						wantsRuns(r, 1)
 					}
@@ -233,7 +233,7 @@ func TestOneRunPerFollowsTheCommitOfADuplicate(t *testing.T) {
 
 func TestOneJobFollowsACanceledOne(t *testing.T) {
 	r := enginetest.NewRace(t, defineUnique)
-	ways := maps.Clone(waysWithKey)
+	ways := maps.Clone(uniqueWays)
 	ways["a server"] = `SELECT queen.log_enqueue_v2('q', '{1}', '{"unique": true}', false, NULL, -1, NULL)`
 	for i, name := range slices.Sorted(maps.Keys(ways)) {
 		t.Log(name)

@@ -29,7 +29,7 @@ type store struct {
 	jobs   []*job     // by offset, which counts across all tasks
 	byName map[name][]*job
 	byKey  map[[2]string]*job // the latest job with each task and unique key
-	// predecessors has the running job from which a debounced one took each key. It holds the key too, and must end first.
+	// predecessors has the running job from which another took each key. It holds the key too, and must end first.
 	predecessors map[[2]string]*job
 	requests     int
 	// childTasks has the regent.AnyTask of each name that has been spawned.
@@ -96,15 +96,16 @@ func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
 	wanted, isTimer := &job{key: uniqueKey(c)}, o.Delay != 0 || !o.At.IsZero()
 	wanted.schedule(c, o)
 	n := name{c.Task, c.Partition, o.ID, c.DebounceKey}
-	first, replaced := s.earlier(n, wanted, isTimer)
-	if replaced != nil && isTimer {
+	first, replaced := s.earlier(n, wanted)
+	if replaced != nil {
 		replaced.end(rest.JobCanceled)
 	}
-	var predecessor *job
-	if first = cmp.Or(first, s.holder(wanted)); first != nil && first.isRunning() && c.DebounceKey != "" {
-		predecessor = first
-	} else if first != nil {
+	if first != nil {
 		return first, true
+	}
+	holder := s.holder(wanted)
+	if holder != nil && !wanted.mayFollow(holder) {
+		return holder, true
 	}
 	j := replaced
 	if j == nil {
@@ -114,24 +115,26 @@ func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
 		}
 	}
 	s.requests++
-	j.key, j.request, s.byKey[wanted.key], s.predecessors[wanted.key] = wanted.key, s.requests, j, predecessor
+	j.key, j.request, s.byKey[wanted.key], s.predecessors[wanted.key] = wanted.key, s.requests, j, holder
 	j.schedule(c, o)
 	return j, replaced != nil && isTimer
 }
 
-// earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces. A job without a
-// delay does that too, because the server drops the other as its duplicate when that is due.
-func (s *store) earlier(n name, wanted *job, isTimer bool) (first, replaced *job) {
+// earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces.
+func (s *store) earlier(n name, wanted *job) (first, replaced *job) {
 	for _, j := range s.byName[n] {
-		repeats := n.id != "" && priorityOrder[j.options.Priority] == priorityOrder[wanted.options.Priority] &&
-			j.place.Sub(wanted.place).Abs() < idWindow
-		if j.state() == rest.JobScheduled && (isTimer || repeats) {
+		if j.state() == rest.JobScheduled {
 			replaced = j
-		} else if repeats && !j.wasTimer {
+		} else if n.id != "" && !j.wasTimer && (!j.hasEnded() || j.place.Sub(wanted.place).Abs() < idWindow) {
 			return j, nil
 		}
 	}
 	return nil, replaced
+}
+
+// mayFollow reports whether a new job takes its unique key from a running one, and starts when that has ended.
+func (j *job) mayFollow(holder *job) bool {
+	return holder.isRunning() && (holder.status.State == rest.JobCanceling || j.DebounceKey != "" || j.OneRunPer)
 }
 
 // holder returns the job that has a new one's unique key. With OneRunPer, it gives that up if it may not run last.

@@ -167,7 +167,7 @@ func (r *run) mayStart(j *job) bool {
 
 // isHeldBack reports whether another job of its key must end first, or will run instead. The mutex must be held.
 func (r *run) isHeldBack(j *job) bool {
-	if p := r.predecessors[j.key]; j.DebounceKey != "" && p != j && p.holds(j.key) {
+	if p := r.predecessors[j.key]; p != j && p.holds(j.key) {
 		return true
 	}
 	isOrdered := r.tasks[j.Task].Definition.Ordered

@@ -138,14 +138,14 @@ await describe('enqueue', { concurrency: 4 }, () => {
     assert.match(own().join('\n'), /lacks its unique, priority, expiresMs.*\n.*belongs to a task/);
   });
 
-  void test('a duplicate of a running job that has been canceled says so', async () => {
+  void test('a job with the id of a running one that has been canceled says so', async () => {
     const regent = client();
     let again: TaskJob<void> | undefined;
     const task = regent.task(randomUUID(), { unique: true }, async (n: number, m): Promise<void> => {
       await task.job(m.reference).cancel();
-      again = await task.enqueue(n);
+      again = await task.enqueue(n, { id: 'x' });
     });
-    const job = await task.enqueue(1);
+    const job = await task.enqueue(1, { id: 'x' });
     await working(regent, () => Promise.allSettled([job.wait()]));
     assert.deepEqual([job.canceling, again?.duplicate, again?.canceling], [false, true, true]);
   });

@@ -117,7 +117,7 @@ duplicate false
 `,
 	"arguments": "duplicates True True\nZoë 2001 3.00\nBen 2001 0.20\nAda en\nCho de\n",
 	// A job from SQL is a duplicate of a schedule's, and the last of three debounced jobs gives its output to the others.
-	"task_rules": "duplicates true true\ncanceling true\noutput pending false\noutputs 10 10 6 8 12\nfailure Köln\n",
+	"task_rules": "duplicates true true\ncanceling false\noutput pending false\noutputs 10 10 6 8 12\nfailure Köln\n",
 	// The decorator of ship adds the number of positional arguments and the keywords that it has received.
 	"calls": `duplicates True True True True True
 7-en

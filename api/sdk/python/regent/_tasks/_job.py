@@ -46,10 +46,7 @@ State = Literal[
 ]
 
 _FIRST_POLL, _MAX_POLL = 0.02, 1
-_CANCELING = (
-    "regent: job was not enqueued: the running job with its unique key is being canceled; enqueue it again when that "
-    "has ended (task=%r)"
-)
+_CANCELING = "regent: job was not enqueued: the running job with its id is being canceled; give it another id (task=%r)"
 
 
 @dataclass(frozen=True)
@@ -125,7 +122,7 @@ class _Handle(Generic[R]):
     duplicate: bool
     """Whether the id or the unique key was taken when it was enqueued. The handle then refers to the first job."""
     canceling: bool
-    """Whether it is a duplicate of a running job that has been canceled, so that the work may not be done."""
+    """Whether it repeats the id of a running job that has been canceled, so that the work may not be done."""
 
     _mismatch: TypeError | None = None  # of the output in the latest status
 

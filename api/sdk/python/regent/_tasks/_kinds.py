@@ -212,8 +212,8 @@ class Task(_Payload[V, R], BlockingTask[V, R]):
                 no server is needed.
             delay: Runs the job after this many seconds.
             at: Runs the job at this time, which must have a zone.
-            id: Jobs with the same id, key and priority are stored once within the deduplication window. A job with a
-                delay or a time replaces one with the same id and key that is still scheduled.
+            id: Jobs with the same id and key are stored once within the deduplication window, and while the first is
+                unfinished. One that is still scheduled is replaced.
             priority: Overrides that of the task.
             headers: The headers of the message.
             expires: No attempt starts later than this many seconds after the job became due.

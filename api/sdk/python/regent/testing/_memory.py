@@ -36,7 +36,7 @@ class Memory:
         self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
-        # The running job from which a debounced one took each key. It holds the key too, and must end first.
+        # The running job from which another took each key. It holds the key too, and must end first.
         self._predecessors: dict[tuple[str, str | None], CapturedJob | None] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
@@ -56,20 +56,16 @@ class Memory:
         """Follow queen._enqueue: a job is a duplicate first by its id, and then by its unique key."""
         job, debounce = CapturedJob(task, new, sent, len(self.jobs)), sent.get("debounceKey")
         namesakes = (self._debounced if debounce else self._ids)[task.name, job._partition, debounce or job._id]
-        repeated = [
-            j
-            for j in namesakes
-            if not debounce and j._priority == job._priority and abs(j._place[0] - job._place[0]) < _ID_WINDOW
-        ]
-        if first := next((j for j in repeated if not j._is_scheduled() and not j._was_timer), None):
+        stored = [j for j in namesakes if not debounce and not j._is_scheduled() and not j._was_timer]
+        if first := next((j for j in stored if j._is_unfinished() or job._place[0] - j._place[0] < _ID_WINDOW), None):
             return Enqueued(first.reference, duplicate=True, canceling=first.state == "canceling")
-        # A job without a delay replaces nothing, but the server drops the other as its duplicate when that is due.
-        replaced = next((j for j in (namesakes if new.is_timer else repeated) if j._is_scheduled()), None)
-        if replaced and new.is_timer:
+        if replaced := next((j for j in namesakes if j._is_scheduled()), None):
             replaced._end("canceled")
         holder = self._holder(job)
-        if holder and not (debounce and holder in self.running):
-            return Enqueued(holder.reference, duplicate=True, canceling=holder.state == "canceling")
+        if holder and not (
+            holder in self.running and (holder.state == "canceling" or debounce or task._settings.one_run_per)
+        ):
+            return Enqueued(holder.reference, duplicate=True)
         if replaced:
             self._by_priority[replaced._priority].remove(replaced)
             kept = {name: vars(replaced)[name] for name in ("_id", "_offset", "reference", "_journal", "_parent")}
@@ -122,7 +118,7 @@ class Memory:
         with self._lock:
             for job in (job for job in candidates if job._is_waiting() and job._is_due(now)):
                 predecessor = self._predecessors.get((job._source.name, job._key))
-                if job._is_debounced and predecessor and predecessor is not job and predecessor._is_unfinished():
+                if predecessor and predecessor is not job and predecessor._is_unfinished():
                     continue
                 if later := self._finished_later_request(job):
                     job.state, job._replaced_by = "completed", later

@@ -16,7 +16,7 @@ import { encodeTaskValue, NO_PAYLOAD } from './values.js';
 export type DebounceOptions = Omit<EnqueueOptions, 'id'>;
 
 const OPTIONS = ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers', 'within'];
-const NOT_ENQUEUED = 'job was not enqueued: the running job with its unique key is being canceled; enqueue it again when that has ended';
+const NOT_ENQUEUED = 'job was not enqueued: the running job with its id is being canceled; give it another id';
 
 /** Enqueues and finds the jobs of one task. */
 export class Enqueuer<T, R> {

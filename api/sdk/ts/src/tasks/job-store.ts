@@ -8,7 +8,7 @@ export interface EnqueueOptions {
   delayMs?: number;
   /** Starts the job at this time, by the database's clock. Text must be RFC 3339, with a zone. */
   at?: Date | string;
-  /** Jobs with the same id, key and priority are stored once within the deduplication window. One that is still scheduled is replaced. */
+  /** Jobs with the same id and key are stored once within the deduplication window, and while the first is unfinished. A scheduled one is replaced. */
   id?: string;
   /** No job is stored while another of the task with this key is unfinished. It replaces the key of the task's option unique. */
   uniqueKey?: string;

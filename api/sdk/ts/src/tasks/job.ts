@@ -109,7 +109,7 @@ export class TaskJob<R> {
     return this.#duplicate;
   }
 
-  /** Whether it is a duplicate of a running job that has been canceled. Its work is not done unless you enqueue it again when that has ended. */
+  /** Whether it repeats the id of a running job that has been canceled, so that its work is not done. */
   get canceling(): boolean {
     return this.#canceling;
   }

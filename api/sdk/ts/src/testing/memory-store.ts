@@ -53,7 +53,7 @@ export class MemoryJob {
   /** It has ended before it was due, which leaves its id free. */
   wasTimer = false;
   status: Status = { state: 'scheduled', attempts: 0 };
-  /** The running job from which this debounced one took its unique key. It holds the key too, and must end first. */
+  /** The running job from which this one took its unique key. It holds the key too, and must end first. */
   predecessor?: MemoryJob;
   /** Aborts the signal of the current attempt. */
   controller?: AbortController;
@@ -276,15 +276,14 @@ export class MemoryStore implements JobStore {
     const wanted = new MemoryJob(this, encoded, payload, this.all.length);
     const name = JSON.stringify([partition, transactionId, debounceKey]);
     const namesakes = this.byName.get(name) ?? [];
-    const repeated = namesakes.filter((other) => transactionId && other.rank === wanted.rank && Math.abs(other.placedAt - wanted.placedAt) < ID_WINDOW_MS);
-    let first = repeated.find((other) => !other.isScheduled && !other.wasTimer);
-    // A job without a delay replaces nothing, but the server drops the other as its duplicate when that is due.
-    const replaced = (isTimer ? namesakes : repeated).find((other) => other.isScheduled);
-    if (!first && isTimer) replaced?.end({ state: 'canceled' });
-    const holder = this.holder(key, wanted);
-    if (!wanted.isDebounced || !holder?.controller) first ??= holder;
+    const isTaken = (other: MemoryJob) => other.holdsKey || wanted.placedAt - other.placedAt < ID_WINDOW_MS;
+    const first = namesakes.find((other) => transactionId && !other.isScheduled && !other.wasTimer && isTaken(other));
     if (first) return { reference: first.reference, duplicate: true, canceling: first.status.state === 'canceling', unseenForMs: 0 };
+    const replaced = namesakes.find((other) => other.isScheduled);
     replaced?.end({ state: 'canceled' }); // this frees its unique key
+    const holder = this.holder(key, wanted);
+    const mayFollow = holder?.controller && (holder.status.state === 'canceling' || wanted.isDebounced || this.conflates);
+    if (holder && !mayFollow) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
     if (replaced) job.journal.takeSignals(replaced.journal);
