@@ -369,9 +369,6 @@ func (s *scene) checkJobs(task *sceneTask) {
 func (s *scene) checkIDs(task *sceneTask) {
 	if task.has(forgetsIDs) {
 		return
-	} else if task.has(movesKeyless|addsOrder) && s.kind == "no key" {
-		excuse(s.t, "Ids across a change of order")
-		return
 	}
 	j := task.jobs[slices.IndexFunc(task.jobs, is("completed"))]
 	var isDuplicate bool

@@ -255,13 +255,10 @@ func (r *pairsRun) deploy() {
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ordered FROM queen.queues WHERE name = 'q'`).Scan(&ordered))
 	require.True(r.t, ordered, "the deployed definition is not in force")
 	r.code = r.firstCode
-	if r.code.keyOption == "" {
-		excuse(r.t, "Ids across a change of order")
-		r.request("old")
-	} else {
-		r.repeat()
-	}
-	r.code, r.way = deployed, way
+	r.repeat()
+	r.code = deployed
+	r.repeat()
+	r.way = way
 	r.request("on")
 }
 

@@ -248,11 +248,9 @@ func (r *pairsRun) lastAttempt(j *enqueued) *progress {
 func (r *pairsRun) checkRunFollows(j *enqueued) {
 	p := r.lastAttempt(j)
 	repeatsID := j.id != "" && slices.ContainsFunc(r.jobs[:j.number], func(earlier *enqueued) bool { return earlier.id == j.id })
-	if p == nil || repeatsID || !r.hasOneRunPer(j.partition) && j.debounceKey == "" || r.startedAt[p] >= r.requestedAt[j] {
-		return
+	if p != nil && !repeatsID && (r.hasOneRunPer(j.partition) || j.debounceKey != "") {
+		require.GreaterOrEqual(r.t, r.startedAt[p], r.requestedAt[j], "no run has followed %s", j)
 	}
-	require.True(r.t, j.key != "" && j.debounceKey == "" && p.partition != j.partition, "no run has followed %s", j)
-	excuse(r.t, "One unique key under two keys")
 }
 
 // checkLastRun checks that with one_run_per, no earlier request has run after the last one.

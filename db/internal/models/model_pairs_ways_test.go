@@ -219,17 +219,16 @@ func (r *pairsRun) fireSchedules(jobs []*enqueued, applyDefinition bool) {
 			FROM (SELECT $2::jsonb) x (o)`, r.payload(j), optionsOf(j), applyDefinition)
 		err := r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, t.transaction_id, p_deliver_at => t.deliver_at)
 			FROM queen.fire_schedule_v1('q', 's') t`, j.partition).Scan(&j.reference)
-		if holder := r.holderOf(j.key); holder != nil && !r.takesKey(j, holder, nil, err != nil) {
+		holder := r.holderOf(j.key)
+		if holder != nil && !r.takesKey(j, holder, nil, err != nil) {
 			require.Equal(r.t, "QN409", enginetest.SQLState(err), "%s repeats %s", j, holder)
 			require.ErrorContains(r.t, err, "the schedule is unique")
-			excuse(r.t, "Unique schedules")
 			j.replacedBy, j.reference = holder, holder.reference
-			delete(r.requestedAt, j)
 			continue
 		}
 		require.NoError(r.t, err)
 		if j.key != "" {
-			r.passKey(j.key, nil, j)
+			r.passKey(j.key, holder, j)
 		}
 		j.timer = "scheduled"
 		r.wait(0)

@@ -78,6 +78,8 @@ func (r *statesRun) enqueueMany() {
 // recordEnqueued predicts which jobs of a call are duplicates. The stored messages are read only afterward.
 func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJobV2) {
 	require.Len(r.t, rows, len(jobs))
+	// Each call is followed by the next event at once, so a job that it has repeated is still waiting. The races test the rest.
+	r.exec(`DELETE FROM queen.log_timers WHERE repeated_job IS NOT NULL`)
 	var stored []*enqueued
 	replaced := r.releaseReplaced(jobs)
 	holders := map[string]*enqueued{}
@@ -92,6 +94,8 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 			j.replacedBy = jobs[sameID]
 		case known >= 0:
 			j.message = r.messages()[known]
+		case r.followerWithID(j) != nil:
+			j.replacedBy = r.followerWithID(j)
 		case holders[j.key] != nil && !r.takesKey(j, holders[j.key], jobs, rows[i].Duplicate):
 			j.replacedBy = holders[j.key]
 		default:
@@ -100,7 +104,11 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 				r.passKey(j.key, holders[j.key], j)
 				holders[j.key] = j
 			}
-			require.Equal(r.t, j.due != 0 && r.replaceTimer(j), rows[i].Duplicate, "whether %s, whose key is free, replaces a timer", j)
+			isReplacement := r.replaceTimer(j)
+			if j.due == 0 && j.key != "" && r.predecessors[j.key] != nil {
+				j.due, j.timer, j.follows = r.now-time.Second, "scheduled", true
+			}
+			require.Equal(r.t, j.due != 0 && isReplacement, rows[i].Duplicate, "whether %s, whose key is free, replaces a timer", j)
 			continue
 		}
 		require.True(r.t, rows[i].Duplicate, "%s repeats %v or %v", j, j.replacedBy, j.message)
@@ -120,17 +128,28 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 
 // findID returns the positions of the earlier job of a call and of the message that a job repeats by its id, or -1.
 func (r *statesRun) findID(j *enqueued, earlier []*enqueued) (inCall, stored int) {
-	inCall = slices.IndexFunc(earlier, func(e *enqueued) bool {
-		return j.id != "" && e.id == j.id && e.partition == j.partition && (e.due == 0) == (j.due == 0)
+	inCall = slices.IndexFunc(earlier, func(e *enqueued) bool { return j.id != "" && e.id == j.id && e.partition == j.partition })
+	return inCall, slices.IndexFunc(r.messages(), func(m *storedMessage) bool {
+		return r.repeatsID(j, m) && j.due <= r.now || r.repeatsUnfinished(j, m)
 	})
-	return inCall, slices.IndexFunc(r.messages(), func(m *storedMessage) bool { return r.repeatsID(j, m) && j.due <= r.now })
+}
+
+// followerWithID returns the job with the id of another that waits for its predecessor, or nil.
+func (r *statesRun) followerWithID(j *enqueued) *enqueued {
+	for _, earlier := range r.jobs {
+		if earlier.follows && earlier.isScheduled() && r.sharesID(j, earlier.id, earlier.partition) {
+			return earlier
+		}
+	}
+	return nil
 }
 
 // releaseReplaced returns the scheduled jobs that the jobs of a call replace, and frees their unique keys.
 func (r *statesRun) releaseReplaced(jobs []*enqueued) (replaced []*enqueued) {
 	for i, j := range jobs {
 		inCall, stored := r.findID(j, jobs[:i])
-		if k := slices.IndexFunc(r.jobs, j.replaces); k >= 0 && inCall < 0 && stored < 0 {
+		if k := slices.IndexFunc(r.jobs, func(e *enqueued) bool { return r.replaces(j, e) }); k >= 0 && inCall < 0 && stored < 0 &&
+			r.followerWithID(j) == nil {
 			earlier := r.jobs[k]
 			replaced = append(replaced, earlier)
 			if holder := r.holders[earlier.key]; holder != nil && holder.latest() == earlier {
@@ -143,19 +162,35 @@ func (r *statesRun) releaseReplaced(jobs []*enqueued) (replaced []*enqueued) {
 
 func (j *enqueued) isScheduled() bool { return j.timer == "scheduled" && j.replacedBy == nil }
 
-func (j *enqueued) replaces(earlier *enqueued) bool {
-	return j.due != 0 && earlier.isScheduled() && earlier.partition == j.partition &&
-		(j.id != "" && earlier.id == j.id || j.debounceKey != "" && earlier.debounceKey == j.debounceKey)
+func (r *statesRun) replaces(j, earlier *enqueued) bool {
+	switch {
+	case !earlier.isScheduled() || j == earlier:
+		return false
+	case j.debounceKey != "":
+		return earlier.debounceKey == j.debounceKey && earlier.partition == j.partition
+	default:
+		return r.sharesID(j, earlier.id, earlier.partition) && (j.due != 0 || r.isTask && earlier.deduplicates)
+	}
 }
 
-// replaceTimer records that a job is scheduled, and reports whether an earlier one with its id was.
+// replaceTimer records that a job has been stored or scheduled, and reports whether an earlier one with its id was scheduled.
 func (r *statesRun) replaceTimer(j *enqueued) (replaced bool) {
 	for _, earlier := range r.jobs {
-		if j.replaces(earlier) {
-			earlier.replacedBy, replaced = j, true
+		if !r.replaces(j, earlier) {
+			continue
+		}
+		if holder := r.holders[earlier.key]; j.due == 0 && holder != nil && holder.latest() == earlier {
+			delete(r.holders, earlier.key)
+		}
+		if replaced = true; j.due != 0 && earlier.partition != j.partition {
+			earlier.timer = "canceled"
+		} else {
+			earlier.replacedBy = j
 		}
 	}
-	j.timer = "scheduled"
+	if j.due != 0 {
+		j.timer = "scheduled"
+	}
 	return replaced
 }
 
@@ -200,21 +235,27 @@ func (r *statesRun) hasWorker(j *enqueued) bool {
 	return e.states[0] == "running" || e.progress != nil && r.isLeased(e.progress)
 }
 
-// takesKey reports whether a job of a call takes its unique key from an unfinished one. With one_run_per or a debounce key,
-// it must do so if that is running. With one_run_per, it must also if another job would run between them. It may if there
-// is such a job at all, so the answer isDuplicate then decides. The job of a schedule has no call.
+// takesKey reports whether a job of a call takes its unique key from an unfinished one. If that is running, it must do so with
+// one_run_per or a debounce key, or after a cancellation. With one_run_per, it must also if another job would run between them, or if
+// the other could start before the call commits. It may if there is a job between them at all, so the answer isDuplicate then
+// decides. The job of a schedule has no call.
 func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
 	holder = holder.latest()
-	isOneRun, isRunning := r.sharesOneRun(j, holder), call != nil && r.hasWorker(holder)
-	if !isOneRun || isRunning {
-		return isRunning && (isOneRun || j.debounceKey != "")
+	isCanceling := holder.message != nil && r.expect(holder, r.main).states[0] == "canceling"
+	switch {
+	case isCanceling || r.hasWorker(holder):
+		return isCanceling || r.conflates || j.debounceKey != ""
+	case !r.sharesOneRun(j, holder):
+		return false
+	case call != nil && j.due == 0 && holder.message != nil:
+		return true
 	}
 	if m := holder.message; m != nil && m.partition == j.partition && (m.offset+1 < len(r.logs[m.partition]) || m.key != j.key) {
 		return true
 	}
 	return !isDuplicate && slices.ContainsFunc(r.jobs, func(other *enqueued) bool {
 		return other != j && other != holder && other.partition == j.partition &&
-			(other.timer == "scheduled" || slices.Contains(call, other) || holder.debounceKey != "" && other.number > holder.number)
+			(other.timer == "scheduled" || slices.Contains(call, other) || (holder.debounceKey != "" || holder.follows) && other.number > holder.number)
 	})
 }
 
@@ -231,7 +272,7 @@ func (r *statesRun) isHeldBack(j *enqueued) bool {
 // replacementOf returns the message that replaces a debounced job when that is due: the newest with a later request for its
 // one_run_per key, unless that has ended without a run.
 func (r *statesRun) replacementOf(j *enqueued) *storedMessage {
-	if j.debounceKey == "" || !r.hasOneRunPer(j.partition) || r.hasPassed(j.expires) {
+	if j.debounceKey == "" && !j.follows || !r.hasOneRunPer(j.partition) || r.hasPassed(j.expires) {
 		return nil
 	}
 	for _, m := range slices.Backward(r.logs[j.partition]) {

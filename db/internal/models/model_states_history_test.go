@@ -21,7 +21,7 @@ type jobHistory struct {
 	groups          map[string]bool
 	letters         []letter
 	holders         map[string]*enqueued // the job that last took each unique key
-	predecessors    map[string]*enqueued // the running job from which a debounced one took it
+	predecessors    map[string]*enqueued // the running job from which another took it
 }
 
 func newJobHistory() jobHistory {
@@ -40,7 +40,8 @@ type enqueued struct {
 	heldAt                   time.Duration // when its timer last had to wait for its predecessor
 	replacedBy               *enqueued     // a later timer with its id, or the job of which it is a duplicate
 	message                  *storedMessage
-	followsLater             bool // it is debounced, and its message is that of the later request which has replaced it
+	follows                  bool // it is a timer only because its predecessor is running
+	followsLater             bool // it is debounced or follows, and its message is that of the later request which has replaced it
 }
 
 type storedMessage struct {

@@ -187,6 +187,9 @@ func (r *statesRun) enqueueSome() {
 			j.number, j.partition, j.id).Scan(&j.reference))
 		r.note("enqueue %s", j)
 		r.readLog(j.partition)
+		if j.message != nil {
+			r.replaceTimer(j)
+		}
 		r.findOriginal(j)
 	}
 }
@@ -244,9 +247,19 @@ func (r *statesRun) findOriginal(j *enqueued) {
 	require.NotNil(r.t, j.message, "%s was neither stored nor a duplicate", j)
 }
 
-// repeatsID reports whether a job has the id of a message within the deduplication window.
+// repeatsID reports whether a job has the id of a message within the deduplication window, or of a task's unfinished job.
 func (r *statesRun) repeatsID(j *enqueued, m *storedMessage) bool {
-	return m.id == j.id && m.job.partition == j.partition && m.storedAt == r.now
+	return r.sharesID(j, m.id, m.job.partition) && m.storedAt == r.now || r.repeatsUnfinished(j, m)
+}
+
+func (r *statesRun) sharesID(j *enqueued, id, partition string) bool {
+	return j.id != "" && j.id == id && (j.partition == partition || r.isTask && (j.partition == "Default" || partition == "Default"))
+}
+
+// repeatsUnfinished reports whether a job has the id of the last message with that id, and the task has yet to end that one's job.
+func (r *statesRun) repeatsUnfinished(j *enqueued, m *storedMessage) bool {
+	isLast := !slices.ContainsFunc(r.logs[m.partition][m.offset+1:], func(later *storedMessage) bool { return later.id == m.id })
+	return r.isTask && r.sharesID(j, m.id, m.job.partition) && isLast && r.holdsKey(&enqueued{message: m})
 }
 
 // readLogs calls readLog for the partitions that have grown.

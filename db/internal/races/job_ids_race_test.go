@@ -174,6 +174,7 @@ func TestAnExpiredIDGivesOneNewJob(t *testing.T) {
 	r := enginetest.NewRace(t, defineTask)
 	// The first job is in a hashed partition, whose own index the second does not ask.
 	r.Exec(waysWithID["a timer that is due"], "x")
+	r.Exec(startJobs + ";" + finishJobs)
 	r.Exec(`UPDATE queen.job_ids SET stored_at = stored_at - interval '61 minutes'`)
 	r.A.Exec(t, enginetest.Begin)
 	r.A.Exec(t, enqueueID, "x")
@@ -318,6 +319,6 @@ func TestCallsWithTheSameIDsDoNotDeadlock(t *testing.T) {
 		_, err := conn.Exec(t.Context(), `SELECT count(*) FROM queen.enqueue_many_v2('q', array_fill('1'::json, '{100}'),
 			(SELECT jsonb_agg(jsonb_build_object('transactionId', (50 * $1 + i)::text) ORDER BY random()) FROM generate_series(1, 100) i), '{}')`, round)
 		return err
-	}, func(int) { r.Exec(completeJobs) })
+	}, func(int) { r.Exec(startJobs + ";" + finishJobs) })
 	r.Check()
 }

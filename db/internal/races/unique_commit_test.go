@@ -136,16 +136,16 @@ func TestADuplicateThatNeedsNoRunGetsNone(t *testing.T) {
 		r.Wants(r.A, enqueueOne, false)
 		r.Wants(r.A, enqueueOne, true)
 		r.A.Exec(t, enginetest.Commit)
-		r.Wants(r.B, completeJobs, int64(1))
-		wantsLastRuns(r, 0)
+		r.Wants(r.B, countTimers, int64(0))
+		wantsLastRuns(r, 1)
 
-		for end, then := range map[string]string{enginetest.RollBack: completeJobs, enginetest.Commit: cancelHolder} {
+		for end, then := range map[string]string{enginetest.RollBack: startJobs + ";" + finishJobs, enginetest.Commit: cancelHolder} {
 			t.Log(level, end, then)
 			r.Wants(r.B, enqueueOne, false)
 			begin(t, r.A, level)
 			r.Wants(r.A, enqueueOne, true)
 			r.A.Exec(t, end)
-			r.B.Exec(t, then)
+			r.Exec(then)
 			wantsLastRuns(r, 0)
 		}
 	}
@@ -209,7 +209,7 @@ func TestOneRunPerFollowsTheCommitOfADuplicate(t *testing.T) {
 	const (
 		request = `SELECT queen.enqueue_v2('q', $1::text::json, '{"unique": true, "partition": "p"}')`
 		run     = `WITH p AS (SELECT * FROM queen.pop_v2('q', 10, 'tasks', p_conflation => true))
-			SELECT p.payload::text FROM p, queen.ack_lease_v1(p.lease_id)`
+			SELECT p.payload::text FROM p, queen.ack_lease_v1(p.lease_id, 'tasks')`
 	)
 	r := enginetest.NewRace(t, `SELECT queen.define_job_queue_v1('q', '{"ordered": true, "conflation": true}')`)
 	for _, level := range isolationLevels {
