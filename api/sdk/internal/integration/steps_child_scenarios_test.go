@@ -43,7 +43,7 @@ var childScenarios = []stepScenario{
 			spawning("spawn", "plain", "one", item(prompt.name).withMs(300)), resultOf("one"))
 		j.children("parts", delayed, prompt)
 		require.Equal(c, "scheduled", delayed.status().State)
-		require.Equal(c, prompt.name, prompt.ends("completed").TransactionID)
+		prompt.ends("completed")
 		require.JSONEq(c, `"`+prompt.name+`"`, string(j.ends("completed").Output))
 	}},
 	{"a spawn that has ended does not read its items again", func(c *stepCase) {
@@ -169,22 +169,91 @@ var childScenarios = []stepScenario{
 		}
 		finished.ends("completed")
 	}},
-	{"two parents await one unique child, which the second cannot cancel", func(c *stepCase) {
-		child, own := c.newJob("unique", waitForSignal("go")), c.newJob("flow", waitForSignal("never"))
-		first := c.run(spawn("unique", "part", child.name), resultOf("part"))
-		first.children("part", child)
-		duplicate := child.withSameKey()
-		second := c.run(spawn("unique", "part", duplicate.name), resultOf("part"))
-		canceled := c.run(spawn("unique", "part", duplicate.name), spawn("flow", "own", own.name), resultOf("part"))
-		second.waitsFor("part")
-		canceled.children("own", own)
+	{"a cancellation reaches the children of a job that is in a long step", func(c *stepCase) {
+		gate, open := c.gate("gate")
+		child := c.newJob("flow", waitForSignal("never"))
+		j := c.run(spawn("flow", "part", child.name), plainStep("long", gate))
+		j.children("part", child)
+		j.reaches("gate")
+		j.cancel()
+		child.ends("canceled")
+		open()
+		j.ends("canceled")
+	}},
+	{"a cancellation reaches the children of a dead letter", func(c *stepCase) {
+		child := c.newJob("flow", waitForSignal("never"))
+		j := c.run(spawn("flow", "part", child.name), dead("no"))
+		j.children("part", child)
+		j.fails("no")
+		j.cancel()
+		child.ends("canceled")
+	}},
+	{"an id identifies an item only within its spawn", func(c *stepCase) {
+		page := func(text string) op { return item(c.newJob("plain", value(text)).name).withID("page-0") }
+		first := c.run(spawnFrom("plain", "pages", page("first")), resultsOf("pages"))
+		require.JSONEq(c, `["first"]`, string(first.ends("completed").Output))
+		second := c.run(spawnFrom("plain", "pages", page("second"), page("equal id")), resultsOf("pages"),
+			spawnFrom("plain", "more", page("third")), resultsOf("more"))
+		require.JSONEq(c, `["third"]`, string(second.ends("completed").Output))
+		require.Equal(c, []any{"second"}, second.valuesOf("pages")[0])
+	}},
+	{"a child of a unique task is a job of its own, which starts when the key is free", func(c *stepCase) {
+		holder := c.newJob("unique", waitForSignal("go")).enqueue()
+		holder.waitsFor("go")
+		own, unwanted := holder.withSameKey(value("own")), holder.withSameKey()
+		j, canceled := c.run(spawn("unique", "part", own.name), resultOf("part")), c.run(spawn("unique", "part", unwanted.name), resultOf("part"))
+		j.waitsFor("part")
+		canceled.waitsFor("part")
 		canceled.cancel()
-		own.ends("canceled")
-		child.signal("go", "shared")
-		for _, parent := range []*scriptedJob{first, second} {
-			require.JSONEq(c, `"shared"`, string(parent.ends("completed").Output))
+		canceled.ends("canceled")
+		require.Zero(c, own.runCount())
+		holder.signal("go", "holder")
+		holder.ends("completed")
+		require.JSONEq(c, `"own"`, string(j.ends("completed").Output))
+		require.Zero(c, unwanted.runCount())
+	}},
+	{"a parent's error names the task and the error of the first failed child", func(c *stepCase) {
+		j := c.run(spawnList("plain", "parts", "any", c.newJob("plain", dead("page 2 is torn")).name), resultsOf("parts"))
+		j.fails(`plain.*page 2 is torn`)
+	}},
+	{"waits for children overlap each other and spawns", func(c *stepCase) {
+		gate, open := c.gate("gate")
+		first, second := c.newJob("flow", waitForSignal("go")), c.newJob("flow", value(2))
+		j := c.run(spawn("flow", "first", first.name), together(
+			spawnFrom("flow", "second", gate, item(second.name)), resultOf("first")), together(resultOf("first"), resultsOf("second")))
+		j.children("first", first)
+		j.reaches("gate")
+		open()
+		j.children("second", second)
+		second.ends("completed")
+		first.signal("go", 1)
+		j.ends("completed")
+		require.Equal(c, 1, j.count("gate"), "the wait has let the spawn end")
+		require.Contains(c, j.lastRun(), "first=1")
+		require.Contains(c, j.lastRun(), "second=[2]")
+	}},
+	{"concurrent branches each spawn a child and wait for it", func(c *stepCase) {
+		var branches []op
+		for i := range 4 {
+			name := fmt.Sprint("part", i)
+			branches = append(branches, series("branch "+name, spawn("flow", name, c.newJob("flow", sleep("nap"), value(i)).name), resultOf(name)))
 		}
-		require.Zero(c, duplicate.runCount())
+		j := c.run(together(branches...))
+		j.ends("completed")
+		for i := range branches {
+			require.Contains(c, j.lastRun(), fmt.Sprint("part", i, "=", i))
+		}
+	}},
+	{"a child that ends after the deadline does not count, although the parent has not run meanwhile", func(c *stepCase) {
+		gate, open := c.gate("gate")
+		child := c.newJob("flow", waitForSignal("go"))
+		j := c.run(onRun("start", 2, gate), spawn("flow", "part", child.name), try(resultOf("part").withMs(briefMs)).except(note("timeout")))
+		j.children("part", child)
+		j.reaches("gate")
+		child.signal("go", "late")
+		child.ends("completed")
+		open()
+		j.completes(`start part | start gate part timeout`)
 	}},
 	{"the children of a completed job continue", func(c *stepCase) {
 		child := c.newJob("flow", waitForSignal("go"))

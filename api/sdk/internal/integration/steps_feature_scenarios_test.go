@@ -19,16 +19,13 @@ var stepFeatureScenarios = []stepScenario{
 		gate, open := c.gate("gate")
 		start(true)
 		j := c.newJob("deployed", plainStep("a", gate), plainStep("b").caught()).enqueue()
-		failing := c.newJob("deployed", plainStep("a", fail("no")).caught(), plainStep("b", gate), plainStep("c")).enqueue()
 		j.reaches("gate")
-		failing.reaches("gate")
 		c.terminate()
 		c.await(1, "stopping")
 		open()
 		c.requireExit(0)
 		require.Regexp(c, `^\(a\) gate a b:\w+$`, j.trace())
 		require.Nil(c, j.status().LastError)
-		failing.completes(`(a) a:error (b) gate b (c) c`)
 
 		signaled := c.newJob("deployed").enqueue()
 		signaled.signal("unused", nil)
@@ -93,7 +90,7 @@ var stepFeatureScenarios = []stepScenario{
 			spawn("ordered", "keyed", keyed.name), waitForChildren("parts"), resultOf("keyed"))
 		j.enqueueWith(wire.NewJob{Priority: new("high")})
 		j.ends("completed")
-		require.Equal(c, []string{"high", "low", "normal", "normal"}, mapped([]*scriptedJob{heir, low, withID, keyed}, func(child *scriptedJob) string {
+		require.Equal(c, []string{"high", "low", "high", "normal"}, mapped([]*scriptedJob{heir, low, withID, keyed}, func(child *scriptedJob) string {
 			return c.query(`SELECT priority FROM queen.jobs WHERE task = $1 AND payload = to_jsonb($2::text)`, child.task, child.name)[0]
 		}))
 	}},

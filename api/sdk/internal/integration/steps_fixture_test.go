@@ -39,9 +39,8 @@ var sharedTasks = []scriptTask{
 	{Name: "plain"},
 	{Name: "ordered", Steps: true, Key: "orderBy"},
 	{Name: "unique", Steps: true, Key: "unique"},
-	{Name: "latest", Steps: true, Key: "oneRunPer"},
 	{Name: "limited", Steps: true, Key: "partitionBy", MaxConcurrency: 1},
-	{Name: "hooked", Steps: true, Hook: true},
+	{Name: "hooked", Steps: true, Hook: true, CancelHook: true},
 	{Name: "observed", Steps: true},
 	{Name: "secret", Steps: true},
 }
@@ -57,7 +56,8 @@ func TestStepScenarios(t *testing.T) {
 			env := newStepEnvironment(t, l)
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
-			for _, scenario := range slices.Concat(childScenarios, stepScenarios, signalScenarios, stepFeatureScenarios, misuseScenarios()) {
+			for _, scenario := range slices.Concat(childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
+				redriveScenarios, stepFeatureScenarios, misuseScenarios()) {
 				cases.Go(func() error {
 					t.Run(scenario.name, func(t *testing.T) { scenario.run(env.newCase(t)) })
 					return nil
@@ -102,6 +102,7 @@ func newStepEnvironment(t *testing.T, l language) *stepEnvironment {
 		}
 	})
 	f.exec(createEffects)
+	f.exec(createConflicts)
 	env.startWorker(f, sharedTasks...)
 	return env
 }
@@ -136,11 +137,15 @@ func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
 
 // startWorker starts a worker whose leases outlast the test, and waits until it has defined its tasks.
 func (env *stepEnvironment) startWorker(f *fixture, tasks ...scriptTask) *exec.Cmd {
+	return env.startWorkerOn(f, f.databaseURL(), tasks...)
+}
+
+func (env *stepEnvironment) startWorkerOn(f *fixture, database string, tasks ...scriptTask) *exec.Cmd {
 	tasks = slices.Clone(tasks)
 	for i := range tasks {
 		tasks[i].RetryLimit, tasks[i].Concurrency = 2, 30
 	}
-	f.start(workerConfig{Program: "scripts", ScriptTasks: tasks, Scripts: env.scriptsURL, Database: f.databaseURL(), LeaseMs: hourMs})
+	f.start(workerConfig{Program: "scripts", ScriptTasks: tasks, Scripts: env.scriptsURL, Database: database, LeaseMs: hourMs})
 	for _, task := range tasks {
 		f.awaitQuery(fmt.Sprintf(`SELECT '' FROM queen.task_definitions WHERE queue = '%s'`, task.Name))
 	}
@@ -221,7 +226,7 @@ func (j *scriptedJob) enqueueWith(options wire.NewJob) (isDuplicate bool) {
 	options.Payload = must(json.Marshal(j.name))
 	key, _, _ := strings.Cut(j.name, "#")
 	switch j.task {
-	case "ordered", "latest", "limited":
+	case "ordered", "limited":
 		options.Partition = &key
 	case "unique":
 		options.UniqueKey = &key
@@ -330,8 +335,16 @@ func (j *scriptedJob) cancel() {
 	j.c.request("POST", "/jobs/"+j.reference()+"/cancel", struct{}{}, new(any))
 }
 
-func (j *scriptedJob) redrive() {
-	require.Equal(j.c, []string{"moved"}, j.c.query(`SELECT result FROM queen.replay_dead_letter_v1($1)`, j.status().DeadLetterID))
+func (j *scriptedJob) redrive() { j.rewind("") }
+
+// rewind redrives the job from a step, through the client of another job.
+func (j *scriptedJob) rewind(step string) {
+	j.c.Helper()
+	call := op{Do: "redrive", Task: j.task, Reference: j.reference()}
+	if step != "" {
+		call.Value = step
+	}
+	j.c.newJob("plain", call, value(nil)).enqueue().ends("completed")
 }
 
 func (j *scriptedJob) effects() string {

@@ -1,10 +1,7 @@
 package integration
 
 import (
-	"net/http"
-	"path"
 	"strings"
-	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -19,9 +16,10 @@ type misuse struct {
 }
 
 const (
-	needsSteps = `steps, sleeps, signals and child jobs need a task with (?i:.*steps)`
-	nestedCall = `step .outer. cannot contain another step, a wait or a spawn`
-	badName    = `name must have 1 to 255 characters and no control character`
+	needsSteps  = `steps, sleeps, signals and child jobs need a task with (?i:.*steps)`
+	nestedCall  = `step .outer. cannot contain another step, a wait or a spawn`
+	badName     = `name must have 1 to 255 characters and no control character`
+	waitIsAlone = `cannot begin while .* is in progress`
 )
 
 var misuses = []misuse{
@@ -42,7 +40,12 @@ var misuses = []misuse{
 	{"a result that is no JSON in a transaction", "flow", []op{transaction("odd", write("odd"), op{Do: "unencodable"})}, `the result of step .odd.`},
 	{"a result of more than 1 MiB", "flow", []op{plainStep("large", value(strings.Repeat("x", 1<<20)))}, `the value of step "large" is larger than 1 MiB`},
 	{"a result of more than 1 MiB in a transaction", "flow", []op{transaction("large", write("large"), value(strings.Repeat("x", 1<<20)))}, `the value of step "large" is larger than 1 MiB`},
-	{"a wait under one_run_per", "latest", []op{plainStep("a"), sleep("nap")}, `one run for each key cannot wait`},
+	{"a wait beside a step", "flow", []op{together(plainStep("a"), waitForSignal("go"))}, waitIsAlone},
+	{"a step beside a wait", "flow", []op{together(sleep("nap").withMs(hourMs), plainStep("a"))}, waitIsAlone},
+	{"a wait beside a spawn", "flow", []op{together(spawn("plain", "part", "any"), waitForSignal("go"))}, waitIsAlone},
+	{"two waits at once", "flow", []op{together(waitForSignal("go"), sleep("nap").withMs(hourMs))}, waitIsAlone},
+	{"a wait for children beside a step", "flow", []op{spawn("plain", "part", "any"), together(resultOf("part"), plainStep("a"))}, waitIsAlone},
+	{"a wait for children of the job's own ordered task", "ordered", []op{spawn("ordered", "part", "another key"), resultOf("part")}, `ordered`},
 }
 
 func misuseScenarios() []stepScenario {
@@ -61,19 +64,16 @@ func (j *scriptedJob) requireMisuse(pattern string, calls ...op) {
 }
 
 var otherMisuseScenarios = []stepScenario{
-	{"misuse: two waits at once", func(c *stepCase) {
-		// The first wait lasts until the second has begun or has been refused.
-		j := c.newJob("flow")
-		gate, open := c.gate("gate")
-		j.requireMisuse(`a job cannot wait for two things at once`, j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
-			if path.Base(r.URL.Path) == "await" {
-				open()
-				for start := time.Now(); !strings.Contains(j.trace(), "second:") && time.Since(start) < waitLimit; {
-					time.Sleep(10 * time.Millisecond)
-				}
-			}
-			server.ServeHTTP(w, r)
-		}), together(waitForSignal("first").caught(), ask("branch", func(int) []op { return []op{gate, sleep("second").caught()} })))
+	{"misuse: a wait that begins during a long step", func(c *stepCase) {
+		inStep, endStep := c.gate("in step")
+		beforeWait, beginWait := c.gate("before wait")
+		j := c.run(together(plainStep("a", inStep), series("branch", beforeWait, waitForSignal("go").caught())))
+		j.reaches("in step")
+		beginWait()
+		c.eventually("the refusal", func() bool { return strings.Contains(j.trace(), "go:") })
+		endStep()
+		j.fails(waitIsAlone)
+		require.Equal(c, 1, j.runCount())
 	}},
 	{"misuse: a child with the key of an ancestor", func(c *stepCase) {
 		for _, task := range []string{"unique", "ordered"} {

@@ -26,11 +26,12 @@ import (
 type scriptTask struct {
 	Name           string `json:"name"`
 	Steps          bool   `json:"steps"`
-	Key            string `json:"key,omitempty"` // orderBy, oneRunPer, partitionBy (with one job for each key at a time) or unique
+	Key            string `json:"key,omitempty"` // orderBy, partitionBy (with one job for each key at a time) or unique
 	RetryLimit     int    `json:"retryLimit"`
 	Concurrency    int    `json:"concurrency"`
 	MaxConcurrency int    `json:"maxConcurrency,omitempty"`
-	Hook           bool   `json:"hook,omitempty"` // its failure hook runs the script whose name is the job's with "/hook"
+	Hook           bool   `json:"hook,omitempty"`       // its failure hook runs the script whose name is the job's with "/hook"
+	CancelHook     bool   `json:"cancelHook,omitempty"` // likewise for its cancellation hook, with "/cancel"
 }
 
 // An op is one call in a script. The value of a script is that of its last call.
@@ -41,6 +42,11 @@ type op struct {
 	Value any    `json:"value,omitempty"`
 	// Calls are the function of a step, or those that produce the items of a spawn.
 	Calls []op `json:"calls,omitempty"`
+	// RetryLimit is the option of a step.
+	RetryLimit *int `json:"retryLimit,omitempty"`
+	// Handler is what a "try" performs after a recorded failure in Calls. With Rethrow, that failure then continues.
+	Handler []op `json:"handler,omitempty"`
+	Rethrow bool `json:"rethrow,omitempty"`
 	// Ms is a duration, a timeout or the delay of an item.
 	Ms        int    `json:"ms,omitempty"`
 	Task      string `json:"task,omitempty"`
@@ -101,8 +107,6 @@ func (a *scriptApplication) options(t scriptTask) regent.TaskOptions[string] {
 	switch t.Key {
 	case "orderBy":
 		o.OrderBy = key
-	case "oneRunPer":
-		o.OneRunPer = key
 	case "partitionBy":
 		o.PartitionBy, o.PartitionConcurrency = key, 1
 	case "unique":

@@ -85,60 +85,6 @@ var stepScenarios = []stepScenario{
 		require.NotEqual(c, j.valuesOf("key a"), j.valuesOf("key b"))
 		require.Equal(c, "b", j.effects())
 	}},
-	{"a job is postponed only when its running steps have ended", func(c *stepCase) {
-		inStep, endStep := c.gate("in step")
-		beforeSleep, beginSleep := c.gate("before sleep")
-		j := c.run(together(plainStep("slow", inStep, value(1)), ask("branch", func(int) []op { return []op{beforeSleep, sleep("nap").caught()} })))
-		j.reaches("in step")
-		beginSleep()
-		c.eventually("the sleep", func() bool { return j.explained().Details.Awaiting != nil })
-		require.Never(c, func() bool { return j.status().State != "running" }, 300*time.Millisecond, 50*time.Millisecond)
-		endStep()
-		j.ends("completed")
-		require.Equal(c, 1, j.count("(slow)"))
-	}},
-	{"a series of steps continues beside a wait", func(c *stepCase) {
-		inStep, endStep := c.gate("in step")
-		beforeWait, beginWait := c.gate("before wait")
-		// Scripts report between their steps, which takes as long as the wait's request. So a replay waits for the second step.
-		beforeReplay, beginReplay := c.gate("before replay")
-		series := ask("series", func(int) []op { return []op{plainStep("a", inStep), plainStep("b", do("begun", beginReplay))} })
-		j := c.run(together(series, ask("branch", func(int) []op { return []op{beforeWait, waitForSignal("answer")} })))
-		j.reaches("in step")
-		beginWait()
-		c.eventually("the wait", func() bool { return j.explained().Details.Awaiting != nil })
-		require.Never(c, func() bool { return j.status().State != "running" }, 300*time.Millisecond, 50*time.Millisecond)
-		j.replace(together(series, ask("replay", func(int) []op { return []op{beforeReplay, waitForSignal("answer")} })))
-		endStep()
-		j.reaches("(b)")
-		j.signal("answer", 1)
-		j.ends("completed")
-		require.Equal(c, []int{1, 1}, mapped([]string{"(a)", "(b)"}, j.count))
-	}},
-	{"a retry repeats a step whose error was caught", func(c *stepCase) {
-		j := c.run(plainStep("a", failTimes("inside", 1), value(1)).caught(), plainStep("fallback"), failTimes("after", 1))
-		j.completes(`(a) inside a:error (fallback) fallback after | (a) inside a=1 fallback after`)
-	}},
-	{"a wait makes a caught error final", func(c *stepCase) {
-		j := c.run(plainStep("a", failTimes("inside", 1)).caught(), transaction("b", write("b"), failTimes("in tx", 1)).caught(), sleep("nap"))
-		j.completes(`(a) inside a:error (b) in tx b:error | a:StepFailed b:StepFailed nap`)
-		require.Empty(c, j.effects())
-	}},
-	{"a wait that has already ended also makes an error final", func(c *stepCase) {
-		gate, open := c.gate("gate")
-		j := c.run(gate, plainStep("a", failTimes("inside", 1)).caught(), waitForSignal("go"), failTimes("after", 1))
-		j.signal("go", nil)
-		open()
-		j.completes(`gate (a) inside a:error go after | gate a:StepFailed go after`)
-	}},
-	{"an uncaught StepFailed is not retried", func(c *stepCase) {
-		j := c.run(plainStep("charge", fail("the card has expired")).caught(), waitForSignal("deployed"))
-		j.waitsFor("deployed")
-		j.replace(plainStep("charge"), waitForSignal("deployed"))
-		j.signal("deployed", nil)
-		j.fails(`charge.*the card has expired`)
-		require.Equal(c, `(charge) charge:error | `, j.trace())
-	}},
 	{"a function cannot swallow a suspension", func(c *stepCase) {
 		j := c.run(sleep("nap").caught(), plainStep("a", value(1)).caught(), spawn("plain", "child", "any").caught())
 		j.completes(`nap:Suspended a:Suspended child:Suspended | nap (a) a=1 child`)

@@ -45,6 +45,29 @@ func (c op) withMs(ms int) op         { c.Ms = ms; return c }
 func (c op) withID(id string) op      { c.ID = id; return c }
 func (c op) withPriority(p string) op { c.Priority = p; return c }
 
+func dead(text string) op                { return op{Do: "dead", Value: text} }
+func lastAttempt(name string) op         { return op{Do: "lastAttempt", Name: name} }
+func stepKey(name string) op             { return op{Do: "key", Name: name} }
+func (c op) withRetryLimit(limit int) op { c.RetryLimit = &limit; return c }
+
+// try catches only StepFailed, ChildFailed and the timeouts, as an application does.
+func try(calls ...op) op             { return op{Do: "try", Calls: calls} }
+func (c op) except(handler ...op) op { c.Handler = handler; return c }
+func (c op) rethrown() op            { c.Rethrow = true; return c }
+
+// series makes one call of several, for a branch of together.
+func series(name string, calls ...op) op { return ask(name, func(int) []op { return calls }) }
+
+// onRun performs calls only the nth time that the job comes here.
+func onRun(name string, n int, calls ...op) op {
+	return ask(name, func(count int) []op {
+		if count == n {
+			return calls
+		}
+		return nil
+	})
+}
+
 func spawnList(task, name string, jobs ...string) op {
 	return spawning("spawnList", task, name, mapped(jobs, item)...)
 }
@@ -172,6 +195,7 @@ func (s *script) learnAnswers(calls []op) {
 		}
 		s.mu.Unlock()
 		s.learnAnswers(c.Calls)
+		s.learnAnswers(c.Handler)
 	}
 }
 

@@ -47,8 +47,8 @@ var signalScenarios = []stepScenario{
 	{"a signal commits or rolls back with the sender's transaction", func(c *stepCase) {
 		j := c.run(waitForSignal("go"))
 		j.waitsFor("go")
-		c.run(transaction("first", j.send("go", "rolled back"), fail("no")).caught(), transaction("second", j.send("go", "kept"), j.send("go", "later"))).
-			completes(`(first) go=false first:error (second) go=false go=true second=true`)
+		c.run(transaction("first", j.send("go", "rolled back"), dead("no")).caught(), transaction("second", j.send("go", "kept"), j.send("go", "later"))).
+			completes(`(first) go=false first:StepFailed (second) go=false go=true second=true`)
 		j.completes(` | go="kept"`)
 	}},
 	{"a new signal is refused if its job has ended or is unknown", func(c *stepCase) {
@@ -75,6 +75,14 @@ var signalScenarios = []stepScenario{
 		j.signal("approved", true)
 		j.completes(`approved:Suspended | approved:SignalTimeout (remind) remind | approved:SignalTimeout remind approved=true`)
 	}},
+	{"a signal after the deadline does not count, although the job has not run meanwhile", func(c *stepCase) {
+		gate, open := c.gate("gate")
+		j := c.run(onRun("start", 2, gate), try(waitForSignal("approved").withMs(briefMs)).except(note("timeout")))
+		j.reaches("gate")
+		j.signal("approved", "late")
+		open()
+		j.completes(`start | start gate timeout`)
+	}},
 	{"an uncaught timeout is not retried, and a redrive repeats the wait", func(c *stepCase) {
 		j := c.run(plainStep("a"), waitForSignal("approved").withMs(briefMs))
 		j.fails(`approved`)
@@ -91,7 +99,7 @@ var signalScenarios = []stepScenario{
 		require.Equal(c, `approved:SignalTimeout (reject) flaky reject`, j.lastRun())
 	}},
 	{"a client reads the journal", func(c *stepCase) {
-		j := c.run(plainStep("a"), plainStep("b", fail("no")).caught(), waitForSignal("late").withMs(1).caught(), spawnList("plain", "parts", "any"),
+		j := c.run(plainStep("a"), plainStep("b", dead("no")).caught(), waitForSignal("late").withMs(1).caught(), spawnList("plain", "parts", "any"),
 			waitForChildren("parts"), sleep("long").withMs(hourMs))
 		j.waitsFor("long")
 		j.signal("unused", nil)
