@@ -47,6 +47,10 @@ func (r *statesRun) claim(group, mode string) bool {
 	worker := fmt.Sprint("worker ", len(r.trace))
 	rows, err := r.q.Claim(r.ctx, generated.ClaimParams{Queue: "q", ConsumerGroup: group, Batch: int32(1 + r.rng.IntN(4)), MaxPartitions: int32(1 + r.rng.IntN(4)),
 		LeaseMode: mode, LeaseSeconds: new(int32(statesLease.Seconds())), UnorderedBatch: int32(r.rng.IntN(3)), Workers: []string{worker}, TenantID: enginetest.Tenant})
+	if r.isTask && group == r.main && mode == "none" {
+		require.Equal(r.t, "QN409", enginetest.SQLState(err), "autoAck in the task's group")
+		return false
+	}
 	require.NoError(r.t, err)
 	r.note("%s of %s pops in mode %s", worker, group, mode)
 	for _, p := range r.readLetters() {

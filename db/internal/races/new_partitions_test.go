@@ -11,6 +11,9 @@ import (
 
 const createQ = `SELECT queen.configure_queue_v1('q')`
 
+// makeLog spares the next push the decision of the kind, for which it would lock the queue's row.
+const makeLog = `UPDATE queen.queues SET kind = 'log'`
+
 // The cluster's counters also count other tests, so this one reads the rows. A row that a subtransaction wrote has that
 // id as its xmin, and a row that several transactions have locked has a multixact as its xmax.
 //
@@ -21,7 +24,7 @@ func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
 		"several":     `SELECT queen.push_many_v1('q', '{1,2}', ARRAY['%[1]s' || i, '%[1]s-' || i]) FROM generate_series(1, 50) i`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := enginetest.NewRace(t, createQ)
+			r := enginetest.NewRace(t, createQ, makeLog)
 			before := enginetest.Scalar[string](t, r.DB, `SELECT xmax::text FROM queen.queues`)
 			r.A.Exec(t, enginetest.Begin)
 			r.B.Exec(t, enginetest.Begin)
@@ -41,7 +44,7 @@ func TestNewPartitionsNeedNoSubtransactionOrMultixact(t *testing.T) {
 // Between the migrations and the functions of an upgrade, those of a release still run. They exclude new partitions with
 // the queue's row alone, and would otherwise number a queue that is getting a named partition.
 func TestNewPartitionLocksItsQueueForReleasedFunctions(t *testing.T) {
-	r := enginetest.NewRace(t, createQ, `DROP FUNCTION queen._new_partition_lock`)
+	r := enginetest.NewRace(t, createQ, makeLog, `DROP FUNCTION queen._new_partition_lock`)
 	r.A.Exec(t, enginetest.Begin)
 	r.A.Exec(t, `SELECT queen.push_v1('q', '1', 'new')`)
 	r.Wants(r.B, `SELECT name FROM queen.queues FOR UPDATE SKIP LOCKED`)
@@ -61,7 +64,7 @@ func TestNewPartitionOfADeletedQueueLeavesNoOrphan(t *testing.T) {
 			EXCEPTION WHEN raise_exception THEN NULL; END $$`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := enginetest.NewRace(t, createQ)
+			r := enginetest.NewRace(t, createQ, makeLog)
 			r.A.Exec(t, enginetest.Begin)
 			r.A.Exec(t, first)
 			r.A.Exec(t, pushNew)

@@ -1,6 +1,7 @@
 /*
  * Makes those of the queues logs that are undecided, and reports whether there were any. A push must not wait for a
- * transaction that writes to another partition. It therefore leaves a locked queue to its holder, or else to the next push.
+ * transaction that writes to another partition, or fail because of one. It therefore leaves a queue that is locked, or has
+ * changed since its snapshot, to that transaction or else to the next push.
  *
  * Locks:     the undecided queues FOR NO KEY UPDATE SKIP LOCKED.
  */
@@ -11,10 +12,15 @@ DECLARE
     v_decided boolean := false;
 BEGIN
     FOREACH v_id IN ARRAY p_queue_ids LOOP
-        PERFORM FROM queen.queues q WHERE q.id = v_id AND q.kind = 'undecided' FOR NO KEY UPDATE SKIP LOCKED;
+        PERFORM FROM queen.queues q WHERE q.id = v_id AND q.kind = 'undecided';
         CONTINUE WHEN NOT FOUND;
-        UPDATE queen.queues q SET kind = 'log' WHERE q.id = v_id;
-        v_decided := true;
+        BEGIN
+            UPDATE queen.queues q SET kind = 'log'
+            WHERE q.id = (SELECT x.id FROM queen.queues x WHERE x.id = v_id AND x.kind = 'undecided' FOR NO KEY UPDATE SKIP LOCKED);
+            v_decided := v_decided OR FOUND;
+        EXCEPTION WHEN serialization_failure THEN
+            NULL;
+        END;
     END LOOP;
     RETURN v_decided;
 END $$;
