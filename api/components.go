@@ -106,9 +106,6 @@ func (s *Server) buildMessagePath() {
 func (s *Server) buildMetrics() {
 	p := &s.parts
 	collecting := metrics.CollectorConfig{Port: s.cfg.Port, Waiting: p.Waiting.Waiting, PoolStat: p.Pool.Pgx().Stat}
-	if p.Spool != nil {
-		collecting.SpoolsOrdered = new(!s.cfg.BufferSkipOrdered)
-	}
 	p.Collector = metrics.NewCollector(collecting, p.Counters)
 	p.Exporter = metrics.NewExporter(metrics.ExporterConfig{
 		Version: s.cfg.Version, Commit: s.cfg.Commit,

@@ -96,7 +96,7 @@ type Config struct {
 	BufferFlush       time.Duration // FILE_BUFFER_FLUSH_MS: polling interval of the replay
 	BufferBatch       int           // FILE_BUFFER_MAX_BATCH: messages per replay call, unless one record has more
 	BufferEvents      int           // FILE_BUFFER_EVENTS_PER_FILE: messages after which the next file is begun
-	BufferSkipOrdered bool          // REGENT_FILE_BUFFER_SKIP_ORDERED: messages with a partition or a key are not spooled
+	BufferSkipOrdered *bool         // REGENT_FILE_BUFFER_SKIP_ORDERED: events with a partition or a key are not spooled; nil means unless the server is alone
 
 	RetentionEvery       time.Duration // RETENTION_INTERVAL: time between two sweeps, over all servers
 	RetentionBatch       int           // RETENTION_BATCH_SIZE: segments a step deletes at most

@@ -49,7 +49,7 @@ func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	env.millis("FILE_BUFFER_FLUSH_MS", &cfg.BufferFlush, 1)
 	env.number("FILE_BUFFER_MAX_BATCH", &cfg.BufferBatch, 1)
 	env.number("FILE_BUFFER_EVENTS_PER_FILE", &cfg.BufferEvents, 1)
-	env.boolean("REGENT_FILE_BUFFER_SKIP_ORDERED", &cfg.BufferSkipOrdered)
+	env.optionalBoolean("REGENT_FILE_BUFFER_SKIP_ORDERED", &cfg.BufferSkipOrdered)
 	env.millis("RETENTION_INTERVAL", &cfg.RetentionEvery, 1)
 	env.number("RETENTION_BATCH_SIZE", &cfg.RetentionBatch, 1)
 	env.number("RETENTION_PARALLELISM", &cfg.RetentionParallelism, 1)
@@ -142,6 +142,14 @@ func (e *environment) boolean(name string, into *bool) {
 		*into = false
 	default:
 		e.errs = append(e.errs, fmt.Errorf("%s must be true or false (1/0, yes/no, on/off), got %q", name, value))
+	}
+}
+
+// optionalBoolean leaves into as it is if the variable is unset or empty.
+func (e *environment) optionalBoolean(name string, into **bool) {
+	if value, _ := e.lookup(name); strings.TrimSpace(value) != "" {
+		*into = new(bool)
+		e.boolean(name, *into)
 	}
 }
 

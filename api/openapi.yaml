@@ -1973,6 +1973,11 @@ components:
     EnqueueRequest:
       additionalProperties: false
       properties:
+        applyDefinition:
+          description: A caller that has the task's code sends false, and then only the given options apply.
+          type:
+            - boolean
+            - "null"
         jobs:
           description: At most 10000. Those of one partition keep their order.
           items:
@@ -6337,6 +6342,11 @@ components:
       type: object
     PushItem:
       properties:
+        applyDefinition:
+          description: By default, a message for a task gets the uniqueness, priority and expiry of its stored definition, and must have the keys that its code computes. A caller that has the task's code sends false.
+          type:
+            - boolean
+            - "null"
         definition:
           $ref: "#/components/schemas/QueueDefinition"
           description: For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job.
@@ -6351,6 +6361,11 @@ components:
           maxLength: 1024
           type:
             - string
+            - "null"
+        ordered:
+          description: Says that the message is a job of a task with order_by or one_run_per, and must not be spooled.
+          type:
+            - boolean
             - "null"
         partition:
           description: Defaults to Default. Order is kept inside a partition.
@@ -6409,7 +6424,7 @@ components:
           description: Identifies the job for status, cancel and retry. Absent if it failed.
           type: string
         status:
-          description: "queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."
+          description: "queued: stored. duplicate: already stored, or its task is unique and has such a job. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."
           enum:
             - queued
             - duplicate
@@ -6495,7 +6510,7 @@ components:
           type: boolean
         jobs:
           $ref: "#/components/schemas/JobRules"
-          description: The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown.
+          description: The rules for each job, which apply to all calls but the task's own. Without this member they are unknown.
         maxConcurrency:
           description: Jobs that may run at once.
           examples:
@@ -9246,7 +9261,7 @@ components:
     ScheduleRequest:
       properties:
         applyDefinition:
-          description: Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+          description: By default, the task of the queue supplies the uniqueness, priority and expiry that are not given, and a missing key is refused. A caller that has the task's code sends false.
           type: boolean
         catchUp:
           description: "Which missed times fire after an outage: the latest (the default), all of the last 1000, or none."
@@ -11772,12 +11787,13 @@ components:
           description: Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
           type: string
         status:
-          description: A timer that has already fired is absent.
+          description: A timer that has already fired is absent. One for a task is a duplicate if it repeats the id or unique key of another job, whose ids the result then has.
           enum:
             - scheduled
             - rescheduled
             - cancelled
             - absent
+            - duplicate
           type: string
         timerKey:
           type: string
@@ -18809,7 +18825,7 @@ paths:
         - jobs
       x-access-level: read-only
     post:
-      description: "For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
+      description: "The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error."
       operationId: enqueue-jobs
       requestBody:
         content:
@@ -18922,7 +18938,7 @@ paths:
                 type: integer
       security:
         - token: []
-      summary: Enqueue jobs with only the given options
+      summary: Enqueue jobs
       tags:
         - jobs
       x-access-level: write-only

@@ -346,7 +346,7 @@ const listJobRules = `-- name: ListJobRules :many
 SELECT queue, rule, header, warning FROM queen.log_list_job_rules_v1(p_tenant_id => $1::uuid, p_queue => $2::text)
 `
 
-// ListJobRules returns the rules that one task or all have for their jobs.
+// ListJobRules returns the rules that a task has for its jobs.
 func (q *Queries) ListJobRules(ctx context.Context, tenantID uuid.UUID, queue *string) ([]JobRuleRow, error) {
 	rows, err := q.db.Query(ctx, listJobRules, tenantID, queue)
 	if err != nil {

@@ -285,7 +285,7 @@ type JobRowV2 struct {
 	OutputPending bool
 }
 
-// A rule that a task has for its jobs. A message skips it unless the name of one of its headers begins with header, or, if that is empty, unless it has a partition.
+// A rule that a task has for its jobs. header and warning are empty.
 type JobRuleRow struct {
 	Queue   string
 	Rule    string
@@ -642,7 +642,7 @@ type PurgeRow struct {
 	AfterID       *uuid.UUID
 }
 
-// A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k. A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition.
+// A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k. A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition. reference is set if the row has one item, which stands for a job with another id or without an offset.
 type PushRow struct {
 	Grp                 int32
 	Status              string
@@ -658,6 +658,7 @@ type PushRow struct {
 	Code                *string
 	Error               *string
 	ReferencedPartition *string
+	Reference           *string
 }
 
 // The result of pushing one message: queued, or duplicate with the id and offset of the original. The id is the nil UUID if the original has been deleted.
@@ -1114,6 +1115,7 @@ type TransactionResultRow struct {
 	DeliverAt           *time.Time
 	KvResults           json.RawMessage
 	ReferencedPartition *string
+	Reference           *string
 }
 
 // A partition to verify and its range of offsets.

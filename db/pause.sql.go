@@ -53,7 +53,8 @@ SELECT replayed, position, groups, frames FROM queen.log_replay_spool_v1(
     p_sealed => $12::boolean[],
     p_producer_subs => ($13::varchar[])::text[],
     p_headers => ($14::varchar[])::text[],
-    p_reference_times => ($15::varchar[])::timestamptz[])
+    p_reference_times => ($15::varchar[])::timestamptz[],
+    p_own_options => $16::boolean[])
 `
 
 type ReplaySpoolParams struct {
@@ -72,6 +73,7 @@ type ReplaySpoolParams struct {
 	ProducerSubs   []*string
 	Headers        []*string
 	ReferenceTimes []*string
+	OwnOptions     []bool
 }
 
 // ReplaySpool stores part of a server's spool file exactly once, by recording the file position in the same
@@ -93,6 +95,7 @@ func (q *Queries) ReplaySpool(ctx context.Context, arg ReplaySpoolParams) (Spool
 		arg.ProducerSubs,
 		arg.Headers,
 		arg.ReferenceTimes,
+		arg.OwnOptions,
 	)
 	var i SpoolStepRow
 	err := row.Scan(

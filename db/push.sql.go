@@ -52,7 +52,7 @@ func (q *Queries) CountPushed(ctx context.Context, arg CountPushedParams) (int64
 }
 
 const push = `-- name: Push :many
-SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error, referenced_partition FROM queen.log_push_v1(
+SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, first_item, items, item_ids, item_offsets, code, error, referenced_partition, reference FROM queen.log_push_v1(
     p_queues => $1::text[],
     p_partitions => $2::text[],
     p_counts => $3::integer[],
@@ -66,7 +66,8 @@ SELECT grp, status, partition_id, base_offset, id_base, created_at, frames, firs
     p_producer_subs => ($11::varchar[])::text[],
     p_sealed => $12::boolean[],
     p_call_id => $13::bigint,
-    p_headers => ($14::varchar[])::text[])
+    p_headers => ($14::varchar[])::text[],
+    p_own_options => $15::boolean[])
 `
 
 type PushParams struct {
@@ -84,6 +85,7 @@ type PushParams struct {
 	Sealed         []bool
 	CallID         *int64
 	Headers        []*string
+	OwnOptions     []bool
 }
 
 // Push stores groups of messages. Group g is Counts[g] consecutive items for (Queues[g], Partitions[g]).
@@ -103,6 +105,7 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 		arg.Sealed,
 		arg.CallID,
 		arg.Headers,
+		arg.OwnOptions,
 	)
 	if err != nil {
 		return nil, err
@@ -126,6 +129,7 @@ func (q *Queries) Push(ctx context.Context, arg PushParams) ([]PushRow, error) {
 			&i.Code,
 			&i.Error,
 			&i.ReferencedPartition,
+			&i.Reference,
 		); err != nil {
 			return nil, err
 		}

@@ -341,7 +341,7 @@ type Querier interface {
 	ListGroupPins(ctx context.Context, arg ListGroupPinsParams) ([]byte, error)
 	// ListGroupStats returns a page of consumer groups with their stored lag.
 	ListGroupStats(ctx context.Context, arg ListGroupStatsParams) ([]byte, error)
-	// ListJobRules returns the rules that one task or all have for their jobs.
+	// ListJobRules returns the rules that a task has for its jobs.
 	ListJobRules(ctx context.Context, tenantID uuid.UUID, queue *string) ([]JobRuleRow, error)
 	// ListJobs returns a page of the jobs that have a state in a group.
 	ListJobs(ctx context.Context, arg ListJobsParams) ([]byte, error)

@@ -13,7 +13,7 @@ import (
 )
 
 const transactionV2 = `-- name: TransactionV2 :many
-SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop, timer_status, transaction_id, deliver_at, kv_results, referenced_partition FROM queen.log_transaction_v2(
+SELECT kind, item, success, message_id, duplicate, partition_id, "offset", lease_released, dlq, noop, timer_status, transaction_id, deliver_at, kv_results, referenced_partition, reference FROM queen.log_transaction_v2(
     p_queues => $1::text[],
     p_partitions => $2::text[],
     p_counts => $3::integer[],
@@ -122,6 +122,7 @@ func (q *Queries) TransactionV2(ctx context.Context, arg TransactionV2Params) ([
 			&i.DeliverAt,
 			&i.KvResults,
 			&i.ReferencedPartition,
+			&i.Reference,
 		); err != nil {
 			return nil, err
 		}

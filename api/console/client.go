@@ -41,11 +41,6 @@ func post[T any](r *request, route string, body any) (result T, err error) {
 // call sends a request to a route, which is below /api/v1/ unless it begins with a slash. It passes on the
 // visitor's credentials, tenant, host and address, so the API's access rules, rate limits and DNS rebinding check apply.
 func call[T any](r *request, method, route string, body []byte) (result T, err error) {
-	return callWithHeader[T](r, method, route, body, http.Header{})
-}
-
-// callWithHeader is call, and fills header with that of the response.
-func callWithHeader[T any](r *request, method, route string, body []byte, header http.Header) (result T, err error) {
 	if !strings.HasPrefix(route, "/") {
 		route = "/api/v1/" + route
 	}
@@ -58,7 +53,7 @@ func callWithHeader[T any](r *request, method, route string, body []byte, header
 	if r.token != "" {
 		inner.Header.Set("Authorization", "Bearer "+r.token)
 	}
-	out := &response{header: header, status: http.StatusOK}
+	out := &response{header: http.Header{}, status: http.StatusOK}
 	r.console.api.ServeHTTP(out, inner)
 	if out.status >= http.StatusMultipleChoices {
 		return result, out.failure()

@@ -74,23 +74,18 @@ func pushPayload(r *request, queue string, payload json.RawMessage) (outcome, er
 		}
 	}
 	fields, _ := json.Marshal(item) // strings always encode
-	header := http.Header{}
-	results, err := callWithHeader[[1]wire.PushResult](r, http.MethodPost, "push", fmt.Appendf(nil, `{"items":[{"payload":%s,%s]}`, payload, fields[1:]), header)
+	results, err := call[[1]wire.PushResult](r, http.MethodPost, "push", fmt.Appendf(nil, `{"items":[{"payload":%s,%s]}`, payload, fields[1:]))
 	if err != nil {
 		return outcome{}, err
 	}
 	result, location := results[0], link("messages", "queue", queue)
 	switch result.Status {
 	case "queued":
-		summary := "Pushed message " + result.TransactionID + " to " + ui.DisplayName(queue) + "."
-		if warning := header.Get("Regent-Warning"); warning != "" {
-			summary += " Warning: " + warning + "."
-		}
-		return outcome{summary: summary, location: location}, nil
+		return outcome{summary: "Pushed message " + result.TransactionID + " to " + ui.DisplayName(queue) + ".", location: location}, nil
 	case "buffered":
 		return outcome{summary: "Message " + result.TransactionID + " is in the spool and will be stored later.", location: location}, nil
 	case "duplicate":
-		return outcome{}, wire.NewError(http.StatusConflict, "", "The partition already has a message with this transaction id.")
+		return outcome{}, wire.NewError(http.StatusConflict, "", "The queue already has a message with this transaction id, or an unfinished job with the same unique key.")
 	}
 	return outcome{}, errors.New("the message was not stored: " + result.Error)
 }

@@ -118,7 +118,7 @@ func TestEncryptedPayloadsLeaveNoTrace(t *testing.T) {
 	serverLog, spool := &apitest.LogBuffer{}, t.TempDir()
 	log := slog.New(slog.NewTextHandler(serverLog, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	server := start(t, Options{DSN: postgres.DSN(), Migrate: true, Logger: log,
-		Configure: func(c *api.Config) { c.EncryptionKey, c.BufferDir = apitest.KeyA, spool }})
+		Configure: func(c *api.Config) { c.EncryptionKey, c.BufferDir, c.BufferSkipOrdered = apitest.KeyA, spool, new(false) }})
 	web := httptest.NewServer(server.Handler(""))
 	t.Cleanup(web.Close)
 

@@ -19,7 +19,7 @@ type QueueDefinition struct {
 
 	RetryBackoffMaxMs *int32          `json:"retryBackoffMaxMs,omitempty" nullable:"true" minimum:"0" doc:"Longest delay between attempts; 3600000 in a new queue." example:"600000"`
 	Schedules         *[]TaskSchedule `json:"schedules,omitempty" doc:"Up to 1000 periodic jobs. The queue has those of the definition in force. A producer's are ignored."`
-	Jobs              *JobRules       `json:"jobs,omitempty" doc:"The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown."`
+	Jobs              *JobRules       `json:"jobs,omitempty" doc:"The rules for each job, which apply to all calls but the task's own. Without this member they are unknown."`
 }
 
 // JobRules is what the code of a task does to each of its jobs.

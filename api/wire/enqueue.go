@@ -16,6 +16,8 @@ type EnqueueRequest struct {
 	_     struct{} `additionalProperties:"false"`
 	Queue string   `json:"queue" minLength:"1" maxLength:"255" example:"emails"`
 	Jobs  []NewJob `json:"jobs" nullable:"false" doc:"At most 10000. Those of one partition keep their order."`
+
+	ApplyDefinition *bool `json:"applyDefinition,omitempty" nullable:"true" doc:"A caller that has the task's code sends false, and then only the given options apply."`
 }
 
 // NewJob is a job to enqueue.

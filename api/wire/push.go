@@ -14,6 +14,9 @@ type PushItem struct {
 	Key           *string          `json:"key,omitempty" nullable:"true" maxLength:"1024" doc:"Message key. Compacted queues keep the latest message of each key."`
 	Headers       *Headers         `json:"headers,omitempty" maxProperties:"128" doc:"Text that travels with the message and is never encrypted. At most 16384 bytes of names and values."`
 	Definition    *QueueDefinition `json:"definition,omitempty" scanned:"false" doc:"For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job."`
+
+	ApplyDefinition *bool `json:"applyDefinition,omitempty" nullable:"true" doc:"By default, a message for a task gets the uniqueness, priority and expiry of its stored definition, and must have the keys that its code computes. A caller that has the task's code sends false."`
+	Ordered         *bool `json:"ordered,omitempty" nullable:"true" doc:"Says that the message is a job of a task with order_by or one_run_per, and must not be spooled."`
 }
 
 // PushResult is the result for one item of a push.
@@ -22,7 +25,7 @@ type PushResult struct {
 	MessageID     string `json:"message_id" format:"uuid" doc:"The message id. For a duplicate, the id of the original, or all zeros if that was deleted. For a buffered message, the generated transaction id, or all zeros if the client sent one."`
 	TransactionID string `json:"transaction_id" doc:"The deduplication key that was used."`
 	QueueName     string `json:"queueName"`
-	Status        string `json:"status" enum:"queued,duplicate,buffered,failed" doc:"queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."`
+	Status        string `json:"status" enum:"queued,duplicate,buffered,failed" doc:"queued: stored. duplicate: already stored, or its task is unique and has such a job. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored."`
 	Error         string `json:"error,omitempty" doc:"Why it failed."`
 	Reference     string `json:"reference,omitempty" doc:"Identifies the job for status, cancel and retry. Absent if it failed."`
 }

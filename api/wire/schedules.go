@@ -20,7 +20,7 @@ type ScheduleRequest struct {
 	UniqueKey  *string           `json:"uniqueKey,omitempty" minLength:"1" maxLength:"1024" doc:"Like unique, with this key in place of the payload."`
 	ExpiresMs  *int64            `json:"expiresMs,omitempty" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due. Shown as the header regent-expires-ms."`
 
-	ApplyDefinition bool `json:"applyDefinition,omitempty" doc:"Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key."`
+	ApplyDefinition *bool `json:"applyDefinition,omitempty" doc:"By default, the task of the queue supplies the uniqueness, priority and expiry that are not given, and a missing key is refused. A caller that has the task's code sends false."`
 }
 
 // PeriodicSchedule is a stored schedule.

@@ -29,7 +29,7 @@ type TimersResponse struct {
 // TimerResult is the result of one timer operation.
 type TimerResult struct {
 	OK        bool    `json:"ok" doc:"False if the status is absent."`
-	Status    string  `json:"status" enum:"scheduled,rescheduled,cancelled,absent" doc:"A timer that has already fired is absent."`
+	Status    string  `json:"status" enum:"scheduled,rescheduled,cancelled,absent,duplicate" doc:"A timer that has already fired is absent. One for a task is a duplicate if it repeats the id or unique key of another job, whose ids the result then has."`
 	Queue     string  `json:"queue"`
 	TimerKey  string  `json:"timerKey"`
 	Txn       *string `json:"txn" nullable:"true" doc:"The timer's transaction id; for an absent timer, the one in the request."`

@@ -61,7 +61,7 @@ func (s *spooling) serve(proxied bool) *clitest.Server {
 		dsn = u.String()
 	}
 	cmd := clitest.Program(s.t, "serve", "--dsn", dsn, "--migrate", "--port", "0")
-	cmd.Env = append(cmd.Env, "FILE_BUFFER_DIR="+s.dir, "FILE_BUFFER_FLUSH_MS=10", "DB_POOL_SIZE=4")
+	cmd.Env = append(cmd.Env, "FILE_BUFFER_DIR="+s.dir, "FILE_BUFFER_FLUSH_MS=10", "REGENT_FILE_BUFFER_SKIP_ORDERED=false", "DB_POOL_SIZE=4")
 	server := clitest.LaunchCmd(s.t, cmd)
 	s.t.Cleanup(func() { _ = server.Cmd.Process.Kill(); <-server.Exited })
 	return server

@@ -117,7 +117,7 @@ SELECT queen.set_progress_v1(
 SELECT * FROM queen.enqueue_v2(p_queue => @queue::text, p_payload => @payload::json, p_options => sqlc.narg('options')::jsonb);
 
 -- name: ListJobRules :many
--- ListJobRules returns the rules that one task or all have for their jobs.
+-- ListJobRules returns the rules that a task has for its jobs.
 SELECT * FROM queen.log_list_job_rules_v1(p_tenant_id => @tenant_id::uuid, p_queue => sqlc.narg('queue')::text);
 
 -- name: StoreJobsV2 :many

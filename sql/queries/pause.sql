@@ -26,7 +26,8 @@ SELECT * FROM queen.log_replay_spool_v1(
     p_sealed => @sealed::boolean[],
     p_producer_subs => (@producer_subs::varchar[])::text[],
     p_headers => (@headers::varchar[])::text[],
-    p_reference_times => (@reference_times::varchar[])::timestamptz[]);
+    p_reference_times => (@reference_times::varchar[])::timestamptz[],
+    p_own_options => @own_options::boolean[]);
 
 -- name: ForgetSpool :one
 -- ForgetSpool deletes the replay positions of a spool's files, except the listed ones.

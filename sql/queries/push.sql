@@ -38,7 +38,8 @@ SELECT * FROM queen.log_push_v1(
     p_producer_subs => (@producer_subs::varchar[])::text[],
     p_sealed => @sealed::boolean[],
     p_call_id => sqlc.narg(call_id)::bigint,
-    p_headers => (@headers::varchar[])::text[]);
+    p_headers => (@headers::varchar[])::text[],
+    p_own_options => @own_options::boolean[]);
 
 -- name: AbandonPush :exec
 -- AbandonPush prevents the push with this CallID from committing, unless it already has.

@@ -115,6 +115,7 @@ func configure(dsn string, poolSize int, change []func(*api.Config)) api.Config 
 	cfg := api.DefaultConfig()
 	cfg.DatabaseURL, cfg.PoolSize, cfg.KafkaRebalanceDelay = dsn, poolSize, 0
 	cfg.KafkaSessionTimeout, cfg.KafkaHeartbeatInterval = 10*time.Minute, 100*time.Millisecond
+	cfg.BufferSkipOrdered = new(false) // most tests of the spool have no listener, and so no server that is alone
 	for _, c := range change {
 		c(&cfg)
 	}

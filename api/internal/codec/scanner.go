@@ -195,6 +195,25 @@ func (s *Scanner) Once(seen *bool, field string) error {
 	return nil
 }
 
+// OptionalBool is a member that is a boolean or null.
+type OptionalBool struct {
+	Value, Present bool
+	seen           bool
+}
+
+// Scan reads the value of the member.
+func (b *OptionalBool) Scan(s *Scanner, field string) error {
+	if err := s.Once(&b.seen, field); err != nil {
+		return err
+	}
+	text, err := s.Raw()
+	b.Value, b.Present = text == "true", text == "true" || text == "false"
+	if err == nil && !b.Present && text != "null" {
+		return s.Bad("must be a boolean")
+	}
+	return err
+}
+
 // Where returns the current position, such as items[3].queue.
 func (s *Scanner) Where() string {
 	switch {

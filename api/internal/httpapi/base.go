@@ -10,10 +10,9 @@ import (
 
 // base holds what every handler needs.
 type base struct {
-	cfg   Config
-	pool  *pool.Pool
-	log   *slog.Logger
-	rules jobRules
+	cfg  Config
+	pool *pool.Pool
+	log  *slog.Logger
 }
 
 // rawReply is a response whose body is already encoded.

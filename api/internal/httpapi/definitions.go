@@ -105,9 +105,6 @@ func (h *definitionHandler) ensure(ctx context.Context, in *definitionInput) (*t
 	if err != nil {
 		return nil, h.fail(ctx, "create a queue", err)
 	}
-	if reply.Body.Created {
-		h.rules.forget(auth.Tenant(ctx))
-	}
 	return &reply, nil
 }
 
@@ -125,7 +122,6 @@ func defineQueue(ctx context.Context, b *base, queue string, definition []byte, 
 	args := db.DefineJobQueueParams{
 		Queue: queue, Definition: definition, ChangeLimits: auth.Allows(ctx, auth.Admin), TenantID: new(auth.Tenant(ctx)), Reports: reports,
 	}
-	defer b.rules.forget(auth.Tenant(ctx))
 	return writeDocument[wire.DefineJobQueueResponse](ctx, b, "define a queue", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.DefineJobQueue(ctx, args)
 	})

@@ -1,12 +1,13 @@
 package httpapi_test
 
 import (
+	"net/http"
+	"regexp"
 	"strings"
+	"sync"
 	"testing"
-	"time"
 
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/apitest"
@@ -21,26 +22,102 @@ func TestEnqueueAppliesTheRulesOfAnEncryptedTask(t *testing.T) {
 	ofClient := enqueueJobs(ts, `{"payload":1,"unique":true}`)[0]
 	r := ts.Post("/api/v1/enqueue", `{"queue":"q","jobs":[{"payload":1},{"payload":2}]}`)
 	jobs := apitest.DecodeOK[wire.EnqueueResponse](t, r).Jobs
-	require.Empty(t, r.Header.Values("Regent-Warning"))
 	require.Equal(t, ofClient.Reference, jobs[0].Reference)
-	require.Nil(t, jobOf(ts, ofClient.Reference).ExpiresAt, "the options of a client are complete")
 	require.NotNil(t, jobOf(ts, jobs[1].Reference).ExpiresAt)
+	refused := ts.Post("/api/v1/push", apitest.Items(`{"queue":"q","payload":1}`))
+	require.Contains(t, refused.Failure(t).Text, "an encrypted message cannot be compared")
 }
 
-func TestEnqueueByOtherRoutesWarnsOfSkippedRules(t *testing.T) {
+// jobRoutes has a request with the payload 1 for each route that can create a job. MORE stands for further members of the job.
+var jobRoutes = map[string]string{
+	"push":        `{"items":[{"queue":"q","payload":1MORE}]}`,
+	"jobs":        `{"queue":"q","jobs":[{"payload":1MORE}]}`,
+	"enqueue":     `{"queue":"q","jobs":[{"payload":1MORE}]}`,
+	"timers":      `{"operations":[{"op":"schedule","queue":"q","timerKey":"k","delayMs":60000,"payload":"MQ=="MORE}]}`,
+	"transaction": `{"operations":[{"type":"push","items":[{"queue":"q","payload":1MORE}]}]}`,
+}
+
+var referenceMember = regexp.MustCompile(`"reference":"([^"]+)"`)
+
+func TestEveryRouteAppliesTheRulesOfATask(t *testing.T) {
+	t.Parallel()
+	for route, body := range jobRoutes {
+		t.Run(route, func(t *testing.T) {
+			t.Parallel()
+			ts := apitest.NewServer(t)
+			send := func(route, more string) wire.Job {
+				answer := string(ts.Post("/api/v1/"+route, strings.Replace(jobRoutes[route], "MORE", more, 1)).Body)
+				require.Regexp(t, referenceMember, answer)
+				return jobOf(ts, referenceMember.FindStringSubmatch(answer)[1])
+			}
+			define(t, ts, `{"jobs":{"unique":true,"priority":"low","expiresMs":3600000}}`)
+			first := send(route, "")
+			require.NotNil(t, first.ExpiresAt)
+			for other := range jobRoutes {
+				require.Equal(t, first.TransactionID, send(other, "").TransactionID, "a duplicate by %s", other)
+			}
+			require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.jobs WHERE priority = 'low'`))
+
+			define(t, ts, `{"jobs":{"needsPartition":true}}`)
+			refused := ts.Post("/api/v1/"+route, strings.Replace(body, "MORE", "", 1))
+			require.Equal(t, http.StatusBadRequest, refused.Status)
+			require.Contains(t, string(refused.Body), "partition is required")
+			require.Contains(t, []string{"pending", "scheduled"}, send(route, `,"partition":"anna"`).State)
+		})
+	}
+}
+
+func TestARefusedPushDoesNotFailThoseThatShareItsCommit(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t)
-	define(t, ts, `{"jobs":{"priority":"high"}}`)
-	for route, body := range map[string]string{
-		"push":        `{"items":[{"queue":"q","payload":1,"headers":{}}]}`,
-		"jobs":        `{"queue":"q","jobs":[{"payload":1,"headers":{}}]}`,
-		"timers":      `{"operations":[{"op":"schedule","queue":"q","timerKey":"k","delayMs":1,"payload":"MQ==","headers":{}}]}`,
-		"transaction": `{"operations":[{"type":"push","items":[{"queue":"q","payload":1,"headers":{}}]}]}`,
-	} {
-		warning := func(body string) string { return ts.Post("/api/v1/"+route, body).Header.Get("Regent-Warning") }
-		require.Eventually(t, func() bool { return strings.Contains(warning(body), "have a priority") }, 30*time.Second, 100*time.Millisecond, route)
-		require.Empty(t, warning(strings.Replace(body, "{}", `{"regent-priority":"normal"}`, 1)), route)
+	define(t, ts, `{"jobs":{"needsUniqueKey":true}}`)
+	items := map[string]int{
+		`{"queue":"q","payload":1}`:                                     http.StatusBadRequest,
+		`{"queue":"q","payload":2,"applyDefinition":false}`:             http.StatusCreated,
+		`{"queue":"q","payload":3,"headers":{"regent-unique-key":"k"}}`: http.StatusCreated,
+		`{"queue":"q","payload":4,"headers":{"regent-unique-key":"k"}}`: http.StatusCreated,
+		`{"queue":"log","payload":5}`:                                   http.StatusCreated,
 	}
+	queued, resume := ts.Producer.SuspendPushes()
+	var all sync.WaitGroup
+	for item, status := range items {
+		all.Go(func() { assert.Equal(t, status, ts.Post("/api/v1/push", apitest.Items(item)).Status, item) })
+	}
+	ts.Await("all pushes wait", func() bool { return queued() == len(items) })
+	resume()
+	all.Wait()
+	require.Equal(t, 2, ts.QueryInt(`SELECT count(*) FROM queen.jobs WHERE task = 'q'`))
+}
+
+func TestAPushThatWaitsForAUniqueKeyHoldsUpNoOther(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithLongLockWait)
+	define(t, ts, `{"jobs":{"unique":true}}`)
+	ts.PushOne("q", "Default", "0")
+	tx, err := ts.DB.Pool.Begin(t.Context())
+	require.NoError(t, err)
+	defer tx.Rollback(t.Context())
+	_, err = tx.Exec(t.Context(), `SELECT queen.enqueue_v2('q', '1')`)
+	require.NoError(t, err)
+	status := make(chan string)
+	go func() { status <- ts.Push(apitest.Items(`{"queue":"q","payload":1}`))[0].Status }()
+	ts.Await("the push waits", func() bool {
+		return ts.QueryInt(`SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`) > 0
+	})
+	require.Equal(t, "queued", ts.Push(apitest.Items(`{"queue":"q","payload":2}`))[0].Status)
+	require.NoError(t, tx.Commit(t.Context()))
+	require.Equal(t, "duplicate", <-status)
+}
+
+func TestAPushWithRulesIsStoredOnceIfItsResponseIsLost(t *testing.T) {
+	t.Parallel()
+	ts, faults := apitest.NewFaultyServer(t, apitest.WithLongLockWait)
+	define(t, ts, `{"jobs":{"priority":"high","expiresMs":3600000}}`)
+	faults.DropNext(apitest.CallResponse, func() {})
+	for _, result := range ts.Push(apitest.Items(`{"queue":"q","payload":1}`, `{"queue":"q","payload":2}`)) {
+		require.NotNil(t, jobOf(ts, result.Reference).ExpiresAt)
+	}
+	require.ElementsMatch(t, []string{"1", "2"}, ts.StoredByTime("q"))
 }
 
 func TestEnqueueWithAPriorityWhileADeploymentAddsOrder(t *testing.T) {
@@ -48,26 +125,6 @@ func TestEnqueueWithAPriorityWhileADeploymentAddsOrder(t *testing.T) {
 	ts := apitest.NewServer(t)
 	define(t, ts, `{"jobs":{"priority":"high"}}`)
 	define(t, ts, `{"ordered":true,"jobs":{"needsPartition":true}}`)
-	pushed := ts.Push(apitest.Items(`{"queue":"q","payload":1,"headers":{"regent-priority":"high"}}`))
+	pushed := ts.Push(apitest.Items(`{"queue":"q","payload":1,"headers":{"regent-priority":"high"},"applyDefinition":false}`))
 	require.Equal(t, "pending", jobOf(ts, pushed[0].Reference).State)
-}
-
-func TestEnqueueWarnsOfAKeyThatNamesASpreadPartition(t *testing.T) {
-	t.Parallel()
-	ts := apitest.NewServer(t)
-	define(t, ts, `{"partitionConcurrency":1,"jobs":{"needsPartition":true}}`)
-	config := ts.DB.Pool.Config().ConnConfig
-	var raised string
-	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { raised = n.Message }
-	conn, err := pgx.ConnectConfig(t.Context(), config)
-	require.NoError(t, err)
-	defer conn.Close(t.Context())
-	for key, warns := range map[string]bool{"Default": true, "Default-low-2": true, "Defaulted": false} {
-		warning := ts.Post("/api/v1/enqueue", `{"queue":"q","jobs":[{"payload":1,"partition":"`+key+`"}]}`).Header.Get("Regent-Warning")
-		require.Equal(t, warns, strings.HasPrefix(warning, `the key "`+key+`" names a partition`), warning)
-		raised = ""
-		_, err := conn.Exec(t.Context(), `SELECT queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text))`, key)
-		require.NoError(t, err)
-		require.Equal(t, warning, raised, "the warning in SQL")
-	}
 }

@@ -3,10 +3,7 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
-	"regexp"
-	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -42,54 +39,18 @@ func (h *enqueueHandler) register(api *router) {
 	}
 	route(api, auth.WriteOnly, operation("enqueue-task-jobs", "/api/v1/enqueue", "Enqueue jobs of a task",
 		"Each job gets the uniqueness of the task's stored definition, and its priority and expiry unless it has its own. "+
-			"If the task's code computes a key, partition or uniqueKey is required."), h.withRules)
-	route(api, auth.WriteOnly, operation("enqueue-jobs", "/api/v1/jobs", "Enqueue jobs with only the given options",
-		"For callers that have the task's code, and send all of its options; others use /api/v1/enqueue."), h.asGiven)
+			"If the task's code computes a key, partition or uniqueKey is required."), h.enqueue)
+	route(api, auth.WriteOnly, operation("enqueue-jobs", "/api/v1/jobs", "Enqueue jobs", "The same as POST /api/v1/enqueue."), h.enqueue)
 }
 
-// chosenPartition matches the names of the partitions for jobs without a key.
-var chosenPartition = regexp.MustCompile(`^Default((-high|-low)?-[0-9]{1,4})?$`)
-
-func (h *enqueueHandler) withRules(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
-	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
-		return nil, invalid
-	}
-	rules, err := h.readJobRules(ctx, &in.Body.Queue)
-	if err != nil {
-		return nil, h.fail(ctx, "enqueue jobs", err)
-	}
-	for _, rule := range rules {
-		switch rule.Rule {
-		case "unknown":
-			in.response.AppendHeader(warningHeader, rule.Warning)
-		case "needsPartition":
-			if i := slices.IndexFunc(in.Body.Jobs, func(j wire.NewJob) bool { return chosenPartition.MatchString(codec.Deref(j.Partition)) }); i >= 0 {
-				in.response.AppendHeader(warningHeader, fmt.Sprintf("the key %q names a partition that Regent itself chooses, so the limits and order of a key may not hold for it; give all keys a prefix", *in.Body.Jobs[i].Partition))
-			}
-		case "unique": // the database applies this too, but cannot derive a key from a payload that the server has encrypted
-			for i := range in.Body.Jobs {
-				in.Body.Jobs[i].Unique = true
-			}
-		}
-	}
-	return h.enqueue(ctx, in, true)
-}
-
-func (h *enqueueHandler) asGiven(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
-	reply, err := h.enqueue(ctx, in, false)
-	if err == nil {
-		h.warnOfSkippedRules(ctx, &in.memberWarnings, transact.JobMessages(in.Body))
-	}
-	return reply, err
-}
-
-func (h *enqueueHandler) enqueue(ctx context.Context, in *enqueueInput, applyDefinition bool) (*typedReply[wire.EnqueueResponse], error) {
+func (h *enqueueHandler) enqueue(ctx context.Context, in *enqueueInput) (*typedReply[wire.EnqueueResponse], error) {
 	if invalid := checkName("queue", in.Body.Queue); invalid != nil {
 		return nil, invalid
 	}
 	if err := codec.CheckCount("jobs", len(in.Body.Jobs), h.cfg.MaxItems); err != nil {
 		return nil, err
 	}
+	applyDefinition := in.Body.ApplyDefinition == nil || *in.Body.ApplyDefinition
 	jobs, err := h.committer.Enqueue(ctx, ident.QueueKey{Tenant: auth.Tenant(ctx), Queue: in.Body.Queue}, in.Body.Jobs, auth.Subject(ctx), applyDefinition)
 	if err != nil {
 		return nil, h.fail(ctx, "enqueue jobs", err)

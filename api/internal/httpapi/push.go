@@ -55,7 +55,6 @@ func (h *pushHandler) push(ctx context.Context, in *pushInput) (*statusReply, er
 	if err := h.producer.Push(ctx, request, auth.Tenant(ctx), auth.Subject(ctx), h.failer(ctx, "push")); err != nil {
 		return nil, err
 	}
-	h.warnOfSkippedRules(ctx, &in.memberWarnings, request.Stored)
 	reply := &statusReply{Status: http.StatusCreated, ContentType: "application/json", Body: request.Render()}
 	if request.NotSpooled() {
 		reply.Status, reply.RetryAfter = http.StatusServiceUnavailable, "1"

@@ -112,7 +112,6 @@ func (h *timerHandler) apply(ctx context.Context, in *applyTimersInput) (*timerR
 		reply.Body.Results, err = h.committer.ApplyTimers(ctx, t, auth.Tenant(ctx), auth.Subject(ctx))
 	}
 	if err == nil {
-		h.warnOfSkippedRules(ctx, &in.memberWarnings, t.Messages)
 		return reply, nil
 	}
 	e := h.failTimers(ctx, err)

@@ -67,7 +67,6 @@ func (h *transactionHandler) transaction(ctx context.Context, in *transactionInp
 	if err != nil {
 		return h.rolledBack(ctx, id, t, err)
 	}
-	h.warnOfSkippedRules(ctx, &in.memberWarnings, t.Messages)
 	return &rawReply{ContentType: "application/json", Body: t.Render(id)}, nil
 }
 

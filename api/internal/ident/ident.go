@@ -59,9 +59,3 @@ func FrameID(base uuid.UUID, k int64) uuid.UUID {
 	base[14], base[15] = byte(k>>8), byte(k)
 	return base
 }
-
-// Addressed is what shows whether a message follows the rules of a task.
-type Addressed struct {
-	Queue, Partition string
-	Headers          string // text with the quoted name of each header, such as their JSON
-}

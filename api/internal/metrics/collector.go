@@ -22,8 +22,6 @@ type CollectorConfig struct {
 	Port     int                           // identifies the server in stored metrics, with the host name
 	Waiting  func() map[ident.QueueKey]int // returns the waiting pops by queue
 	PoolStat func() *pgxpool.Stat
-	// SpoolsOrdered tells the doctor whether the spool takes messages that may need order. It is nil without a spool.
-	SpoolsOrdered *bool
 }
 
 // Collector samples the process and turns the counters into increments for the database. Pushes,

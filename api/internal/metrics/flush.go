@@ -77,28 +77,27 @@ func (m *samples) document() systemDocument {
 
 // workerDocument is the input of log_flush_metrics_v1 for the whole server.
 type workerDocument struct {
-	PushRequests  int64   `json:"push_requests"`
-	PopRequests   int64   `json:"pop_requests"`
-	AckRequests   int64   `json:"ack_requests"`
-	PushMessages  int64   `json:"push_messages"`
-	PopMessages   int64   `json:"pop_messages"`
-	AckMessages   int64   `json:"ack_messages"`
-	AckSuccess    int64   `json:"ack_success"`
-	AckFailed     int64   `json:"ack_failed"`
-	Transactions  int64   `json:"transactions"`
-	Conflated     int64   `json:"conflated"`
-	DBErrors      int64   `json:"db_errors"`
-	DLQ           int64   `json:"dlq"`
-	Jobs          int64   `json:"jobs"`
-	LagMs         float64 `json:"lag_ms"`
-	LagCount      int64   `json:"lag_count"`
-	MaxLagMs      int64   `json:"max_lag_ms"`
-	AvgLateMs     float64 `json:"avg_event_loop_lag_ms"`
-	MaxLateMs     int64   `json:"max_event_loop_lag_ms"`
-	AvgFree       float64 `json:"avg_free_slots"`
-	MinFree       int64   `json:"min_free_slots"`
-	Connections   int64   `json:"db_connections"`
-	SpoolsOrdered *bool   `json:"spools_ordered"`
+	PushRequests int64   `json:"push_requests"`
+	PopRequests  int64   `json:"pop_requests"`
+	AckRequests  int64   `json:"ack_requests"`
+	PushMessages int64   `json:"push_messages"`
+	PopMessages  int64   `json:"pop_messages"`
+	AckMessages  int64   `json:"ack_messages"`
+	AckSuccess   int64   `json:"ack_success"`
+	AckFailed    int64   `json:"ack_failed"`
+	Transactions int64   `json:"transactions"`
+	Conflated    int64   `json:"conflated"`
+	DBErrors     int64   `json:"db_errors"`
+	DLQ          int64   `json:"dlq"`
+	Jobs         int64   `json:"jobs"`
+	LagMs        float64 `json:"lag_ms"`
+	LagCount     int64   `json:"lag_count"`
+	MaxLagMs     int64   `json:"max_lag_ms"`
+	AvgLateMs    float64 `json:"avg_event_loop_lag_ms"`
+	MaxLateMs    int64   `json:"max_event_loop_lag_ms"`
+	AvgFree      float64 `json:"avg_free_slots"`
+	MinFree      int64   `json:"min_free_slots"`
+	Connections  int64   `json:"db_connections"`
 }
 
 // takeWorker returns the increments of the process totals. The caller holds the lock.
@@ -109,8 +108,7 @@ func (c *Collector) takeWorker() workerDocument {
 		d[t], c.stored[t] = now-c.stored[t], now
 	}
 	return workerDocument{
-		SpoolsOrdered: c.cfg.SpoolsOrdered,
-		PushRequests:  d[PushRequests], PopRequests: d[PopRequests], AckRequests: d[AckRequests],
+		PushRequests: d[PushRequests], PopRequests: d[PopRequests], AckRequests: d[AckRequests],
 		PushMessages: d[PushMessages], PopMessages: d[PopMessages], AckMessages: d[AckMessages],
 		AckSuccess: d[AckSuccess], AckFailed: d[AckFailed], Transactions: d[Transactions], Conflated: d[Conflated],
 		DBErrors: d[DBErrors], DLQ: d[DeadLetters], Jobs: d[DBCalls],

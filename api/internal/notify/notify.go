@@ -97,6 +97,10 @@ func (n *Notifier) Peers() int {
 	return len(n.peers)
 }
 
+// IsAlone reports whether this server has received notifications and knows of no other server. During an outage, that
+// stays as it was before.
+func (n *Notifier) IsAlone() bool { return n.Echoes() > 0 && n.Peers() == 0 }
+
 // greet announces this server.
 func (n *Notifier) greet() { n.enqueue(eventHello + " " + n.id) }
 

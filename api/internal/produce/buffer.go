@@ -23,9 +23,6 @@ var (
 	errSpool = wire.NewError(http.StatusServiceUnavailable, "", "the database is away or pushes are paused, and the spool takes no messages")
 	// errPaused fails an item while pushes are paused on a server without a spool.
 	errPaused = wire.NewError(http.StatusServiceUnavailable, "", "pushes are paused and this server has no spool")
-	// errOrdered fails an item that had to be spooled and may need order.
-	errOrdered = wire.NewError(http.StatusServiceUnavailable, "",
-		"the database is away or pushes are paused, and REGENT_FILE_BUFFER_SKIP_ORDERED keeps messages with a partition or a key out of the spool")
 )
 
 // divertPushes returns the batches that may go to the database now and takes over the others: all
@@ -125,12 +122,7 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 			b.Fail(err) // never write plaintext of an encrypted queue to disk
 			continue
 		}
-		if p.cfg.SkipOrdered && mayNeedOrder(b) {
-			if unknown != nil {
-				b.Fail(unknown) // the client must learn that it may have been stored
-			} else {
-				b.Fail(errOrdered)
-			}
+		if !p.admitToSpool(b, unknown) {
 			continue
 		}
 		accepted = append(accepted, b)
@@ -154,13 +146,20 @@ func (p *Producer) buffer(batches []*pushBatch, unknown *unknownCommitError) {
 	}
 }
 
-// mayNeedOrder reports whether a batch has a partition or a key. Only the database knows whether its queue is ordered.
-func mayNeedOrder(b *pushBatch) bool {
-	keyed := b.Key.Name != ident.DefaultPartition
+// admitToSpool reports whether a batch may be spooled, and fails it otherwise.
+func (p *Producer) admitToSpool(b *pushBatch, unknown *unknownCommitError) bool {
 	for _, entry := range b.Entries {
-		entry.Work.eachPending(func(item *pushItem, _ *result) { keyed = keyed || item.key != nil })
+		switch err := p.checkOrder(entry); {
+		case err == nil:
+			continue
+		case unknown != nil:
+			b.Fail(unknown) // the client must learn that it may have been stored
+		default:
+			b.Fail(err)
+		}
+		return false
 	}
-	return keyed
+	return true
 }
 
 // refreshEncryptedQueues reloads the encrypted queues on a server that spools plaintext. It also
@@ -188,7 +187,8 @@ func (p *Producer) spoolRecords(b *pushBatch, commit *spool.UnknownCommit, refer
 		}
 		r := records[len(records)-1]
 		entry.Work.eachPending(func(item *pushItem, _ *result) {
-			spooled := spool.Item{Key: item.key, Headers: item.headers, Producer: entry.Work.request.producer, Payload: item.payload, GeneratedID: item.id == nil}
+			spooled := spool.Item{Key: item.key, Headers: item.headers, Producer: entry.Work.request.producer, Payload: item.payload, GeneratedID: item.id == nil,
+				OwnOptions: item.ownOptions}
 			if p.keyring.HasKey() {
 				spooled.Payload, spooled.Encrypted = p.keyring.For(b.Key.Tenant).Encrypt(item.payload), true
 			}

@@ -28,7 +28,7 @@ func (p *Producer) applyFound(batches []*pushBatch, slots [][]*result, rows []db
 		}
 		for _, row := range rows[:n] {
 			for k, item := range matched[:row.Frames] {
-				*slots[group][item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued, at, nil}
+				*slots[group][item] = result{ident.FrameID(row.IDBase, int64(k)), pushQueued, at, nil, nil}
 			}
 			matched = matched[row.Frames:]
 		}

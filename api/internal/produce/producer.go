@@ -24,7 +24,7 @@ import (
 type Config struct {
 	AcquireTimeout time.Duration // longest wait for a backlog, or to resolve an unknown outcome
 	ReplayBatch    int           // spooled messages per database call
-	SkipOrdered    bool          // messages with a partition or a key are not spooled
+	SkipOrdered    *bool         // events with a partition or a key are not spooled; nil means unless the server is alone
 	BehindPooler   bool          // connections go through a transaction pooler
 }
 

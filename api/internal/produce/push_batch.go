@@ -136,6 +136,12 @@ func (p *Producer) pushArguments(batches []*pushBatch, encrypted encryption.Encr
 				args.TransactionIds, args.Keys = setOptional(args.TransactionIds, at, item.id, items), setOptional(args.Keys, at, item.key, items)
 				args.Headers = setOptional(args.Headers, at, item.headers, items)
 				args.ProducerSubs = setOptional(args.ProducerSubs, at, entry.Work.request.producer, items)
+				if item.ownOptions && args.OwnOptions == nil {
+					args.OwnOptions = make([]bool, items)
+				}
+				if item.ownOptions {
+					args.OwnOptions[at] = true
+				}
 				all = append(all, v)
 			})
 		}
@@ -145,6 +151,7 @@ func (p *Producer) pushArguments(batches []*pushBatch, encrypted encryption.Encr
 	for _, values := range []*[]*string{&args.TransactionIds, &args.Keys, &args.Headers, &args.ProducerSubs} {
 		*values = (*values)[:min(len(*values), len(all))]
 	}
+	args.OwnOptions = args.OwnOptions[:min(len(args.OwnOptions), len(all))]
 	return args, slots, err
 }
 
@@ -246,9 +253,9 @@ func applyRow(row *db.PushRow, into []*result) bool {
 			return false
 		}
 		if duplicate {
-			*into[at] = result{row.ItemIds[k], pushDuplicate, wire.AtOffset(row.ItemOffsets[k]), row.ReferencedPartition}
+			*into[at] = result{row.ItemIds[k], pushDuplicate, wire.AtOffset(row.ItemOffsets[k]), row.ReferencedPartition, row.Reference}
 		} else {
-			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued, wire.AtOffset(row.BaseOffset + int64(k)), row.ReferencedPartition}
+			*into[at] = result{ident.FrameID(*row.IDBase, int64(k)), pushQueued, wire.AtOffset(row.BaseOffset + int64(k)), row.ReferencedPartition, row.Reference}
 		}
 	}
 	return true

@@ -36,6 +36,9 @@ type pushItem struct {
 	slot    int32 // position in the group
 	repeat  bool  // the item repeats the id of the item at slot
 	rank    int8  // index of its priority in priorities
+
+	ownOptions bool // the item is a job from the task's own code, so the stored definition does not apply
+	ordered    bool // that code has order_by or one_run_per
 }
 
 // pushGroup holds items of one request for one partition, up to the limits of a call.
@@ -90,6 +93,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 	var headers codec.OptionalHeaders
 	var hasPayload, hasDefinition bool
 	var definition string
+	var applyDefinition, ordered codec.OptionalBool
 	partition.Text = ident.DefaultPartition
 	err := s.Object(func(name string) (err error) {
 		switch name {
@@ -109,6 +113,10 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 			}
 			item.payload, err = s.Raw()
 			return err
+		case "applyDefinition":
+			return applyDefinition.Scan(s, name)
+		case "ordered":
+			return ordered.Scan(s, name)
 		case "definition":
 			if err = s.Once(&hasDefinition, name); err == nil {
 				definition, err = scanDefinition(s)
@@ -137,6 +145,7 @@ func (r *PushRequest) scanItem(s *codec.Scanner) error {
 		r.definitions[queue.Text] = definition
 	}
 	item.id, item.key, item.headers = id.Pointer(), key.Pointer(), headers.Text
+	item.ownOptions, item.ordered = applyDefinition.Present && !applyDefinition.Value, ordered.Value
 	r.place(item, queue.Text, partition.Text)
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/internal/codec"
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
 )
 
@@ -16,6 +15,8 @@ type result struct {
 	status pushStatus
 	at     wire.JobPosition
 	in     *string // the partition, if the reference must name it
+	// reference is set if the item stands for another job, as the duplicate of a unique one does.
+	reference *string
 }
 
 type pushStatus uint8
@@ -64,16 +65,6 @@ func (r *PushRequest) NotSpooled() bool {
 	return failed
 }
 
-// Stored yields the messages that have reached the database.
-func (r *PushRequest) Stored(yield func(ident.Addressed) bool) {
-	for i := range r.items {
-		item, g := &r.items[i], r.items[i].group
-		if g.results[item.slot].status == pushQueued && !yield(ident.Addressed{Queue: g.queue, Partition: g.partition, Headers: codec.Deref(item.headers)}) {
-			return
-		}
-	}
-}
-
 // Render returns the response body: one result per item, in request order.
 func (r *PushRequest) Render() []byte {
 	out := make([]byte, 0, 2+len(r.items)*288)
@@ -118,6 +109,8 @@ func (item *pushItem) render(out []byte, index int) []byte {
 	case v.status == pushFailed:
 		out = append(out, `,"error":`...)
 		out = codec.AppendText(out, failedText(g.failure))
+	case v.reference != nil:
+		out = append(out, `,"reference":"`+*v.reference+`"`...)
 	case generated != nil:
 		out = append(wire.AppendReference(append(out, `,"reference":"`...), g.queue, partition, generated, v.at), '"')
 	case *item.id != "":

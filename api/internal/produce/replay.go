@@ -209,6 +209,7 @@ func (p *Producer) replayArguments(c *spool.Chunk, records []*spool.Record, encr
 			item := &r.Items[i]
 			args.Payloads = append(args.Payloads, p.keyring.For(r.Tenant).Prepare(p.plaintext(r, item), encrypted[r.Queue]))
 			args.TransactionIds = append(args.TransactionIds, &item.TransactionID)
+			args.OwnOptions = append(args.OwnOptions, item.OwnOptions)
 			keys, headers, producers = append(keys, item.Key), append(headers, item.Headers), append(producers, item.Producer)
 		}
 	}

@@ -58,6 +58,7 @@ type Item struct {
 	Headers       *string `json:"headers,omitempty"` // JSON text
 	Producer      *string `json:"producer,omitempty"`
 	Encrypted     bool    `json:"sealed,omitempty"`
+	OwnOptions    bool    `json:"ownOptions,omitempty"` // the stored definition of its task does not apply
 	Payload       string  `json:"payload"`
 }
 

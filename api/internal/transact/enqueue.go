@@ -32,12 +32,12 @@ func (c *Committer) Enqueue(ctx context.Context, queue ident.QueueKey, jobs []wi
 	}
 	var rows []db.EnqueuedJobV2
 	err = c.withEncryption(ctx, queue.Tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
-		args, err := c.jobArguments(ctx, queue, jobs, subject, encrypted[queue.Queue])
+		args, err := c.jobArguments(ctx, queue, jobs, subject, encrypted[queue.Queue], applyDefinition)
 		if err != nil {
 			return err
 		}
 		return c.pool.CallLocking(ctx, func(ctx context.Context, conn *pgx.Conn, lockTimeoutMs int32) (err error) {
-			args.LockTimeoutMs, args.ApplyDefinition = lockTimeoutMs, applyDefinition
+			args.LockTimeoutMs = lockTimeoutMs
 			rows, err = db.New(connect.UTF8(conn)).StoreJobsV2(ctx, args)
 			// Clients take a duplicate as proof of an earlier commit, and a call that has only those may write nothing.
 			if err == nil && !slices.ContainsFunc(rows, func(r db.EnqueuedJobV2) bool { return !r.Duplicate }) {
@@ -123,14 +123,15 @@ func checkJob(job wire.NewJob) (member, reason string) {
 	return "headers", reason
 }
 
-func (c *Committer) jobArguments(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted bool) (args db.StoreJobsV2Params, err error) {
+func (c *Committer) jobArguments(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, subject *string, encrypted, applyDefinition bool) (args db.StoreJobsV2Params, err error) {
 	if encrypted {
-		if jobs, err = c.withHashedKeys(ctx, queue, jobs); err != nil {
+		if jobs, err = c.withHashedKeys(ctx, queue, jobs, applyDefinition); err != nil {
 			return args, err
 		}
 	}
 	args = db.StoreJobsV2Params{
 		Queue: queue.Queue, Payloads: make([]string, len(jobs)), Sealed: encrypted, ProducerSub: subject, TenantID: queue.Tenant,
+		ApplyDefinition: applyDefinition,
 	}
 	options := make([]wire.NewJob, len(jobs))
 	for i, job := range jobs {

@@ -49,10 +49,7 @@ func (c *Committer) ParseSchedule(body []byte) (args db.StoreScheduleParams, err
 	}
 	args = db.StoreScheduleParams{
 		Cron: r.cron.Text, Timezone: r.timezone.Pointer(), Partition: r.partition.Pointer(), CatchUp: r.catchUp.Pointer(),
-		Payload: []byte(r.payload), Paused: r.paused, ApplyDefinition: r.apply != nil && *r.apply, NullPayload: r.payload == "null",
-	}
-	if args.ApplyDefinition {
-		args.PayloadKey = new(payloadKey(r.payload))
+		Payload: []byte(r.payload), Paused: r.paused, ApplyDefinition: r.apply == nil || *r.apply, NullPayload: r.payload == "null",
 	}
 	if r.headers.Text != nil {
 		args.Headers = []byte(*r.headers.Text)

@@ -39,7 +39,7 @@ func (c *Committer) Spawn(ctx context.Context, tenant, partition uuid.UUID, chun
 	}
 	var result spawned
 	err = c.withEncryption(ctx, tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
-		jobs, err := c.jobArguments(ctx, queue, chunk.Jobs, subject, encrypted[queue.Queue])
+		jobs, err := c.jobArguments(ctx, queue, chunk.Jobs, subject, encrypted[queue.Queue], false)
 		if err != nil {
 			return err
 		}

@@ -110,6 +110,9 @@ func (r *operation) render(out []byte, index int) []byte {
 	if r.row.Duplicate {
 		out = append(out, `,"duplicate":true`...)
 	}
+	if r.row.Reference != nil {
+		return append(out, `,"reference":"`+*r.row.Reference+`"}`...)
+	}
 	partition := codec.ReferencedPartition(r.push.partition, r.priority, at, r.row.ReferencedPartition)
 	return append(wire.AppendReference(append(out, `,"reference":"`...), r.push.queue, partition, id, at), `"}`...)
 }

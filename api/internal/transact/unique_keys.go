@@ -56,8 +56,25 @@ func checkUniqueKey(field, key string) error {
 	return nil
 }
 
+// isUniqueTask reports whether the payloads of a task are its unique keys. The database applies that rule itself, but cannot
+// derive a key from a payload that the server has encrypted.
+func (c *Committer) isUniqueTask(ctx context.Context, queue ident.QueueKey) (isUnique bool, err error) {
+	err = c.pool.Read(ctx, func(ctx context.Context, q db.Querier) error {
+		rules, err := q.ListJobRules(ctx, queue.Tenant, &queue.Queue)
+		isUnique = slices.ContainsFunc(rules, func(r db.JobRuleRow) bool { return r.Rule == "unique" })
+		return err
+	})
+	return isUnique, err
+}
+
 // withHashedKeys returns a copy of the jobs for an encrypted queue, with their unique keys as they are stored there.
-func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob) ([]wire.NewJob, error) {
+func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, applyDefinition bool) (_ []wire.NewJob, err error) {
+	var areAllUnique bool
+	if applyDefinition {
+		if areAllUnique, err = c.isUniqueTask(ctx, queue); err != nil {
+			return nil, err
+		}
+	}
 	jobs = slices.Clone(jobs)
 	var keys []*string
 	var excessDigits int64
@@ -68,7 +85,7 @@ func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jo
 				return nil, err
 			}
 			jobs[i].UniqueKey = new(*job.UniqueKey)
-		case job.Unique:
+		case job.Unique || areAllUnique:
 			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload, &excessDigits, "uniqueKey"); err != nil {
 				return nil, err
 			}
@@ -93,10 +110,18 @@ func (c *Committer) hashScheduleKeys(ctx context.Context, args *db.StoreSchedule
 	var headers wire.Headers
 	_ = json.Unmarshal(args.Headers, &headers) // they are valid, or there are none
 	key, isUnique := headers[wire.UniqueKeyHeader]
+	queue := ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue}
+	if !isUnique && args.ApplyDefinition {
+		if needsKey, err := c.isUniqueTask(ctx, queue); err != nil {
+			return err
+		} else if needsKey {
+			args.PayloadKey = new(payloadKey(string(args.Payload)))
+		}
+	}
 	if !isUnique && args.PayloadKey == nil {
 		return nil
 	}
-	hasher, err := c.keyring.KeyHasher(ctx, ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue})
+	hasher, err := c.keyring.KeyHasher(ctx, queue)
 	if err != nil {
 		return err
 	}

@@ -90,7 +90,6 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 	if err := Check(r, body.Bytes()); err != nil {
 		return nil, err
 	}
-	warnOfSkippedRules(r)
 	return body.Bytes(), nil
 }
 

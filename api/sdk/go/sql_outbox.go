@@ -17,11 +17,13 @@ import (
 const pushManyStatement = `
 SELECT coalesce(json_agg(pushed ORDER BY pushed.item), '[]')::text
 FROM json_to_record($2::text::json) AS i (payloads text[], partitions text[], ids text[], keys text[], headers text[]),
-     queen.push_many_v2($1, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS pushed`
+     queen.push_many_v2($1, i.payloads::json[], i.partitions, i.ids, i.keys, i.headers::jsonb[]) AS p,
+     LATERAL (SELECT p.item, p.status, p.message_id, p.transaction_id, p.partition, coalesce(p."offset", -1) AS "offset") AS pushed`
 
 // pushOneStatement needs no arrays, which saves PostgreSQL a fifth of its work.
 const pushOneStatement = `
-SELECT status, message_id::text, transaction_id, partition, "offset" FROM queen.push_v2($1, $2::text::json, $3, $4, $5, $6::text::jsonb)`
+SELECT status, message_id::text, transaction_id, partition, coalesce("offset", -1)
+FROM queen.push_v2($1, $2::text::json, $3, $4, $5, $6::text::jsonb)`
 
 // Pushed is the result for one item that is pushed in a database transaction.
 type Pushed struct {
@@ -33,7 +35,7 @@ type Pushed struct {
 	TransactionID string `json:"transaction_id"`
 	// Partition is the partition's name.
 	Partition string `json:"partition"`
-	// Offset is the message's position in the partition.
+	// Offset is the message's position in the partition, or -1 for a job that is still scheduled.
 	Offset int64 `json:"offset"`
 	// Reference identifies the job for its status, cancellation and retry.
 	Reference string `json:"reference"`
@@ -112,7 +114,11 @@ func (q querier) push(ctx context.Context, queue string, items []rest.PushItem) 
 		pushed, err = q.pushMany(ctx, queue, items)
 	}
 	for i, p := range pushed {
-		pushed[i].Reference = reference(queue, p.Partition, p.TransactionID, strconv.FormatInt(p.Offset, 10))
+		var position string
+		if p.Offset >= 0 {
+			position = strconv.FormatInt(p.Offset, 10)
+		}
+		pushed[i].Reference = reference(queue, p.Partition, p.TransactionID, position)
 	}
 	return pushed, err
 }

@@ -75,7 +75,7 @@ func (t *DatabaseTransaction) Push(ctx context.Context, queue string, items ...I
 
 // Scheduled is a timer that was set in a database transaction, with the ids that its message will have.
 type Scheduled struct {
-	// Status is "scheduled", or "rescheduled" if a pending timer was replaced.
+	// Status is "scheduled", "rescheduled" if a pending timer was replaced, or "duplicate" if it repeats a job of a task.
 	Status        string    `json:"status"`
 	Key           string    `json:"timer_key"`
 	MessageID     string    `json:"message_id"`

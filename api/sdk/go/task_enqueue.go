@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -137,10 +138,9 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions, handled bool) (j n
 		j.Priority = cmp.Or(o.Priority, s.options.Priority)
 	} else if o.Priority != "" {
 		return j, fmt.Errorf("Priority cannot be combined with %s", s.keyOption)
-	} else if j.partition = s.key(payload); j.partition == "" {
+	} else if j.partition = keyPartition(s.key(payload)); j.partition == "" {
 		return j, fmt.Errorf("the key from %s must not be empty", s.keyOption)
 	}
-	warnOfChosenPartition(s.keyOption, j.partition)
 	if o.UniqueKey != "" {
 		err = checkKey("UniqueKey", o.UniqueKey, maxUniqueKeyBytes)
 	} else if s.options.UniqueBy != nil {
@@ -156,6 +156,17 @@ func (s *taskSettings[P]) newJob(payload P, o EnqueueOptions, handled bool) (j n
 		err = checkArrival(payload, j.payload)
 	}
 	return j, err
+}
+
+// chosenPartition matches the names of the partitions for jobs without a key.
+var chosenPartition = regexp.MustCompile(`^Default((-high|-low)?-[0-9]{1,4})?$`)
+
+// keyPartition returns the partition for a key of a task, as queen._key_partition does.
+func keyPartition(key string) string {
+	if chosenPartition.MatchString(key) {
+		return "regent-key:" + key
+	}
+	return key
 }
 
 func checkKey(name, key string, maxBytes int) error {

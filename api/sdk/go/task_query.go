@@ -220,7 +220,7 @@ func (j *Jobs[P, R]) addFilter(r *filterRequest) error {
 		}
 		states[i] = string(state)
 	}
-	r.Queue, r.Task, r.State, r.Error, r.Partition = j.queue, j.queue, strings.Join(states, ","), j.filter.Error, j.filter.Key
+	r.Queue, r.Task, r.State, r.Error, r.Partition = j.queue, j.queue, strings.Join(states, ","), j.filter.Error, keyPartition(j.filter.Key)
 	if j.filter.Match != nil {
 		match, err := encodeValue(j.filter.Match)
 		if err != nil {

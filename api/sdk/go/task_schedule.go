@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
@@ -32,15 +31,14 @@ func (t *Task[P, R]) SetSchedule(ctx context.Context, c *Client, name, cron stri
 			Cron: cron, Timezone: optional(o.Timezone), CatchUp: optional(rest.ScheduleRequestCatchUp(o.CatchUp)), Paused: o.Paused,
 			Payload: j.payload, Partition: optional(j.partition), Headers: j.Priority.addTo(j.headers),
 			Unique: optional(j.uniquePayload), UniqueKey: optional(j.UniqueKey), ExpiresMs: optional(wholeMilliseconds(j.Expires)),
+			ApplyDefinition: new(false),
 		})
 	}
 	if err != nil {
 		return schedule, fmt.Errorf("set schedule %q of task %q: %w", name, t.name, err)
 	}
 	for _, warning := range orZero(schedule.Warnings) {
-		if strings.HasPrefix(warning, "cron ") { // the others compare it with the stored definition, which this code overrides
-			warnOfSchedule(t.name, warning)
-		}
+		warnOfSchedule(t.name, warning)
 	}
 	return schedule, nil
 }

@@ -115,7 +115,9 @@ func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHand
 	if err := c.ensureQueue(ctx, jobs[0].queue, jobs[0].definition, transient); err != nil {
 		return nil, err
 	}
-	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{"queue": jobs[0].queue, "jobs": jobRequests(jobs)})
+	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{
+		"queue": jobs[0].queue, "jobs": jobRequests(jobs), "applyDefinition": false,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -136,6 +138,7 @@ func (c *Client) pushJob(ctx context.Context, jobs []newJob) ([]jobHandle, error
 	}
 	items := []rest.PushItem{{
 		Queue: j.queue, Payload: j.payload, TransactionID: &j.ID, Partition: optional(j.partition), Headers: j.Priority.addTo(j.headers), Definition: definition,
+		ApplyDefinition: new(false), Ordered: optional(orZero(j.definition.Ordered)),
 	}}
 	results, err := c.push(ctx, items, j.generatedID)
 	if err != nil {

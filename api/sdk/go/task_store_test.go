@@ -130,20 +130,36 @@ func TestProducersAreWarned(t *testing.T) {
 	task := regent.NewTask(name, orderOptions{Expires: time.Hour, UniqueBy: city}, nil)
 	must(task.EnqueueWith(ctx, c, order{1, "a"}, regent.EnqueueOptions{Delay: 300}))
 	require.Contains(t, logged.String(), `task "`+name+`": Delay is less than a millisecond`)
-	require.NotContains(t, logged.String(), "belongs to a task")
-	require.Eventually(t, func() bool {
-		must(regent.Push(ctx, c, name, regent.Item[int]{}))
-		return strings.Contains(logged.String(), "whose jobs expire")
-	}, time.Minute, 50*time.Millisecond)
-	must(regent.Push(ctx, c, name, regent.Item[int]{}))
-	require.Equal(t, 1, strings.Count(logged.String(), "whose jobs are unique"))
-	refused := must(c.EnqueueTaskJobsWithResponse(ctx, rest.EnqueueRequest{Queue: name, Jobs: []rest.NewJob{{Payload: []byte("1")}}}))
-	require.Contains(t, string(refused.Body), "jobs[0].uniqueKey is required")
+}
 
-	keyed := regent.NewTask(name+" keyed", orderOptions{PartitionBy: city, PartitionConcurrency: 1}, nil)
-	must(keyed.Enqueue(ctx, c, order{1, "Defaulted"}))
-	require.NotContains(t, logged.String(), "give all keys a prefix")
-	key := "Default-" + name[len(name)-4:]
-	must(keyed.Enqueue(ctx, c, order{1, key}))
-	require.Contains(t, logged.String(), `the key "`+key+`" from PartitionBy names a partition that Regent itself chooses`)
+func TestOnlyATasksOwnCallsKeepTheirOptions(t *testing.T) {
+	t.Parallel()
+	ctx, c := t.Context(), serve(t, func(http.ResponseWriter, *http.Request) bool { return false })
+	name := time.Now().Format("150405.000000")
+	must(regent.NewTask(name, orderOptions{OrderBy: city, UniqueBy: city}, nil).Enqueue(ctx, c, order{1, "a"}))
+	_, err := regent.Push(ctx, c, name, regent.Item[int]{})
+	require.ErrorContains(t, err, "partition is required")
+
+	older := regent.NewTask(name, orderOptions{}, nil)
+	must(older.Enqueue(ctx, c, order{2, "a"}))
+	must(older.EnqueueWith(ctx, c, order{3, "a"}, regent.EnqueueOptions{Delay: time.Hour}))
+	must(older.SetSchedule(ctx, c, "own", "@yearly", order{4, "a"}, regent.TaskScheduleOptions{}))
+}
+
+func TestTheKeyDefaultIsAKey(t *testing.T) {
+	t.Parallel()
+	ctx, c := t.Context(), serve(t, func(http.ResponseWriter, *http.Request) bool { return false })
+	task := regent.NewTask(time.Now().Format("150405.000000")+" keyed", orderOptions{PartitionBy: city}, nil)
+	keys := []string{"Default", "Default-2", "Defaulted"}
+	for _, key := range keys {
+		must(task.Enqueue(ctx, c, order{1, key}))
+	}
+	for _, key := range keys {
+		var found []string
+		for job, err := range task.Jobs(ctx, c, regent.JobFilter{Key: key}) {
+			require.NoError(t, err)
+			found = append(found, job.Key)
+		}
+		require.Equal(t, []string{key}, found)
+	}
 }

@@ -53,13 +53,13 @@ give. The same holds for a task's own schedule if PAYLOAD is null.`,
 	uniqueKey := fl.String("unique-key", "", "like --unique, with this key in place of the payload")
 	var expires time.Duration
 	fl.Var((*term.DurationFlag)(&expires), "expires", "cancel a job unless it starts within this time (default: never)")
-	apply := fl.Bool("apply-definition", false, "take the uniqueness, priority and expiry that are not given from the queue's task")
+	apply := fl.Bool("apply-definition", true, "take the uniqueness, priority and expiry that are not given from the queue's task")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) (err error) {
 		d, err := scheduleToChange(cmd, c, args)
 		if err != nil {
 			return err
 		}
-		d.Unique, d.ApplyDefinition = *unique, *apply
+		d.Unique, d.ApplyDefinition = *unique, apply
 		if fl.Changed("unique") {
 			delete(d.Headers, wire.UniqueKeyHeader) // that of the stored schedule
 		}

@@ -96,9 +96,10 @@ afterwards:
   FILE_BUFFER_MAX_BATCH         messages per replay call (100)
   FILE_BUFFER_EVENTS_PER_FILE   messages per spool file (10000)
 
-Each spool keeps only its own order. With several servers, set
-REGENT_FILE_BUFFER_SKIP_ORDERED=true to answer 503 instead for messages that
-have a partition or a key.
+Each spool keeps only its own order. A job of order_by or one_run_per is therefore
+never spooled, and another message with a partition or a key only by a server that
+is alone. REGENT_FILE_BUFFER_SKIP_ORDERED=false spools the latter on any server,
+and true on none.
 
 Messages that the database permanently rejects move to the subdirectory
 "failed".`

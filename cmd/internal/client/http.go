@@ -92,9 +92,6 @@ func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]by
 	if resp.StatusCode >= 300 {
 		return nil, NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
 	}
-	for _, warning := range resp.Header.Values("Regent-Warning") {
-		c.retry.warnOfRules(warning)
-	}
 	return body, nil
 }
 

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -52,22 +51,11 @@ type Retrier struct {
 	errOut   io.Writer     // nil disables notices
 	from     string        // the setting that selected the server
 	notified *atomic.Int64 // last notice, in Unix nanoseconds
-	warned   *sync.Map     // the warnings that have been shown
 }
 
 // NewRetrier returns a Retrier that gives up after limit and writes notices to cmd's standard error.
 func NewRetrier(limit time.Duration, cmd *cobra.Command) Retrier {
-	return Retrier{limit: limit, errOut: cmd.ErrOrStderr(), from: cmd.Annotations[target.SourceAnnotation], notified: new(atomic.Int64), warned: new(sync.Map)}
-}
-
-// warnOfRules shows a warning of the server or the database once, if it says that a task's rules were not applied.
-func (r Retrier) warnOfRules(warning string) {
-	if r.warned == nil || !strings.Contains(warning, "belongs to a task whose jobs") && !strings.HasPrefix(warning, "the rules of task") {
-		return
-	}
-	if _, shown := r.warned.LoadOrStore(warning, true); !shown {
-		fmt.Fprintln(r.errOut, "warning:", warning)
-	}
+	return Retrier{limit: limit, errOut: cmd.ErrOrStderr(), from: cmd.Annotations[target.SourceAnnotation], notified: new(atomic.Int64)}
 }
 
 // notify tells the user why a command with a long limit seems to hang.

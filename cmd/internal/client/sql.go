@@ -51,13 +51,6 @@ func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) 
 	if err != nil {
 		return nil, err
 	}
-	next := config.ConnConfig.OnNotice
-	config.ConnConfig.OnNotice = func(conn *pgconn.PgConn, notice *pgconn.Notice) {
-		retry.warnOfRules(notice.Message)
-		if next != nil {
-			next(conn, notice)
-		}
-	}
 	pool, err := pgxpool.NewWithConfig(ctx, config)
 	if err != nil {
 		return nil, fmt.Errorf("open database connections: %w", err)
@@ -194,6 +187,8 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 		results[i] = PushResult{Status: r.Status, TransactionID: r.TransactionID}
 		if r.Offset != nil {
 			results[i].Reference = wire.Reference(arg.Queue, r.Partition, r.TransactionID, wire.AtOffset(*r.Offset))
+		} else {
+			results[i].Reference = wire.Reference(arg.Queue, r.Partition, r.TransactionID, 0)
 		}
 	}
 	return results, CheckResultCount(len(items), len(results))

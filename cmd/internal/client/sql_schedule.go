@@ -20,7 +20,7 @@ func (c *SQL) PutSchedule(ctx context.Context, queue, name string, d wire.Schedu
 		return c.Queries.SetSchedule(ctx, db.SetScheduleParams{
 			Queue: queue, Name: name, Cron: d.Cron, Payload: d.Payload, Timezone: d.Timezone, Partition: d.Partition,
 			Headers: headers, CatchUp: d.CatchUp, Paused: d.Paused, IsUnique: d.Unique, UniqueKey: d.UniqueKey, ExpiresMs: d.ExpiresMs,
-			ApplyDefinition: d.ApplyDefinition,
+			ApplyDefinition: d.ApplyDefinition == nil || *d.ApplyDefinition,
 		})
 	})
 }

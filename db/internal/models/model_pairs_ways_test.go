@@ -175,31 +175,42 @@ func (r *pairsRun) debounce(jobs []*enqueued) {
 	r.enqueueSingly(jobs)
 }
 
-func (r *pairsRun) enqueueAsReleasedClient(jobs []*enqueued) {
-	r.enqueueWith(`enqueue_many_v1('q', $1, $2)`, jobs, r.allOptions)
+func (r *pairsRun) enqueueManyV1(jobs []*enqueued) {
+	r.enqueueWith(`enqueue_many_v1('q', $1, $2)`, jobs, r.callerOptions)
 }
 
-// enqueuePlainly stores jobs at once, without any rule of the task.
-func (r *pairsRun) enqueuePlainly(jobs []*enqueued) {
-	excuse(r.t, "Calls that skip the task's rules")
+// messageHeaders returns the headers of a job that is sent as a message, which has no other way to give a unique key.
+func (r *pairsRun) messageHeaders(j *enqueued) map[string]string {
+	headers := map[string]string{"job": fmt.Sprint(j.number)}
+	if j.key != "" && r.code.unique == "key" {
+		headers["regent-unique-key"] = j.key
+	}
+	return headers
+}
+
+// pushPlainly stores jobs at once, as messages.
+func (r *pairsRun) pushPlainly(jobs []*enqueued) {
 	for _, j := range jobs {
-		*j = enqueued{number: j.number, partition: "Default", id: j.id}
-		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.enqueue_v1('q', $1, p_transaction_id => nullif($2, ''), p_headers => $3)`,
-			r.payload(j), j.id, r.callerOptions(j)["headers"]).Scan(&j.reference))
-		r.readLogs()
-		r.findOriginal(j)
+		j.due, j.expires = 0, min(j.expires, r.now+r.code.expires)
+		var row generated.EnqueuedJobV2
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `
+			SELECT queen.reference_v1('q', p.partition, p.transaction_id, p."offset"), p.status = 'duplicate'
+			FROM queen.push_v2('q', $1, $2, nullif($3, ''), NULL, $4) p`,
+			r.payload(j), j.partition, j.id, r.messageHeaders(j)).Scan(&row.Reference, &row.Duplicate))
+		r.recordEnqueued([]*enqueued{j}, []generated.EnqueuedJobV2{row})
 	}
 }
 
-// setPlainTimers stores jobs as timers, without any rule of the task.
+// setPlainTimers stores jobs as timers.
 func (r *pairsRun) setPlainTimers(jobs []*enqueued) {
-	excuse(r.t, "Calls that skip the task's rules")
 	for _, j := range jobs {
-		*j = enqueued{number: j.number, partition: "Default", id: j.id, due: cmp.Or(j.due, r.now-time.Minute)}
-		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', 'Default', t.transaction_id, p_deliver_at => t.deliver_at)
-			FROM queen.schedule_v2('q', $1, $2, nullif($3, ''), 'Default', nullif($3, ''), $4) t`,
-			r.payload(j), r.began.Add(j.due), j.id, r.callerOptions(j)["headers"]).Scan(&j.reference))
-		r.replaceTimer(j)
+		j.due = cmp.Or(j.due, r.now-time.Minute)
+		var row generated.EnqueuedJobV2
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `
+			SELECT queen.reference_v1('q', $5, t.transaction_id, p_deliver_at => t.deliver_at), t.status <> 'scheduled'
+			FROM queen.schedule_v2('q', $1, $2, coalesce(nullif($5, 'Default') || '/', '') || nullif($3, ''), $5, nullif($3, ''), $4) t`,
+			r.payload(j), r.began.Add(j.due), j.id, r.messageHeaders(j), j.partition).Scan(&row.Reference, &row.Duplicate))
+		r.recordEnqueued([]*enqueued{j}, []generated.EnqueuedJobV2{row})
 	}
 	r.wait(0)
 }

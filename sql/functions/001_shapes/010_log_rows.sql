@@ -15,12 +15,14 @@ SELECT
     NULL::bigint[] AS item_offsets,
     NULL::text AS code,
     NULL::text AS error,
-    NULL::text AS referenced_partition
+    NULL::text AS referenced_partition,
+    NULL::text AS reference
 WHERE false;
 COMMENT ON VIEW queen.push_row IS
 'A stored segment (queued), or items of a group that were not stored (duplicate, busy, failed). items are positions '
 'in the group, from 0; NULL means frames items from first_item on. Item k of a queued row has the id id_base + k. '
-'A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition.';
+'A busy row has the code 55P03 if an id is locked. If referenced_partition is set, references must name that partition. '
+'reference is set if the row has one item, which stands for a job with another id or without an offset.';
 
 CREATE OR REPLACE VIEW queen.pushed_message AS
 SELECT
@@ -77,11 +79,12 @@ SELECT
     false AS lease_released,
     false AS dlq,
     false AS noop,
-    NULL::text AS referenced_partition
+    NULL::text AS referenced_partition,
+    NULL::text AS reference
 WHERE false;
 COMMENT ON VIEW queen.transaction_row IS
 'The result of one transaction item; item is its position among the pushes or the acks, from 0. A duplicate repeats '
-'an earlier item of the call and has its id and offset. An ack is unsuccessful if the cursor had already passed it.';
+'an earlier item of the call or a unique job, and has its id and offset. An ack is unsuccessful if the cursor had already passed it.';
 
 CREATE OR REPLACE VIEW queen.lease_row AS
 SELECT

@@ -58,8 +58,7 @@ CREATE OR REPLACE VIEW queen.job_rule_row AS
 SELECT ''::text AS queue, ''::text AS rule, ''::text AS header, ''::text AS warning
 WHERE false;
 COMMENT ON VIEW queen.job_rule_row IS
-'A rule that a task has for its jobs. A message skips it unless the name of one of its headers begins with header, or, if '
-'that is empty, unless it has a partition.';
+'A rule that a task has for its jobs. header and warning are empty.';
 
 -- A job that is about to be stored; see _parse_job.
 CREATE OR REPLACE VIEW queen._new_job AS
@@ -75,7 +74,21 @@ SELECT
     NULL::text AS unique_key,
     NULL::text AS key_role, -- see 095_jobs/held_keys.sql
     NULL::text AS repeated_job,
-    NULL::text AS predecessor -- the running job from which it takes its unique key
+    NULL::text AS predecessor, -- the running job from which it takes its unique key
+    -- Only a job that has arrived as a push has the following. The jobs of one partition have the same nonce.
+    NULL::text AS message_key,
+    NULL::text AS trace_id,
+    NULL::text AS producer_sub,
+    NULL::bigint AS nonce
+WHERE false;
+
+-- A group of a push whose messages need the rules of their task; see 095_jobs/push_by_rules.sql.
+CREATE OR REPLACE VIEW queen._ruled_group AS
+SELECT
+    NULL::text AS queue,
+    NULL::queen._new_job[] AS jobs,
+    NULL::boolean AS sealed,
+    NULL::boolean AS has_order -- later pushes must not overtake it
 WHERE false;
 
 CREATE OR REPLACE VIEW queen.canceled_message_row AS

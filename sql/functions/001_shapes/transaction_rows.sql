@@ -15,7 +15,8 @@ SELECT
     NULL::text AS transaction_id,
     NULL::timestamptz AS deliver_at,
     NULL::jsonb AS kv_results,
-    NULL::text AS referenced_partition
+    NULL::text AS referenced_partition,
+    NULL::text AS reference
 WHERE false;
 COMMENT ON VIEW queen.transaction_result_row IS
 'A transaction_row, or the result of one timer operation (kind timer), or of all key-value operations (kind kv).';

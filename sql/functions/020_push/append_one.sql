@@ -2,6 +2,7 @@
  * The short path of _push_partition for one unencrypted message. The comments of _lock_pooled, _append and
  * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
  * message may be a duplicate, if the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED.
+ * With p_checks_rules, it also does so if the message needs the rules of a task.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
  * therefore nested, so that a push reaches few operators.
@@ -10,7 +11,7 @@
  */
 CREATE OR REPLACE FUNCTION queen._append_one(
     p_tenant_id uuid, p_queue text, p_partition text, p_payload text, p_id text, p_key text, p_headers text,
-    p_nonce bigint, p_skip_locked boolean, p_trace_id uuid, p_producer_sub text
+    p_nonce bigint, p_skip_locked boolean, p_trace_id uuid, p_producer_sub text, p_checks_rules boolean DEFAULT false
 ) RETURNS queen._appended
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -52,13 +53,17 @@ BEGIN
     ELSIF p_nonce IS NULL THEN
         p_nonce := queen._draw_nonce();
     END IF;
+    IF v_is_task AND p_checks_rules THEN
+        IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers) IS NOT NULL THEN
+            RETURN NULL;
+        END IF;
+    END IF;
     IF v_ever_spread THEN
         IF p_partition = 'Default' THEN
             IF NOT v_ordered AND coalesce(p_id, p_key, p_producer_sub) IS NULL AND p_trace_id IS NULL THEN
                 IF (strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
                     r_pooled := queen._append_pooled(v_queue_id, p_payload, p_headers, p_nonce);
                     IF r_pooled.at IS NOT NULL THEN
-                        r_pooled.is_task := v_is_task;
                         RETURN r_pooled;
                     END IF;
                 END IF;

@@ -7,14 +7,18 @@
  * Payloads and headers are JSON text that the server has validated. A group for the default partition of a spread,
  * numbered or unordered queue has rows for several partitions.
  *
+ * The messages for a task get its rules, except those that p_own_options marks as calls of the task's own code.
+ *
  * A group fails with QN409 if it has plaintext for an encrypted queue, or if p_sealed disagrees with the queue. Without
  * p_sealed, any payload shaped like an envelope counts as one.
  *
  * Locks:     missing queues in name order, missing partitions, then partitions in id order, FOR NO KEY UPDATE. Before
- *            them, without waiting, those of _free_numbers and _pool_own_ids. After them, as _claim_ids.
+ *            them, without waiting, those of _free_numbers and _pool_own_ids. After them, as _claim_ids. If a
+ *            message needs the rules of a task, as _push_by_rules.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
  * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, and as
- *            _check_priorities; 40001 if a partition is deleted concurrently; QN503 if the call has been abandoned.
+ *            _check_priorities and _ruled_groups; 40001 if a partition is deleted concurrently; QN503 if the call has
+ *            been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_queues text[],
@@ -30,7 +34,8 @@ CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_producer_subs text[] DEFAULT NULL,
     p_sealed boolean[] DEFAULT NULL,
     p_call_id bigint DEFAULT NULL,
-    p_headers text[] DEFAULT NULL
+    p_headers text[] DEFAULT NULL,
+    p_own_options boolean[] DEFAULT NULL
 ) RETURNS SETOF queen.push_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -39,31 +44,43 @@ DECLARE
     r_appended queen._appended;
     r_row queen.push_row;
     v_rows queen.push_row[];
+    v_is_single boolean; -- the call has one valid group without encryption
+    v_ruled queen._ruled_group[];
 BEGIN
+    IF p_own_options IS NOT NULL THEN
+        IF array_dims(p_own_options) <> array_dims(p_payloads) THEN
+            PERFORM queen._raise_unequal('p_own_options');
+        END IF;
+    END IF;
     IF p_headers IS NOT NULL THEN
         PERFORM queen._check_priorities(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_headers)
         WHERE queen._check_push(p_queues, p_partitions, p_counts, p_payloads, NULL, NULL, NULL, NULL, NULL, NULL, p_headers);
     END IF;
-    IF cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
-       AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
-           p_producer_subs, p_nonces, p_sealed, p_headers) THEN
-        p_tenant_id := queen._tenant(p_tenant_id);
-        IF p_counts[1] = 1 THEN
-            r_appended := queen._append_one(p_tenant_id, p_queues[1], p_partitions[1], p_payloads[1], p_transaction_ids[1],
-                p_keys[1], p_headers[1], p_nonces[1], p_skip_locked, p_trace_ids[1]::uuid, p_producer_subs[1]);
+    v_is_single := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
+        AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
+            p_producer_subs, p_nonces, p_sealed, p_headers);
+    p_tenant_id := queen._tenant(p_tenant_id);
+    IF v_is_single AND p_counts[1] = 1 THEN
+        r_appended := queen._append_one(p_tenant_id, p_queues[1], p_partitions[1], p_payloads[1], p_transaction_ids[1],
+            p_keys[1], p_headers[1], p_nonces[1], p_skip_locked, p_trace_ids[1]::uuid, p_producer_subs[1], p_own_options[1] IS NOT TRUE);
+    END IF;
+    IF r_appended.at IS NOT NULL THEN
+        RETURN NEXT ROW(0, 'queued', r_appended.partition_id, r_appended.at, r_appended.message_id, r_appended.created_at,
+            1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
+            NULL, r_appended.referenced_partition, NULL)::queen.push_row;
+    ELSE
+        IF (true = ALL (p_own_options)) IS NOT TRUE THEN
+            v_ruled := queen._ruled_groups(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
+                p_sealed, p_headers, p_own_options);
         END IF;
-        IF r_appended.at IS NULL THEN
+        IF v_is_single AND v_ruled IS NULL THEN
             v_rows := queen._push_partition(p_tenant_id, p_queues[1], p_partitions[1], p_payloads,
                 queen._unless_all_null(p_transaction_ids), p_keys, p_nonces[1], p_skip_locked, p_trace_ids,
                 p_producer_subs, p_sealed[1], p_headers);
         ELSE
-            RETURN NEXT ROW(0, 'queued', r_appended.partition_id, r_appended.at, r_appended.message_id, r_appended.created_at,
-                1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
-                NULL, r_appended.referenced_partition)::queen.push_row;
+            v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
+                p_skip_locked, p_tenant_id, p_trace_ids, p_producer_subs, p_sealed, p_headers);
         END IF;
-    ELSE
-        v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_nonces,
-            p_skip_locked, queen._tenant(p_tenant_id), p_trace_ids, p_producer_subs, p_sealed, p_headers);
     END IF;
     IF p_call_id IS NOT NULL THEN
         PERFORM queen._check_not_abandoned(p_call_id);
@@ -73,6 +90,6 @@ BEGIN
     END LOOP;
 END $$;
 COMMENT ON FUNCTION queen.log_push_v1(text[], text[], integer[], text[], text[], text[], bigint[], boolean, uuid,
-    text[], text[], boolean[], bigint, text[]) IS
+    text[], text[], boolean[], bigint, text[], boolean[]) IS
 'Pushes groups of messages to partitions in one call. Returns one row per stored segment and one for the duplicates '
 'of each group.';

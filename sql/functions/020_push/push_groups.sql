@@ -132,7 +132,7 @@ LANGUAGE sql IMMUTABLE AS $$
         CASE p_encrypted
             WHEN true THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
             WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
-        END, NULL)::queen.push_row
+        END, NULL, NULL)::queen.push_row
 $$;
 
 -- Returns the result for the groups of a call that has met a locked id. Those that may have it come first, and have a code.

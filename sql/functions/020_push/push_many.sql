@@ -15,6 +15,7 @@ DECLARE
     v_payloads text[] := p_payloads::text[];
     v_partitions text[] := coalesce(p_partitions, '{Default}');
     v_headers text[] := queen._headers_texts(p_headers, coalesce(v_items, 0));
+    v_rules jsonb;
     v_counts integer[];
     v_starts integer[] := '{0}'::integer[];
     v_order integer[]; -- input positions, from 0, grouped by partition
@@ -45,7 +46,16 @@ BEGIN
     END IF;
 
     v_timeout := queen._limit_lock_wait();
-    PERFORM queen._warn_of_skipped_rules(queen._current_tenant(), p_queue, v_partitions, v_headers);
+    SELECT m.rules INTO v_rules FROM queen._message_rules(queen._current_tenant(), ARRAY[p_queue]) m;
+    IF v_rules <> '{}' THEN
+        p_partitions := CASE WHEN cardinality(v_partitions) = 1 THEN array_fill(v_partitions[1], ARRAY[v_items]) ELSE v_partitions END;
+        IF EXISTS (SELECT FROM unnest(p_partitions, v_headers) u (name, headers) WHERE queen._needs_rules(v_rules, u.name, u.headers)) THEN
+            RETURN QUERY SELECT * FROM queen._push_as_jobs(queen._current_tenant(), p_queue, v_rules, v_payloads, p_partitions,
+                p_transaction_ids, p_keys, v_headers);
+            v_timeout := set_config('lock_timeout', v_timeout, true);
+            RETURN;
+        END IF;
+    END IF;
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
         v_rows := queen._push_partition(queen._current_tenant(), p_queue, v_partitions[1], v_payloads,
             p_transaction_ids, p_keys, p_headers => v_headers);

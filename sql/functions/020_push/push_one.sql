@@ -16,6 +16,8 @@ DECLARE
     r_appended queen._appended;
     r_row queen.push_row;
     v_id uuid;
+    v_rules jsonb;
+    r_job queen.pushed_message;
 BEGIN
     -- Skip the full checks when they cannot fail.
     IF coalesce(p_transaction_id, p_key) IS NOT NULL THEN
@@ -36,14 +38,18 @@ BEGIN
         END IF;
     END IF;
     r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, NULL,
-        false, NULL, NULL);
-    IF r_appended.is_task IS NOT FALSE THEN
-        PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, ARRAY[p_partition], ARRAY[v_headers]);
-    END IF;
+        false, NULL, NULL, true);
     IF r_appended.at IS NOT NULL THEN
         v_timeout := set_config('lock_timeout', v_timeout, true);
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,
             r_appended.partition)::queen.pushed_message;
+    END IF;
+    v_rules := queen._rules_of_message(v_tenant, p_queue, p_partition, v_headers);
+    IF v_rules IS NOT NULL THEN
+        SELECT * INTO r_job FROM queen._push_as_jobs(v_tenant, p_queue, v_rules, ARRAY[v_payload], ARRAY[p_partition],
+            ARRAY[p_transaction_id], ARRAY[p_key], ARRAY[v_headers]);
+        v_timeout := set_config('lock_timeout', v_timeout, true);
+        RETURN r_job;
     END IF;
     r_row := (queen._push_partition(v_tenant, p_queue, p_partition, ARRAY[v_payload], queen._array_of(p_transaction_id),
         queen._array_of(p_key), p_headers => queen._array_of(v_headers)))[1];

@@ -43,7 +43,7 @@ BEGIN
             END IF;
             v_rows := array_append(v_rows, ROW(r_group.grp, 'queued', r_group.partition_id, r_segment.base_offset,
                 r_segment.id_base, r_segment.created_at, r_segment.frames, r_segment.first_item - r_group.first_item,
-                NULL, NULL, NULL, NULL, NULL, NULL)::queen.push_row);
+                NULL, NULL, NULL, NULL, NULL, NULL, NULL)::queen.push_row);
             EXIT WHEN r_segment.last_item = r_group.last_item;
             r_rest := queen._rest_of_group(r_group, r_segment);
             -- _build_segment tries 1000 frames first, which would copy large ones again for every segment.

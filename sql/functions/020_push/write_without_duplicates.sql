@@ -36,7 +36,7 @@ BEGIN
         IF r.duplicates IS NOT NULL THEN
             v_starts[r_group.grp] := r_group.first_item - 1;
             v_duplicates := array_append(v_duplicates, ROW(r_group.grp, 'duplicate', r_group.partition_id, -1, NULL,
-                NULL, 0, r_group.first_item - 1, r.duplicates, NULL, r.originals, NULL, NULL, NULL)::queen.push_row);
+                NULL, 0, r_group.first_item - 1, r.duplicates, NULL, r.originals, NULL, NULL, NULL, NULL)::queen.push_row);
         END IF;
         CONTINUE WHEN r.kept IS NULL;
         r_group.first_item := cardinality(v_kept) + 1;
@@ -60,7 +60,7 @@ BEGIN
     END LOOP;
     RETURN v_rows || ARRAY(
         SELECT ROW(d.grp, 'duplicate', d.stored_in, -1, NULL, NULL, 0, 0, array_agg(d.item), array_agg(queen._message_id_at(d.stored_in, d.at)),
-            array_agg(d.at), NULL, NULL, CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END)::queen.push_row
+            array_agg(d.at), NULL, NULL, CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END, NULL)::queen.push_row
         FROM (
             SELECT g.ordinality, g.grp, g.partition_id, u.item, u.at, coalesce(p_stored_in[g.first_item + u.item + 1], g.partition_id) AS stored_in
             FROM unnest(v_duplicates) WITH ORDINALITY g, unnest(g.items, g.item_offsets) u (item, at)

@@ -4,7 +4,8 @@
  * deliver_at, encrypted, sealed and grp. sealed tells whether the server encrypted the payload, and must match the
  * queue's setting.
  *
- * Locks:     timer rows in (queue, timer_key) order. p_lock_timeout_ms limits each wait until the transaction ends.
+ * Locks:     timer rows in (queue, timer_key) order, each as _accept_timer. p_lock_timeout_ms limits each wait until the
+ *            transaction ends.
  * Isolation: as schedule_v1.
  * Raises:    QN400; QN409 with detail p_sealed[grp] for an encryption mismatch, as in log_transaction_v2; 55P03.
  */
@@ -60,7 +61,7 @@ BEGIN
             -- The limits prevent an overflow. Any negative delay is due immediately.
             r.deliver_at := coalesce(r_op.deliver_at,
                 v_now + least(greatest(r_op.delay_ms, -1e12), 1e14) * interval '1 ms');
-            r_result := queen._store_timer(r, r_op.sequence);
+            r_result := queen._accept_timer(r, r_op.sequence, r_op.must_seal);
         END IF;
         v_results[r_op.ordinality] := r_result;
     END LOOP;

@@ -2,7 +2,7 @@
  * Schedules one message in the caller's transaction. The timer key defaults to a random UUID, and the transaction id to
  * the message id.
  *
- * Locks:     the timer row; waits at most 5 s, or the caller's lock_timeout if that is shorter.
+ * Locks:     as _accept_timer; waits at most 5 s, or the caller's lock_timeout if that is shorter.
  * Isolation: any; above READ COMMITTED, a concurrent change of the timer causes 40001.
  * Raises:    QN400; QN409 for an encrypted queue; 55P03.
  */
@@ -34,12 +34,12 @@ BEGIN
     r.payload := p_payload::text;
     r.headers := queen._headers_text(queen._with_message_key(p_headers, p_message_key));
     r.deliver_at := p_deliver_at;
-    RETURN NEXT queen._store_timer(r, nextval('queen.log_timers_id_seq'));
-    PERFORM queen._warn_of_skipped_rules(r.tenant_id, p_queue, ARRAY[r.partition], ARRAY[r.headers]);
+    RETURN NEXT queen._accept_timer(r, nextval('queen.log_timers_id_seq'), NULL);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.schedule_v2(text, json, timestamptz, text, text, text, jsonb, text) IS
 'Schedules a message to be pushed at p_deliver_at, replacing any timer of the queue with the same key. The timer '
 'commits or rolls back with your transaction. Returns the ids that the message will have. '
 'p_headers is an object of strings. '
-'p_message_key is the key of the message, as p_key is in a push.';
+'p_message_key is the key of the message, as p_key is in a push. '
+'On a task, the timer is a delayed job with the task''s rules; if it repeats another job, its status is duplicate.';

@@ -18,7 +18,7 @@ CREATE OR REPLACE FUNCTION queen.log_set_schedule_v1(
     p_sealed boolean DEFAULT false,
     p_producer_sub text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
-    p_apply_definition boolean DEFAULT false,
+    p_apply_definition boolean DEFAULT true,
     p_payload_key text DEFAULT NULL,
     p_null_payload boolean DEFAULT false
 ) RETURNS SETOF queen.schedule_row
@@ -50,15 +50,11 @@ BEGIN
     FOR UPDATE;
     IF FOUND THEN
         r := queen._keep_declared(r, r_declared, p_null_payload OR json_typeof(p_payload) = 'null');
-    ELSIF p_apply_definition THEN
+    ELSIF p_apply_definition IS NOT FALSE THEN
         r := queen._with_task_rules(r, p_payload_key);
     END IF;
     PERFORM queen._check_unambiguous(r.tenant_id, r.queue, r.name, r.cron, r.timezone);
     r_out := queen._store_schedule(r, p_paused);
-    r_out.warnings := r_out.warnings || ARRAY(
-        SELECT format('queue %s belongs to a task, but the schedule lacks its %s; set it through the task, or apply the definition',
-            to_json(r.queue), string_agg(s.member, ', '))
-        FROM queen._skipped_by_schedule(r, NULL) s WHERE r_declared.name IS NULL HAVING count(*) > 0);
     RETURN NEXT r_out;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

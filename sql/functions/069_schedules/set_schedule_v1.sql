@@ -19,13 +19,14 @@ CREATE OR REPLACE FUNCTION queen.set_schedule_v1(
     p_unique boolean DEFAULT false,
     p_unique_key text DEFAULT NULL,
     p_expires_ms bigint DEFAULT NULL,
-    p_apply_definition boolean DEFAULT false
+    p_apply_definition boolean DEFAULT true
 ) RETURNS SETOF queen.schedule_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
     r_out queen.schedule_row;
+    v_warning text;
 BEGIN
     IF (SELECT q.encryption_enabled FROM queen._named_queue(queen._current_tenant(), p_queue) q) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: set its schedules over HTTP');
@@ -36,13 +37,16 @@ BEGIN
     END IF;
     SELECT * INTO r_out FROM queen.log_set_schedule_v1(p_queue, p_name, p_cron, p_payload, p_timezone, p_partition,
         queen._with_message_key(p_headers, p_message_key), p_catch_up, p_paused, p_apply_definition => p_apply_definition);
-    PERFORM queen._warn_once(w) FROM unnest(r_out.warnings) w;
+    FOREACH v_warning IN ARRAY coalesce(r_out.warnings, '{}') LOOP
+        RAISE WARNING '%', v_warning;
+    END LOOP;
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint, boolean) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
 'again changes nothing. p_timezone is UTC by default, and p_catch_up is latest (the default), all or none. If p_paused is NULL, a paused schedule stays paused. '
 'p_message_key is the key of each message. With p_unique or p_unique_key, a time is skipped while an unfinished job has '
-'that key. A job expires unless it starts within p_expires_ms of its time. With p_apply_definition, the queue''s task supplies '
-'the uniqueness, priority and expiry that are not given. A schedule that a task declares keeps the values that are not given, and '
+'that key. A job expires unless it starts within p_expires_ms of its time. The queue''s task supplies the uniqueness, '
+'priority and expiry that are not given, unless the caller has the task''s code and sets p_apply_definition to false. '
+'A schedule that a task declares keeps the values that are not given, and '
 'its payload if that is the JSON null.';

@@ -40,17 +40,17 @@ BEGIN
     IF p_kv IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms IS NOT NULL;
         RETURN NEXT ROW('kv', 0, true, NULL, false, NULL, NULL, false, false, false, NULL, NULL, NULL,
-            queen._kv_apply(queen._tenant(p_tenant_id), p_kv, p_kv_limits), NULL)::queen.transaction_result_row;
+            queen._kv_apply(queen._tenant(p_tenant_id), p_kv, p_kv_limits), NULL, NULL)::queen.transaction_result_row;
     END IF;
     IF p_timers IS NOT NULL THEN
         RETURN QUERY
         SELECT 'timer', t.ordinality::integer - 1, true, t.message_id, false, NULL::uuid, NULL::bigint, false, false,
-               false, t.status, t.transaction_id, t.deliver_at, NULL::jsonb, NULL::text
+               false, t.status, t.transaction_id, t.deliver_at, NULL::jsonb, NULL::text, NULL::text
         FROM queen.log_apply_timers_v1(p_timers, p_producer_sub, p_lock_timeout_ms, p_tenant_id) WITH ORDINALITY t;
     END IF;
     RETURN QUERY
     SELECT t.kind, t.item, t.success, t.message_id, t.duplicate, t.partition_id, t."offset", t.lease_released, t.dlq, t.noop,
-           NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb, t.referenced_partition
+           NULL::text, NULL::text, NULL::timestamptz, NULL::jsonb, t.referenced_partition, t.reference
     FROM queen._push_and_ack(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_ack_partition_ids,
         p_ack_groups, p_ack_lease_ids, p_ack_counts, p_ack_transaction_ids, p_ack_statuses, p_ack_errors,
         p_required_leases, p_require_lease, p_keys, p_trace_ids, p_nonces, p_lock_timeout_ms, p_tenant_id, p_sealed,

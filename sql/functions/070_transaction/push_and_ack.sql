@@ -3,7 +3,7 @@
  * duplicate if its pushes have transaction ids within the deduplication window; without ids, it fails on an ack whose
  * lease has ended.
  *
- * Locks:     missing queues in name order; missing partitions; all touched partitions in id order (see
+ * Locks:     as _reserve_ruled_keys; missing queues in name order; missing partitions; all touched partitions in id order (see
  *            _lock_transaction), but first as _lock_before_reserved; the ids of jobs; then cursors in (partition, group)
  *            order. p_lock_timeout_ms limits each wait until the surrounding transaction ends.
  * Isolation: READ COMMITTED only.
@@ -43,6 +43,7 @@ DECLARE
     v_foreign integer;
     v_hidden boolean;
     r_targets queen._spread_groups;
+    v_ruled queen._ruled_group[];
 BEGIN
     PERFORM queen._require_read_committed();
     IF coalesce(cardinality(p_queues), 0) + coalesce(cardinality(p_payloads), 0)
@@ -59,6 +60,12 @@ BEGIN
     IF p_lock_timeout_ms IS NOT NULL THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
+    IF cardinality(p_queues) > 0 THEN
+        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_sealed, p_headers);
+    END IF;
+    IF v_ruled IS NOT NULL THEN
+        PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
+    END IF;
     r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, p_nonces,
         p_headers);
     IF p_transaction_ids IS NOT NULL AND r_targets.items IS NOT NULL THEN
@@ -68,7 +75,7 @@ BEGIN
         ARRAY(SELECT u FROM unnest(p_ack_partition_ids) u WHERE queen._owns_partition(v_tenant, u)), v_tenant);
     IF cardinality(p_queues) > 0 THEN
         RETURN QUERY SELECT * FROM queen._transaction_pushes(
-            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
+            queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
                 false, v_tenant, p_trace_ids,
                 CASE WHEN p_producer_sub IS NOT NULL
                     THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers),

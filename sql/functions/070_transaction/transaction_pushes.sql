@@ -1,6 +1,7 @@
 /*
  * Expands the push results of a transaction to one row per item, in input order. A duplicate within the call gets the
- * id and offset of its first occurrence. A previously stored id or a rejected group aborts the call.
+ * id and offset of its first occurrence, and one of a unique job those of that job. A previously stored id or a rejected
+ * group aborts the call.
  *
  * Bounds:    the items of the call.
  * Raises:    23505 'QDUP: ...' with detail p_transaction_ids[k], k counted from 0; QN409 with detail p_sealed[g] for
@@ -27,7 +28,7 @@ BEGIN
         FROM unnest(p_rows) x
     ) r
     CROSS JOIN LATERAL unnest(r.items, r.item_offsets) u (item, off)
-    WHERE r.status = 'duplicate' AND (u.off >= r.first_stored) IS NOT TRUE
+    WHERE r.status = 'duplicate' AND r.reference IS NULL AND (u.off >= r.first_stored) IS NOT TRUE
     ORDER BY 1
     LIMIT 1;
     IF FOUND THEN
@@ -39,7 +40,7 @@ BEGIN
            CASE WHEN r.status = 'queued' THEN queen._frame_id(r.id_base, a.k) ELSE r.item_ids[a.k + 1] END,
            r.status = 'duplicate', r.partition_id,
            CASE WHEN r.status = 'queued' THEN r.base_offset + a.k ELSE r.item_offsets[a.k + 1] END,
-           false, false, false, r.referenced_partition
+           false, false, false, r.referenced_partition, r.reference
     FROM unnest(p_rows) r
     CROSS JOIN LATERAL (
         SELECT k, coalesce(r.items[k + 1], r.first_item + k) AS at

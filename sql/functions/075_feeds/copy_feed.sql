@@ -55,21 +55,36 @@ END $$;
 
 -- Stores a copy of each message in a target, with the name of its partition as the key and a generated transaction id.
 -- Envelopes are bound only to their tenant, so they are copied as they are. Raises QN409 for plaintext in an encrypted
--- target. Locks and other errors are those of log_push_v1.
+-- target. The copies for a task get those of its rules that they can meet. Locks and other errors are those of log_push_v1.
 CREATE OR REPLACE FUNCTION queen._push_copies(r_target queen.queues, p_messages queen._feed_message[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
+    r_groups record;
+    v_ruled queen._ruled_group[];
+    v_rows queen.push_row[];
 BEGIN
     SELECT array_agg(m.number) AS numbers, array_agg(m.payload) AS payloads, array_agg(m.partition) AS keys,
            array_agg(m.trace_id) AS trace_ids, array_agg(m.producer_sub) AS subs,
            array_agg(queen._feed_headers(m.headers, m.key)) AS headers
     INTO r
     FROM unnest(p_messages) m;
+    IF r_target.kind = 'task' THEN
+        SELECT array_agg(r_target.name) AS queues, array_agg(queen._spread_name(n)) AS partitions, array_agg(1) AS counts,
+            array_agg(clock_timestamp()) AS times
+        INTO r_groups FROM unnest(r.numbers) n;
+        v_ruled := queen._ruled_groups(r_target.tenant_id, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads, NULL, r.keys,
+            NULL, r.headers, NULL, r_groups.times);
+    END IF;
+    IF v_ruled IS NULL THEN
+        v_rows := queen._push_numbered(r_target.tenant_id, r_target.name, r.numbers, r.payloads, NULL, r.keys,
+            queen._unless_all_null(r.trace_ids), queen._unless_all_null(r.subs), queen._unless_all_null(r.headers));
+    ELSE
+        v_rows := queen._push_by_rules(v_ruled, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads, NULL, r.keys, NULL, false,
+            r_target.tenant_id, r.trace_ids, r.subs, NULL, r.headers);
+    END IF;
     PERFORM queen._raise(p.code, 'the feedQueue is encrypted, and the message was stored before its queue was')
-    FROM unnest(queen._push_numbered(r_target.tenant_id, r_target.name, r.numbers, r.payloads, NULL, r.keys,
-        queen._unless_all_null(r.trace_ids), queen._unless_all_null(r.subs), queen._unless_all_null(r.headers))) p
-    WHERE p.status = 'failed';
+    FROM unnest(v_rows) p WHERE p.status = 'failed';
 END $$;
 
 -- Returns the headers of a copy, in their original order. The original key becomes regent-key, even if that exceeds the

@@ -1,6 +1,24 @@
+-- The member jobs of a task's definition has the rules for each of its jobs: unique, needsUniqueKey, needsPartition,
+-- priority and expiresMs. They apply to every call but those of the task's own code, when the call is accepted.
+-- message_rules.sql applies them to pushes and timers, and 097_job_queues/other_schedules.sql to schedules.
+
+-- Returns the rules of a task. NULL means that the queue has no definition, or one without them.
+CREATE OR REPLACE FUNCTION queen._job_rules(p_tenant_id uuid, p_queue text) RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT d.definition -> 'jobs' FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue);
+END $$;
+
+-- Returns the partition for a key of a task. That is the key itself, unless it names a partition for the jobs without a
+-- key. The client libraries do the same. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._key_partition(p_key text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN queen._is_default_or_spread(p_key) THEN 'regent-key:' || p_key ELSE p_key END
+$$;
+
 /*
- * Returns the options of a job together with those that it lacks of its task's rules; see 020_push/job_rules.sql. Invalid
- * options are left to _parse_job. Warns of a key that would share a partition with other jobs, or be spread over several.
+ * Returns the options of a job together with those that it lacks of its task's rules. Invalid options are left to
+ * _parse_job.
  *
  * Raises:    QN400 if the job lacks a key that the task's code computes.
  */
@@ -15,8 +33,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'uniqueKey is required: give the unique key that the task''s code computes for this job', 'uniqueKey');
     END IF;
     IF p_rules ? 'needsPartition' AND queen._is_default_or_spread(p_options ->> 'partition') THEN
-        PERFORM queen._warn_once(format('the key %s names a partition that Regent itself chooses, so the limits and order of a key may not '
-            'hold for it; give all keys a prefix', p_options -> 'partition'));
+        p_options := p_options || jsonb_build_object('partition', queen._key_partition(p_options ->> 'partition'));
     END IF;
     RETURN coalesce(nullif(p_options, 'null'), '{}') || jsonb_strip_nulls(jsonb_build_object(
         'unique', CASE WHEN coalesce(p_options -> 'unique', 'null') IN ('null', 'false') THEN p_rules -> 'unique' END,

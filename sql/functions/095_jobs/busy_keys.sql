@@ -97,28 +97,3 @@ BEGIN
     END LOOP;
     RETURN QUERY SELECT * FROM queen._push_jobs(p_tenant_id, p_queue, v_rest, false, NULL);
 END $$;
-
--- Calls _append_job for a job of enqueue_v1 that has a key and no id, if its queue is an unordered task's. Returns the job's
--- reference, or NULL if it has stored nothing.
-CREATE OR REPLACE FUNCTION queen._append_keyed_job(p_queue text, p_payload json, p_key text, p_headers jsonb) RETURNS text
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_tenant uuid := queen._current_tenant();
-    v_queue_id uuid;
-    v_timeout text;
-    r_job queen.enqueued_job;
-BEGIN
-    SELECT q.id INTO v_queue_id FROM queen.queues q
-    WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND q.records_completions AND NOT q.ordered
-      AND NOT q.encryption_enabled;
-    IF NOT FOUND OR p_payload IS NULL THEN
-        RETURN NULL;
-    END IF;
-    PERFORM queen._check_surrogates(ARRAY[p_payload]);
-    v_timeout := queen._limit_lock_wait();
-    r_job := queen._append_job(v_tenant, p_queue, v_queue_id, false, p_payload::text,
-        jsonb_build_object('partition', p_key) || CASE WHEN p_headers IS NULL THEN '{}' ELSE jsonb_build_object('headers', p_headers) END);
-    v_timeout := set_config('lock_timeout', v_timeout, true);
-    PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, ARRAY[p_key], ARRAY[p_headers::text]);
-    RETURN r_job.reference;
-END $$;

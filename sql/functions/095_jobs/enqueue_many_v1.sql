@@ -1,16 +1,9 @@
--- Works like enqueue_many_v2 without the rules of the task, and warns of those that a job skips.
+-- Calls enqueue_many_v2 without a definition.
 CREATE OR REPLACE FUNCTION queen.enqueue_many_v1(p_queue text, p_payloads json[], p_options jsonb DEFAULT NULL)
 RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-DECLARE
-    v_timeout text := queen._limit_lock_wait();
-    v_tenant uuid := queen._current_tenant();
-    v_jobs queen._new_job[] := queen._parse_jobs(p_payloads::text[], p_options, NULL, 10000);
 BEGIN
-    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id FROM queen._store_jobs(v_tenant, p_queue, v_jobs, NULL, NULL, false) j;
-    PERFORM queen._warn_of_skipped_rules(v_tenant, p_queue, array_agg(j.partition), coalesce(array_agg(j.headers), '{}')) FROM unnest(v_jobs) j;
-    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id FROM queen.enqueue_many_v2(p_queue, p_payloads, p_options) j;
 END $$;
-COMMENT ON FUNCTION queen.enqueue_many_v1(text, json[], jsonb) IS
-'Like enqueue_many_v2 for up to 10,000 jobs, but does not apply the definition of the task.';
+COMMENT ON FUNCTION queen.enqueue_many_v1(text, json[], jsonb) IS 'Like enqueue_many_v2, without the column canceling.';

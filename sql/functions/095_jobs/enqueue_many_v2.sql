@@ -24,9 +24,6 @@ BEGIN
         PERFORM queen.ensure_job_queue_v1(p_queue, p_definition);
     ELSE
         v_rules := queen._job_rules(v_tenant, p_queue);
-        IF v_rules IS NULL THEN
-            PERFORM queen._warn_once(r.warning) FROM queen.log_list_job_rules_v1(v_tenant, coalesce(p_queue, '')) r;
-        END IF;
     END IF;
     RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads::text[], p_options, v_rules, 100000), NULL, NULL);
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -1,7 +1,7 @@
 /*
  * Works like enqueue_many_v2 for a server, which has validated the payloads. p_sealed tells whether it has encrypted them,
- * and must match the queue's setting. p_lock_timeout_ms limits each wait until the transaction ends. The rules of the
- * task apply only with p_apply_definition.
+ * and must match the queue's setting. p_lock_timeout_ms limits each wait until the transaction ends. p_apply_definition
+ * is false for a call of the task's own code.
  *
  * Raises:    as enqueue_many_v2; QN409 with detail p_sealed[0] for an encryption mismatch; QN403 as _tenant.
  */
@@ -13,7 +13,7 @@ CREATE OR REPLACE FUNCTION queen.log_enqueue_v2(
     p_producer_sub text,
     p_lock_timeout_ms integer,
     p_tenant_id uuid,
-    p_apply_definition boolean DEFAULT false
+    p_apply_definition boolean DEFAULT true
 ) RETURNS SETOF queen.enqueued_job_v2
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$

@@ -17,7 +17,8 @@ BEGIN
         END IF;
     END IF;
     SELECT array_agg(j.item) AS items, array_agg(j.payload) AS payloads, array_agg(j.id) AS ids, array_agg(j.headers) AS headers,
-        array_agg(j.expires_at) AS expiries, array_agg(p_producer_sub) AS subs,
+        array_agg(j.expires_at) AS expiries, array_agg(coalesce(j.producer_sub, p_producer_sub)) AS subs,
+        array_agg(j.message_key) AS keys, array_agg(j.trace_id) AS trace_ids, array_agg(j.nonce) FILTER (WHERE j.is_first) AS nonces,
         array_agg(j.partition) FILTER (WHERE j.is_first) AS partitions, array_agg(j.size) FILTER (WHERE j.is_first) AS counts
     INTO r
     FROM (
@@ -32,8 +33,9 @@ BEGIN
     v_queues := array_fill(p_queue, ARRAY[cardinality(r.counts)]);
     v_ids := r.ids;
     PERFORM queen._check_priorities(p_tenant_id, v_queues, r.partitions, r.counts, r.headers);
-    v_rows := queen._push(v_queues, r.partitions, r.counts, r.payloads, queen._unless_all_null(r.ids), NULL, NULL, false, p_tenant_id,
-        NULL, queen._unless_all_null(r.subs), array_fill(p_sealed, ARRAY[cardinality(r.counts)]), queen._unless_all_null(r.headers));
+    v_rows := queen._push(v_queues, r.partitions, r.counts, r.payloads, queen._unless_all_null(r.ids), queen._unless_all_null(r.keys),
+        CASE WHEN r.nonces[1] IS NOT NULL THEN r.nonces END, false, p_tenant_id, queen._unless_all_null(r.trace_ids),
+        queen._unless_all_null(r.subs), array_fill(p_sealed, ARRAY[cardinality(r.counts)]), queen._unless_all_null(r.headers));
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
     PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
     RETURN QUERY
@@ -50,8 +52,8 @@ DECLARE
     r_row queen.push_row;
 BEGIN
     PERFORM queen._check_priorities(p_tenant_id, ARRAY[p_queue], ARRAY[r_job.partition], '{1}', ARRAY[r_job.headers]);
-    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, NULL, r_job.headers, NULL, p_skip_locked, NULL,
-        p_producer_sub);
+    r := queen._append_one(p_tenant_id, p_queue, r_job.partition, r_job.payload, r_job.id, r_job.message_key, r_job.headers, r_job.nonce,
+        p_skip_locked, r_job.trace_id::uuid, coalesce(r_job.producer_sub, p_producer_sub));
     IF r.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN

@@ -53,10 +53,11 @@ LANGUAGE sql STABLE AS $$
         THEN queen._original_id(p_id, queen._job_headers(p_partition_id, p_group, p_state, p_offset)) ELSE p_id END
 $$;
 
--- Returns the key of the jobs in a partition, or NULL.
+-- Returns the key of the jobs in a partition, or NULL. It is the inverse of _key_partition.
 CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
+    SELECT CASE WHEN p_partition = queen._key_partition(substr(p_partition, 12)) THEN substr(p_partition, 12)
+        WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
 $$;
 
 -- A timer has its priority in its headers, and a message in the name of its partition.

@@ -1,6 +1,6 @@
 -- A definition holds the options that the code of a task gives its queue, and the limits of its consumers. Its member
 -- ordered says whether the task needs order, and conflation whether it has one run for each key. task_schedules.sql
--- describes the member schedules, and 020_push/job_rules.sql the member jobs.
+-- describes the member schedules, and 095_jobs/apply_job_rules.sql the member jobs.
 
 -- Returns the group of a task's workers. Queue mode cannot conflate.
 CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text

@@ -16,38 +16,30 @@ BEGIN
     RETURN r;
 END $$;
 
--- Returns the rules of the queue's task that a schedule skips, each with the member of the request that would supply it.
--- value is that of its header, or NULL if only the caller can compute it. p_payload_key is the key of a unique payload.
-CREATE OR REPLACE FUNCTION queen._skipped_by_schedule(r queen.schedules, p_payload_key text)
-RETURNS TABLE (member text, header text, value text)
-LANGUAGE sql STABLE AS $$
-    SELECT s.member, s.header, s.value
-    FROM queen.queue_definitions d, queen._skippable_rules(d.queue, d.definition) k, LATERAL (VALUES
-        (1, 'needsPartition', 'partition', NULL, NULL),
-        (2, 'needsUniqueKey', 'uniqueKey', 'regent-unique-key', NULL),
-        (3, 'unique', 'unique', 'regent-unique-key', p_payload_key),
-        (4, 'priority', 'priority', 'regent-priority', d.definition #>> '{jobs,priority}'),
-        (5, 'expiresMs', 'expiresMs', 'regent-expires-ms', ceil((d.definition #>> '{jobs,expiresMs}')::numeric)::text)
-    ) s (position, rule, member, header, value)
-    WHERE d.tenant_id = r.tenant_id AND d.queue = r.queue AND s.rule = k.rule AND (r.headers ? s.header) IS NOT TRUE
-      AND (coalesce(r.partition, 'Default') = 'Default' OR s.member NOT IN ('partition', 'priority'))
-    ORDER BY s.position
-$$;
-
--- Returns a schedule with the rules of its queue's task that it skips. Raises QN400 for a missing key.
+-- Returns a schedule with the rules of its queue's task. p_payload_key is the unique key of an encrypted payload. Raises QN400
+-- for a missing key.
 CREATE OR REPLACE FUNCTION queen._with_task_rules(r queen.schedules, p_payload_key text) RETURNS queen.schedules
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r_rule record;
+    v_rules jsonb := queen._job_rules(r.tenant_id, r.queue);
+    v_has_partition boolean := coalesce(r.partition, 'Default') <> 'Default';
+    v_key text;
+    v_missing text;
 BEGIN
-    FOR r_rule IN SELECT * FROM queen._skipped_by_schedule(r, p_payload_key) LOOP
-        IF r_rule.member = 'unique' AND NOT r.encrypted THEN
-            r_rule.value := queen._schedule_headers(r.payload, '{"unique": true}') ->> r_rule.header;
-        ELSIF r_rule.value IS NULL THEN
-            PERFORM queen._raise('QN400', format('%s is required, because the code of task %s computes it from the payload',
-                r_rule.member, to_json(r.queue)), r_rule.member);
-        END IF;
-        r.headers := coalesce(nullif(r.headers, 'null'), '{}') || jsonb_build_object(r_rule.header, r_rule.value);
-    END LOOP;
+    IF coalesce(v_rules, '{}') = '{}' OR jsonb_typeof(r.headers) NOT IN ('object', 'null') THEN
+        RETURN r;
+    END IF;
+    v_key := coalesce(r.headers ->> 'regent-unique-key', CASE WHEN NOT v_rules ? 'unique' THEN NULL WHEN r.encrypted THEN p_payload_key
+        ELSE queen._schedule_headers(r.payload, '{"unique": true}') ->> 'regent-unique-key' END);
+    v_missing := CASE WHEN v_rules ? 'needsPartition' AND NOT v_has_partition THEN 'partition'
+        WHEN v_rules ?| '{unique,needsUniqueKey}' AND v_key IS NULL THEN 'uniqueKey' END;
+    IF v_missing IS NOT NULL THEN
+        PERFORM queen._raise('QN400', format('%s is required, because the code of task %s computes it from the payload', v_missing,
+            to_json(r.queue)), v_missing);
+    ELSIF v_rules ? 'needsPartition' THEN
+        r.partition := queen._key_partition(r.partition);
+    END IF;
+    r.headers := jsonb_strip_nulls(jsonb_build_object('regent-unique-key', v_key, 'regent-expires-ms', v_rules ->> 'expiresMs',
+        'regent-priority', CASE WHEN NOT v_has_partition THEN v_rules ->> 'priority' END)) || coalesce(nullif(r.headers, 'null'), '{}');
     RETURN r;
 END $$;

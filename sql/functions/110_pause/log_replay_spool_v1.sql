@@ -3,6 +3,7 @@
  * stored position is not p_from, an earlier replay has committed: nothing is stored and that position is returned.
  * This does not depend on the deduplication window. A call without groups only advances the position.
  * p_reference_times has, for each group, the time in the references that the server has returned, if it is known.
+ * The messages for a task get those of its rules that they can meet, unless p_own_options marks them as in log_push_v1.
  *
  * Locks:     the file's row, then as log_push_v1. Only the server that owns the file locks its row, so this order is
  *            safe.
@@ -26,7 +27,8 @@ CREATE OR REPLACE FUNCTION queen.log_replay_spool_v1(
     p_sealed boolean[] DEFAULT NULL,
     p_producer_subs text[] DEFAULT NULL,
     p_headers text[] DEFAULT NULL,
-    p_reference_times timestamptz[] DEFAULT NULL
+    p_reference_times timestamptz[] DEFAULT NULL,
+    p_own_options boolean[] DEFAULT NULL
 ) RETURNS SETOF queen.spool_step_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
@@ -36,6 +38,7 @@ DECLARE
     r_row queen.push_row;
     v_rows queen.push_row[];
     v_at integer;
+    v_ruled queen._ruled_group[];
 BEGIN
     PERFORM queen._require_read_committed();
     IF p_spool_id IS NULL OR p_file IS NULL THEN
@@ -46,6 +49,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'p_reference_times must have one dimension and begin at 1', 'p_reference_times');
     ELSIF cardinality(p_reference_times) <> cardinality(p_queues) THEN
         PERFORM queen._raise('QN400', 'p_reference_times must have one element for each group', 'p_reference_times');
+    ELSIF array_dims(p_own_options) <> array_dims(p_payloads) THEN
+        PERFORM queen._raise_unequal('p_own_options');
     END IF;
     INSERT INTO queen.spool_files (spool_id, file, position) VALUES (p_spool_id, p_file, 0)
     ON CONFLICT (spool_id, file) DO NOTHING;
@@ -55,7 +60,11 @@ BEGIN
     r_out.groups := '{}';
     r_out.frames := '{}';
     IF r_out.replayed THEN
-        v_rows := queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, false,
+        -- The time of a reference is a minute before the server accepted the message.
+        v_ruled := queen._ruled_groups(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
+            p_sealed, p_headers, p_own_options, ARRAY(
+                SELECT least(p_reference_times[g] + interval '1 minute', clock_timestamp()) FROM generate_subscripts(p_queues, 1) g));
+        v_rows := queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, NULL, false,
             queen._tenant(p_tenant_id), NULL, p_producer_subs, p_sealed, p_headers);
         FOREACH r_row IN ARRAY coalesce(v_rows, '{}') LOOP
             IF r_row.status = 'failed' THEN
@@ -82,5 +91,5 @@ BEGIN
     RETURN NEXT r_out;
 END $$;
 COMMENT ON FUNCTION queen.log_replay_spool_v1(uuid, bigint, bigint, bigint, text[], text[], integer[], text[], text[],
-    text[], uuid, boolean[], text[], text[], timestamptz[]) IS
+    text[], uuid, boolean[], text[], text[], timestamptz[], boolean[]) IS
 'Stores part of a server''s spool file exactly once, by recording the file position in the same transaction.';

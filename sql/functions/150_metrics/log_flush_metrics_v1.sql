@@ -42,9 +42,9 @@ BEGIN
     END IF;
     SELECT f.written, f.push_difference INTO r_out.worked, v_push_difference
     FROM queen._flush_queues(queen._bucket(v_at, 1), p_hostname, p_worker_id, p_queues) f;
-    INSERT INTO queen.system_metrics ("timestamp", hostname, port, worker_id, pid, sample_count, metrics, spools_ordered)
+    INSERT INTO queen.system_metrics ("timestamp", hostname, port, worker_id, pid, sample_count, metrics)
     VALUES (v_at, p_hostname, p_port, p_worker_id, p_pid, coalesce((p_system ->> 'samples')::bigint, 1),
-        p_system - 'samples', (p_worker ->> 'spools_ordered')::boolean)
+        p_system - 'samples')
     ON CONFLICT DO NOTHING;
     INSERT INTO queen.worker_metrics (flush_id, bucket_time, hostname, worker_id, pid, port, flushed_at,
         push_request_count, pop_request_count, ack_request_count, push_message_count, pop_message_count,

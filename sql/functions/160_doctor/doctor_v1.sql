@@ -63,7 +63,6 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_abandoned_groups(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_kinds(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_encryption(v_tenant)
-        UNION ALL SELECT * FROM queen._doctor_spools(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_topic_keys(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_change_capture(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_timers(v_tenant, v_late)

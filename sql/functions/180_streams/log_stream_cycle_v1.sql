@@ -3,7 +3,8 @@
  * no ack. A cycle without an ack that pushes and only deletes state emits closed windows; it fails if a key is already
  * gone, so that a retry or a second worker cannot emit them again.
  *
- * Locks:     as _lock_stream_state, then the cursor. p_lock_timeout_ms limits each wait until the transaction ends.
+ * Locks:     as _reserve_ruled_keys and _lock_stream_state, then the cursor. p_lock_timeout_ms limits each wait until the
+ *            transaction ends.
  * Isolation: READ COMMITTED only.
  * Bounds:    the items of the call and the leased batch.
  * Raises:    QN400 for an invalid argument; QN404 as _lock_stream_state; QN409 as _stream_ack, as
@@ -41,6 +42,7 @@ DECLARE
     v_state_ops integer := coalesce(cardinality(p_state_keys), 0);
     v_pushes boolean := greatest(cardinality(p_queues), cardinality(p_counts), cardinality(p_payloads), 0) > 0;
     r_targets queen._spread_groups;
+    v_ruled queen._ruled_group[];
     v_queue text;
     v_pushed json := '[]'::json;
     v_acked json;
@@ -66,13 +68,17 @@ BEGIN
     IF p_lock_timeout_ms > 0 THEN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
+    IF v_pushes THEN
+        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_sealed, p_headers);
+        PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
+    END IF;
     r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL, p_headers,
         p_may_lock => false);
     v_queue := queen._lock_stream_state(v_tenant, p_query_id, p_partition_id, r_targets.queues, r_targets.partitions);
 
     IF v_pushes THEN
         v_pushed := queen._stream_push_results(p_queues, p_partitions,
-            queen._push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
+            queen._push_by_rules(v_ruled, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, r_targets.call_nonces,
                 false, v_tenant, NULL,
                 CASE WHEN p_producer_sub IS NOT NULL
                     THEN array_fill(p_producer_sub, ARRAY[cardinality(p_payloads)]) END, p_sealed, p_headers));

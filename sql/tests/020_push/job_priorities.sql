@@ -64,7 +64,7 @@ BEGIN
         $q$queen.set_schedule_v1('ordered', 's', '* * * * *', '1', p_headers => '{"regent-priority": "high"}')$q$,
         $q$queen.log_push_v1('{retries,ordered}', '{Default,Default}', '{1,1}', '{1,2}', p_headers => ARRAY[NULL, '{"regent-priority":"high"}'])$q$
     ] LOOP
-        ASSERT pg_temp.refusal('SELECT ' || q) LIKE 'QN400 priority %', q || ': ' || pg_temp.refusal('SELECT ' || q);
+        ASSERT pg_temp.refusal('SELECT ' || q) LIKE 'QN400 %priority %', q || ': ' || pg_temp.refusal('SELECT ' || q);
     END LOOP;
 END $$;
 ROLLBACK;

@@ -19,7 +19,8 @@ BEGIN
         PERFORM pg_temp.timer(v_queue, 'new', 'c', '{"regent-deduplicate": "true", "own": "1"}');
         v_reference := pg_temp.timer(v_queue, 'after the timer', 'b');
         PERFORM pg_sleep(0.002);
-        ASSERT (SELECT sum(timers) FROM queen.log_fire_timers_step_v1() WHERE result = 'fired') = 3;
+        ASSERT (SELECT sum(timers) FROM queen.log_fire_timers_step_v1() WHERE result = 'fired')
+            = CASE v_queue WHEN 'jobs' THEN 1 ELSE 3 END, 'a task stores no timer for a duplicate';
         ASSERT NOT EXISTS (SELECT FROM queen.log_timers);
         ASSERT (SELECT state FROM queen.get_job_v1(v_reference)) = 'pending', 'the reference finds the original';
         ASSERT ARRAY(

@@ -47,7 +47,7 @@ BEGIN
     ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('q', '{1,2}', '[{}]')$q$) LIKE 'QN400 p_options %';
     ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('q', ARRAY[NULL::json])$q$) LIKE 'QN400 jobs[0].payload %';
     ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('', '{1}')$q$) LIKE 'QN400 queue %';
-    ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('q', array_fill('1'::json, '{10001}'))$q$) LIKE 'QN413 %';
+    ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('q', array_fill('1'::json, '{100001}'))$q$) LIKE 'QN413 %';
     ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('ordered', '{1}', '{"priority": "high"}')$q$) LIKE 'QN400 priority %';
     PERFORM queen.configure_queue_v1('secret', '{"encryptionEnabled": true}');
     ASSERT pg_temp.refusal($q$SELECT queen.enqueue_many_v1('secret', '{1}', '{"delayMs": 1}')$q$) LIKE 'QN409 %';

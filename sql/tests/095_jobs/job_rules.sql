@@ -25,7 +25,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.run_all('all'), '2|4|3', 'priorities');
     PERFORM pg_temp.is(pg_temp.job_states('all'), 'expired completed completed completed', 'expiry');
     PERFORM pg_temp.is(ARRAY(SELECT duplicate FROM queen.enqueue_many_v2('all', '{5,6,5}')), '{f,f,t}', 'many jobs');
-    ASSERT queen.enqueue_v1('all', '5') <> queen.enqueue_v1('all', '5'), 'enqueue_v1 applies nothing';
+    ASSERT queen.enqueue_v1('all', '5') = queen.enqueue_v1('all', '5'), 'enqueue_v1';
     PERFORM queen.delete_queue_v1('all');
     ASSERT NOT pg_temp.one('all', 7) AND pg_temp.one('all', 7), 'a deleted queue returns with its rules';
     PERFORM queen.define_job_queue_v1('all', '{"jobs": {}}');

@@ -113,13 +113,13 @@ DECLARE
 BEGIN
     DELETE FROM queen.schedules;
     PERFORM queen.ensure_job_queue_v1('r', '{"jobs": {"unique": true, "priority": "low", "expiresMs": 9000}}');
-    ASSERT (queen.set_schedule_v1('r', 'own', '@yearly', '7', p_unique => true)).warnings[1] LIKE '%lacks its priority, expiresMs;%';
-    r := queen.set_schedule_v1('r', 'own', '@yearly', '7', p_expires_ms => 600000, p_apply_definition => true);
+    ASSERT (queen.set_schedule_v1('r', 'own', '@yearly', '7', p_apply_definition => false)).headers IS NULL, 'the task''s own call';
+    r := queen.set_schedule_v1('r', 'own', '@yearly', '7', p_expires_ms => 600000);
     ASSERT r.warnings = '{}' AND r.headers @> '{"regent-priority": "low", "regent-expires-ms": "600000"}', r;
     PERFORM pg_temp.tick() FROM generate_series(1, 3);
     PERFORM pg_temp.is(pg_temp.run_all('r'), '7', 'one job for three times');
     PERFORM queen.ensure_job_queue_v1('k', '{"jobs": {"needsUniqueKey": true}}');
-    ASSERT pg_temp.refusal($q$SELECT queen.set_schedule_v1('k', 'own', '@yearly', '7', p_apply_definition => true)$q$) LIKE 'QN400 uniqueKey %';
+    ASSERT pg_temp.refusal($q$SELECT queen.set_schedule_v1('k', 'own', '@yearly', '7')$q$) LIKE 'QN400 uniqueKey %';
 END $$;
 
 DO $$ -- with one_run_per, a unique schedule skips no time that would leave another job to run last

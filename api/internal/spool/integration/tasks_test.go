@@ -53,7 +53,7 @@ func TestAnInvalidDefinitionLosesNoJob(t *testing.T) {
 	require.Equal(t, []string{"1"}, ts.StoredByTime("q"))
 }
 
-func skipOrdered(c *api.Config) { c.BufferSkipOrdered = true }
+func skipOrdered(c *api.Config) { c.BufferSkipOrdered = new(true) }
 
 func TestOrderedMessagesCanBeKeptOutOfTheSpool(t *testing.T) {
 	t.Parallel()
@@ -79,18 +79,47 @@ func TestAnOrderedPushWithAnUnknownOutcomeSaysSo(t *testing.T) {
 	require.Contains(t, string(ts.Post("/api/v1/push", apitest.Items(apitest.Item("q", "anna", "1"))).Body), "outcome_unknown")
 }
 
-func TestTheDoctorAdvisesKeepingOrderedJobsOutOfSeveralSpools(t *testing.T) {
+func TestAnOrderedJobIsNeverSpooled(t *testing.T) {
 	t.Parallel()
-	ts := apitest.NewServer(t)
-	advises := func(port int, change ...func(*api.Config)) bool {
-		server := apitest.NewServerOn(t, ts.DB, append(change, func(c *api.Config) { c.BufferDir = t.TempDir() })...)
-		server.Collector.SetPort(port)
-		server.FlushMetrics()
-		return ts.QueryInt(`SELECT count(*) FROM queen.doctor_v1() WHERE finding LIKE '%REGENT_FILE_BUFFER_SKIP_ORDERED%'`) > 0
+	ts, link := apitest.NewSpoolServer(t, t.TempDir())
+	link.SetDown(true)
+	refused := ts.Post("/api/v1/push", apitest.Items(`{"queue":"q","partition":"anna","payload":1,"applyDefinition":false,"ordered":true}`))
+	require.Equal(t, http.StatusServiceUnavailable, refused.Status)
+	require.Contains(t, refused.Failure(t).Text, "never spooled")
+	require.Zero(t, ts.Maintenance().BufferedMessages)
+}
+
+func TestOnlyAServerThatIsAloneSpoolsOrderedEvents(t *testing.T) {
+	t.Parallel()
+	byDefault := func(c *api.Config) { c.BufferDir, c.BufferSkipOrdered = t.TempDir(), nil }
+	one := apitest.NewServer(t, byDefault)
+	one.Do("POST", "/api/v1/system/maintenance", `{"enabled":true}`)
+	one.Await("the server is alone", one.Notifier.IsAlone)
+	one.PushBuffered("q", "anna", "1")
+
+	two := apitest.NewServerOn(t, one.DB, byDefault)
+	one.Await("the servers know each other", func() bool { return one.Notifier.Peers() == 1 && two.Notifier.Peers() == 1 })
+	deaf := apitest.NewServerOn(t, one.DB, byDefault, apitest.WithoutListener)
+	for _, ts := range []*apitest.Server{one, two, deaf} {
+		require.Equal(t, http.StatusServiceUnavailable, ts.Post("/api/v1/push", apitest.Items(apitest.Item("q", "anna", "2"))).Status)
+		ts.PushBuffered("q", "Default", "3")
+		ofPartitionBy := `{"queue":"jobs","partition":"anna","payload":4,"applyDefinition":false}`
+		require.Equal(t, "buffered", ts.Push(apitest.Items(ofPartitionBy))[0].Status)
 	}
-	ts.Do("PUT", "/api/v1/resources/queues/q/definition", `{"ordered":true}`)
-	require.False(t, advises(1))
-	require.True(t, advises(2))
-	require.True(t, advises(1, skipOrdered))
-	require.False(t, advises(2, skipOrdered))
+	two.Shutdown()
+	one.Await("the server is alone again", one.Notifier.IsAlone)
+	one.PushBuffered("q", "anna", "5")
+}
+
+func TestASpooledJobGetsTheRulesOfItsTaskUnlessItHasItsOwn(t *testing.T) {
+	t.Parallel()
+	ts, link := apitest.NewSpoolServer(t, t.TempDir())
+	ts.Do("PUT", "/api/v1/resources/queues/q/definition", `{"jobs":{"unique":true,"needsPartition":true}}`)
+	link.SetDown(true)
+	ts.PushBuffered("q", "Default", "1", "1")
+	require.Equal(t, "buffered", ts.Push(apitest.Items(`{"queue":"q","payload":1,"applyDefinition":false}`))[0].Status)
+	link.SetDown(false)
+	ts = ts.Restart()
+	ts.ReplaySpool()
+	require.Equal(t, []string{"1", "1"}, ts.StoredByTime("q"))
 }

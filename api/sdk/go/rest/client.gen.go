@@ -848,22 +848,25 @@ func (e TimerOperationOp) Valid() bool {
 
 // Defines values for TimerResultStatus.
 const (
-	Absent      TimerResultStatus = "absent"
-	Cancelled   TimerResultStatus = "cancelled"
-	Rescheduled TimerResultStatus = "rescheduled"
-	Scheduled   TimerResultStatus = "scheduled"
+	TimerResultStatusAbsent      TimerResultStatus = "absent"
+	TimerResultStatusCancelled   TimerResultStatus = "cancelled"
+	TimerResultStatusDuplicate   TimerResultStatus = "duplicate"
+	TimerResultStatusRescheduled TimerResultStatus = "rescheduled"
+	TimerResultStatusScheduled   TimerResultStatus = "scheduled"
 )
 
 // Valid indicates whether the value is a known member of the TimerResultStatus enum.
 func (e TimerResultStatus) Valid() bool {
 	switch e {
-	case Absent:
+	case TimerResultStatusAbsent:
 		return true
-	case Cancelled:
+	case TimerResultStatusCancelled:
 		return true
-	case Rescheduled:
+	case TimerResultStatusDuplicate:
 		return true
-	case Scheduled:
+	case TimerResultStatusRescheduled:
+		return true
+	case TimerResultStatusScheduled:
 		return true
 	default:
 		return false
@@ -2165,6 +2168,9 @@ type DoctorReport struct {
 
 // EnqueueRequest defines model for EnqueueRequest.
 type EnqueueRequest struct {
+	// ApplyDefinition A caller that has the task's code sends false, and then only the given options apply.
+	ApplyDefinition *bool `json:"applyDefinition,omitempty"`
+
 	// Jobs At most 10000. Those of one partition keep their order.
 	Jobs []NewJob `json:"jobs"`
 
@@ -4910,13 +4916,18 @@ type PurgeResponse struct {
 
 // PushItem defines model for PushItem.
 type PushItem struct {
-	Definition *QueueDefinition `json:"definition,omitempty"`
+	// ApplyDefinition By default, a message for a task gets the uniqueness, priority and expiry of its stored definition, and must have the keys that its code computes. A caller that has the task's code sends false.
+	ApplyDefinition *bool            `json:"applyDefinition,omitempty"`
+	Definition      *QueueDefinition `json:"definition,omitempty"`
 
 	// Headers Text that travels with the message and is never encrypted. At most 16384 bytes of names and values.
 	Headers *map[string]string `json:"headers,omitempty"`
 
 	// Key Message key. Compacted queues keep the latest message of each key.
 	Key *string `json:"key,omitempty"`
+
+	// Ordered Says that the message is a job of a task with order_by or one_run_per, and must not be spooled.
+	Ordered *bool `json:"ordered,omitempty"`
 
 	// Partition Defaults to Default. Order is kept inside a partition.
 	//
@@ -4958,14 +4969,14 @@ type PushResult struct {
 	// Reference Identifies the job for status, cancel and retry. Absent if it failed.
 	Reference string `json:"reference,omitempty"`
 
-	// Status queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
+	// Status queued: stored. duplicate: already stored, or its task is unique and has such a job. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 	Status PushResultStatus `json:"status"`
 
 	// TransactionID The deduplication key that was used.
 	TransactionID string `json:"transaction_id"`
 }
 
-// PushResultStatus queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
+// PushResultStatus queued: stored. duplicate: already stored, or its task is unique and has such a job. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
 type PushResultStatus string
 
 // PushSwitchResult defines model for PushSwitchResult.
@@ -6729,7 +6740,7 @@ type SchedulePage struct {
 
 // ScheduleRequest defines model for ScheduleRequest.
 type ScheduleRequest struct {
-	// ApplyDefinition Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+	// ApplyDefinition By default, the task of the queue supplies the uniqueness, priority and expiry that are not given, and a missing key is refused. A caller that has the task's code sends false.
 	ApplyDefinition *bool `json:"applyDefinition,omitempty"`
 
 	// CatchUp Which missed times fire after an outage: the latest (the default), all of the last 1000, or none.
@@ -8251,7 +8262,7 @@ type TimerResult struct {
 	// Reference Identifies the scheduled job for status, cancel and retry, also after the timer has fired.
 	Reference string `json:"reference,omitempty"`
 
-	// Status A timer that has already fired is absent.
+	// Status A timer that has already fired is absent. One for a task is a duplicate if it repeats the id or unique key of another job, whose ids the result then has.
 	Status   TimerResultStatus `json:"status"`
 	TimerKey string            `json:"timerKey"`
 
@@ -8259,7 +8270,7 @@ type TimerResult struct {
 	Txn *string `json:"txn"`
 }
 
-// TimerResultStatus A timer that has already fired is absent.
+// TimerResultStatus A timer that has already fired is absent. One for a task is a duplicate if it repeats the id or unique key of another job, whose ids the result then has.
 type TimerResultStatus string
 
 // TimersRequest defines model for TimersRequest.
@@ -10953,18 +10964,18 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
 	FindJob(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// EnqueueJobsWithBody Enqueue jobs with only the given options
+	// EnqueueJobsWithBody Enqueue jobs
 	//
-	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type.
 	//
 	// Corresponds with POST /api/v1/jobs (the `EnqueueJobs` operationId).
 	EnqueueJobsWithBody(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*http.Response, error)
 
-	// EnqueueJobs Enqueue jobs with only the given options
+	// EnqueueJobs Enqueue jobs
 	//
-	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13362,9 +13373,9 @@ func (c *Client) FindJob(ctx context.Context, params *FindJobParams, reqEditors 
 	return c.Client.Do(req)
 }
 
-// EnqueueJobsWithBody Enqueue jobs with only the given options
+// EnqueueJobsWithBody Enqueue jobs
 //
-// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13381,9 +13392,9 @@ func (c *Client) EnqueueJobsWithBody(ctx context.Context, contentType string, bo
 	return c.Client.Do(req)
 }
 
-// EnqueueJobs Enqueue jobs with only the given options
+// EnqueueJobs Enqueue jobs
 //
-// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -26935,18 +26946,18 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/jobs (the `FindJob` operationId).
 	FindJobWithResponse(ctx context.Context, params *FindJobParams, reqEditors ...RequestEditorFn) (*FindJobReply, error)
 
-	// EnqueueJobsWithBodyWithResponse Enqueue jobs with only the given options
+	// EnqueueJobsWithBodyWithResponse Enqueue jobs
 	//
-	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
 	// Corresponds with POST /api/v1/jobs (the `EnqueueJobs` operationId).
 	EnqueueJobsWithBodyWithResponse(ctx context.Context, contentType string, body io.Reader, reqEditors ...RequestEditorFn) (*EnqueueJobsReply, error)
 
-	// EnqueueJobsWithResponse Enqueue jobs with only the given options
+	// EnqueueJobsWithResponse Enqueue jobs
 	//
-	// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+	// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -46932,9 +46943,9 @@ func (c *ClientWithResponses) FindJobWithResponse(ctx context.Context, params *F
 	return ParseFindJobReply(rsp)
 }
 
-// EnqueueJobsWithBodyWithResponse Enqueue jobs with only the given options
+// EnqueueJobsWithBodyWithResponse Enqueue jobs
 //
-// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -46947,9 +46958,9 @@ func (c *ClientWithResponses) EnqueueJobsWithBodyWithResponse(ctx context.Contex
 	return ParseEnqueueJobsReply(rsp)
 }
 
-// EnqueueJobsWithResponse Enqueue jobs with only the given options
+// EnqueueJobsWithResponse Enqueue jobs
 //
-// For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+// The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

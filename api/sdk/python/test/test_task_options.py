@@ -246,16 +246,27 @@ class Jobs(Case):
         sql = "SELECT duplicate FROM queen.enqueue_v2(%s, '1')"
         self.assertEqual(self.database.execute(sql, [self.name]).fetchone(), (True,))
         self.assertRaisesRegex(psycopg.Error, "partition", self.database.execute, sql, [f"{self.name} keyed"])
-        with self.assertLogs("regent") as logs:  # the server gives no warning until it has read the rules
-            eventually(lambda: (self.regent.timers(self.name).schedule("k", 1, delay=3600), logs.output)[1])
-        self.assertIn("belongs to a task", logs.output[0])
+        self.assertEqual(self.regent.timers(self.name).schedule("k", 1, delay=3600).status, "duplicate")
+        self.regent.task(self.name, unique=True)(ignore).enqueue(2, delay=3600)
+        with self.database.transaction():
+            [pushed] = self.regent.within(self.database).push(self.name, Item(2))
+        self.assertEqual((pushed.status, self.regent.job_status(pushed.reference).state), ("duplicate", "scheduled"))
 
-    def test_a_key_that_names_a_partition_of_regent_gets_a_warning(self) -> None:
+    def test_only_the_calls_of_a_task_keep_their_options(self) -> None:
+        self.regent.task(self.name, order_by=str)(ignore).enqueue(1)
+        self.assertRaisesRegex(RegentError, "partition is required", self.regent.push, self.name, Item(1))
+        older = self.regent.task(self.name)(ignore)
+        older.set_schedule("own", "@yearly", args=[4])
+        states = [job.status().state for job in (older.enqueue(2), older.enqueue(3, delay=3600))]
+        self.assertEqual(states, ["pending", "scheduled"])
+
+    def test_the_key_default_is_a_key(self) -> None:
         task = self.regent.task(self.name, partition_by=str, partition_concurrency=1)(ignore)
-        with self.assertLogs("regent") as logs, self.database.transaction():
-            for key in "Defaulted", "Default", "Default-high-3":
-                task.using(within=self.database).enqueue(key)
-        self.assertEqual([text.split('"')[1] for text in logs.output], ["Default", "Default-high-3"])
+        keys = "Defaulted", "Default", "Default-high-3"
+        for key in keys:
+            task.enqueue(key)
+        for key in keys:
+            self.assertEqual([job.key for job in task.jobs(key=key)], [key])
 
     def test_expiry(self) -> None:
         task = self.regent.task(self.name, expires=0.001)(lambda n: n)

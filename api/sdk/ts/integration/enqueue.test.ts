@@ -15,8 +15,6 @@ const client = (options?: RegentOptions) => new Regent(process.env.REGENT_URL ??
 const HOUR_MS = 3_600_000;
 const LONG_AGO = new Date('2001-01-01Z');
 const rollback = new Error('rollback');
-const warnings: string[] = [];
-process.on('warning', ({ message }) => warnings.push(message));
 
 function* range(count: number): Generator<number> {
   for (let i = 0; i < count; i++) yield i;
@@ -92,11 +90,14 @@ await describe('enqueue', { concurrency: 4 }, () => {
     for (const id of [2 ** 53 - 1, 2n ** 53n, 2n ** 53n + 1n]) assert.equal((await task.enqueue(1, { id: id as never })).duplicate, false);
   });
 
-  void test('a key that names a partition of Regent gets a warning', async () => {
+  void test('the key Default is a key', async () => {
     const task = client().task(randomUUID(), { partitionBy: (key) => key, partitionConcurrency: 1 }, (key: string) => key);
     for (const key of ['Defaulted', 'Default', 'Default-high-3']) await task.enqueue(key);
-    const keys = warnings.flatMap((text) => /^the key "(.*)" from partitionBy names/.exec(text)?.[1] ?? []);
-    assert.deepEqual(keys, ['Default', 'Default-high-3']);
+    for (const key of ['Defaulted', 'Default', 'Default-high-3']) {
+      const found = [];
+      for await (const job of task.jobs({ key })) found.push(job.key);
+      assert.deepEqual(found, [key]);
+    }
   });
 
   void test('debounce runs the last job of each key, with the key of oneRunPer', async (t) => {
@@ -114,28 +115,24 @@ await describe('enqueue', { concurrency: 4 }, () => {
     });
   });
 
-  void test("setSchedule applies the task's options, and a plain schedule or push warns", async () => {
+  void test("setSchedule applies the task's options, and so does a plain schedule or push", async () => {
     const regent = client();
     const task = regent.task(`Bestätigung ${randomUUID()}`, { unique: true, priority: 'high', expiresMs: HOUR_MS }, (n: number) => n);
     const schedules = regent.schedules(task.name);
-    const own = () => warnings.filter((text) => text.includes(task.name));
     await assert.rejects(task.setSchedule('cron', '@yearly', 7), /must not be "cron"/);
     const { headers } = await task.setSchedule('own', '@every 90d', 7, { timezone: 'CET' });
     assert.deepEqual([headers?.['regent-priority'], headers?.['regent-expires-ms']], ['high', String(HOUR_MS)]);
-    assert.deepEqual((await schedules.set('applied', '@every 90d', 7, { applyDefinition: true })).headers, headers);
+    assert.deepEqual((await schedules.set('applied', '@every 90d', 7)).headers, headers);
     await schedules.fire('own');
     await assert.rejects(schedules.fire('own'), /previous job is unfinished/);
-    assert.deepEqual([(await task.enqueue(7)).duplicate, own()], [true, []]);
-    await schedules.set('plain', '@every 90d', 7);
-    // The server gives no warning while it reads the definitions of other tests.
-    for (; !warnings.some((text) => text.includes(task.name.slice(-36)) && text.includes('belongs to a task whose jobs')); await sleep(50)) {
-      await regent.push(task.name, { value: 7 });
-    }
+    assert.ok((await task.enqueue(7)).duplicate);
+    assert.equal((await regent.push(task.name, { value: 7 }))[0].status, 'duplicate');
 
     const keyed = regent.task(randomUUID(), { orderBy: (n) => n, priority: 'low' }, (n: number) => n);
     assert.equal((await keyed.setSchedule('own', '@every 90d', 7)).partition, '7');
-    await assert.rejects(regent.schedules(keyed.name).set('applied', '@every 90d', 7, { applyDefinition: true }), /partition is required/);
-    assert.match(own().join('\n'), /lacks its unique, priority, expiresMs.*\n.*belongs to a task/);
+    await assert.rejects(regent.schedules(keyed.name).set('applied', '@every 90d', 7), /partition is required/);
+    const older = client().task(keyed.name, {}, (n: number) => n);
+    await Promise.all([older.enqueue(1), older.enqueue(2, { delayMs: HOUR_MS }), older.setSchedule('older', '@every 90d', 3)]);
   });
 
   void test('a job with the id of a running one that has been canceled says so', async () => {

@@ -119,7 +119,7 @@ func deploy(t *testing.T, released string) *deployment {
 		archive: folder, reader: newServer(t, "reader", folder.settings()...),
 		servers: []*server{
 			newServer(t, "one", folder.settings()...),
-			newServer(t, "two", append(folder.settings(), "FILE_BUFFER_DIR=spool")...),
+			newServer(t, "two", append(folder.settings(), "FILE_BUFFER_DIR=spool", "REGENT_FILE_BUFFER_SKIP_ORDERED=false")...),
 		},
 	}
 	for _, s := range d.servers {

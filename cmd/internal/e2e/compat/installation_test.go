@@ -89,7 +89,7 @@ func (in *installation) command(r *tree, args ...string) *exec.Cmd {
 	cmd.Dir = in.dir
 	cmd.Env = []string{
 		"HOME=" + in.dir, "DATABASE_URL=" + in.dsn, "PORT=" + in.port, "DB_POOL_SIZE=8", "REGENT_API_KEYS=true",
-		"FILE_BUFFER_DIR=spool", "QUEEN_ENCRYPTION_KEY=" + strings.Repeat("5a", 32), "LOG_LEVEL=warn",
+		"FILE_BUFFER_DIR=spool", "REGENT_FILE_BUFFER_SKIP_ORDERED=false", "QUEEN_ENCRYPTION_KEY=" + strings.Repeat("5a", 32), "LOG_LEVEL=warn",
 		"REGENT_KAFKA_PORT=" + in.kafkaPort, "REGENT_KAFKA_SESSION_TIMEOUT_MS=" + strconv.Itoa(int(kafkaTimeout)),
 	}
 	return cmd

@@ -133,13 +133,6 @@ def retry_delay(attempt: int, error: Exception) -> float:
     return max(random.uniform(limit / 2, limit), error.after if isinstance(error, RegentError) else 0)
 
 
-def log_task_warnings(response: httpx.Response) -> None:
-    """Report that a push or a timer has skipped a rule of its queue's task."""
-    for text in response.headers.get_list("Regent-Warning"):
-        if "belongs to a task" in text:
-            warn_once(text)
-
-
 @functools.lru_cache(maxsize=1000)
 def warn_once(text: str) -> None:
     logging.getLogger("regent").warning("regent: %s", text)

@@ -244,7 +244,6 @@ def _decode(request: Request, http: _release.HttpClient, response: httpx.Respons
         return None
     if not response.is_success:
         raise _http.response_error(response.status_code, response.headers, response.content)
-    _http.log_task_warnings(response)
     body = request.decode(response.content) if response.content else None
     if request.verify:
         request.verify(body)

@@ -73,16 +73,15 @@ def _set(
 
 
 def set_for_task(queue: str, name: str, body: dict[str, Any]) -> Steps[PeriodicSchedule]:
-    """The task's code takes precedence over its stored definition, so only warnings about the times apply."""
-    return _send(Request(_path(queue, name), body, repeatable=True, method="PUT"), "cron ")
+    """Set a schedule with the options of the task's code, which take precedence over its stored definition."""
+    return _send(Request(_path(queue, name), body | {"applyDefinition": False}, repeatable=True, method="PUT"))
 
 
-def _send(request: Request, warnings: str = "") -> Steps[PeriodicSchedule]:
-    """Set a schedule, and log the warnings that begin with a text."""
+def _send(request: Request) -> Steps[PeriodicSchedule]:
+    """Set a schedule, and log its warnings."""
     response = yield request
     for text in response.get("warnings", ()):
-        if text.startswith(warnings):
-            warn_once(f"a schedule of queue {response['queue']!r} has a warning: {text}")
+        warn_once(f"a schedule of queue {response['queue']!r} has a warning: {text}")
     return PeriodicSchedule.from_dict(response)
 
 

@@ -39,15 +39,15 @@ def push(self: Caller, queue: str, *items: Item) -> Steps[list[PushResult]]:
 
 
 def push_items(
-    self: Caller, queue: str, items: Sequence[Item], generate: Callable[[], str], definition: Encoded | None = None
+    self: Caller, queue: str, items: Sequence[Item], generate: Callable[[], str], of_task: Encoded | None = None
 ) -> Steps[list[PushResult]]:
     """Do the same as push, with the function that generates missing ids.
 
-    definition is that of a task whose queue may not exist yet.
+    of_task has the further members of a task's job.
     """
     messages = encode_items(queue, items, generate)
-    if definition is not None:
-        messages[0]["definition"] = definition
+    if of_task is not None:
+        messages[0].update(of_task)
     may_share = len(items) == 1 and items[0].id in (None, "") and items[0].key is None
 
     def encode_and_send() -> Steps[list[PushResult]]:

@@ -110,12 +110,16 @@ class Pushed:
     transaction_id: str
     partition: str
     offset: int
+    """-1 for a job that is still scheduled."""
     reference: str = field(default="", compare=False)
 
 
 @dataclass(frozen=True)
 class Scheduled:
-    """A timer, with the ids that its message will have. status is "scheduled", or "rescheduled" if it replaced one."""
+    """A timer, with the ids that its message will have.
+
+    status is "scheduled", "rescheduled" if it replaced one, or "duplicate" if it repeats a job of a task.
+    """
 
     status: str
     key: str
@@ -166,7 +170,9 @@ def push(queue: str, messages: list[Encoded]) -> Operation[list[Pushed]]:
     else:
         rows = yield from _unless_encrypted("message", queue, _push_many(queue, messages))
     return [
-        Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
+        Pushed(status, message_id, id, partition, -1, build_reference(queue, partition, id, ""))
+        if offset is None
+        else Pushed(status, message_id, id, partition, offset, build_reference(queue, partition, id, str(offset)))
         for status, message_id, id, partition, offset in rows
     ]
 

@@ -1,6 +1,7 @@
 """The options of a job, and the requests and statements that store jobs."""
 
 import math
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
@@ -21,6 +22,7 @@ from ._celery_names import no_option
 from ._job_id import grouped_id, job_id
 
 _COMMIT_TIME = 10  # how long wait expects the commit of an enqueue; no other session can tell that from a rollback
+_CHOSEN_PARTITION = re.compile(r"Default((-high|-low)?-[0-9]{1,4})?")  # those for jobs without a key
 _ALTERNATIVES = ("delay", "at"), ("expires", "expires_at")
 
 
@@ -81,6 +83,11 @@ def check_key(what: str, key: object) -> str:
     return text
 
 
+def key_partition(key: str) -> str:
+    """Return the partition for a key of a task, as queen._key_partition does."""
+    return f"regent-key:{key}" if _CHOSEN_PARTITION.fullmatch(key) else key
+
+
 def merge_options(earlier: dict[str, Any], later: dict[str, Any]) -> dict[str, Any]:
     """Return checked options, of which the later ones take precedence."""
     if not earlier or not later:
@@ -139,7 +146,8 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
         # The short path is a push, which shares its commit with others, and is spooled however long an outage lasts.
         item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
         pending = None if (yield from _definition.ensure(client, queue, definition, for_push=True)) else definition
-        [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue), pending)
+        of_task = members(applyDefinition=False, ordered=definition.get("ordered") or None, definition=pending)
+        [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue), of_task)
         unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
         return [Enqueued(require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
     yield from _definition.ensure(client, queue, definition)
@@ -148,7 +156,7 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
     generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]
 
     def request() -> Steps[Any]:
-        body = encode_json({"queue": queue, "jobs": without(messages, "queue")})
+        body = encode_json({"queue": queue, "jobs": without(messages, "queue"), "applyDefinition": False})
         return (yield Request("/api/v1/jobs", body, repeatable=True))["jobs"]
 
     results = yield from with_middleware(client._middleware, messages, request())

@@ -8,7 +8,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypedDict, get_args
 
 from .._core._encoding import encode_typed
-from ._enqueue import check_key
+from ._enqueue import check_key, key_partition
 from ._parameters import Parameters
 
 ListedState = Literal[
@@ -47,7 +47,7 @@ def filter_members(filter: JobFilter) -> dict[str, Any]:
             raise TypeError(f"error must be a part of the last error's text, not {filter['error']!r}")
         members["error"] = filter["error"]
     if "key" in filter:
-        members["partition"] = check_key("key", filter["key"])
+        members["partition"] = key_partition(check_key("key", filter["key"]))
     return members
 
 

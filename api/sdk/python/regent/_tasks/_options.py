@@ -1,13 +1,11 @@
 """The options of a task, and the definition of its queue that follows from them."""
 
 import math
-import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, TypedDict, get_args
 
-from .._core._http import warn_once
 from .._core._numbers import check_numbers
 from .._core._outcome import MAX_DELAY_MS
 from .._core._steps import members
@@ -15,9 +13,8 @@ from .._core._types import Priority
 from .._operations._queues import QUEUE_MODE
 from .._worker._task_failure import Failure
 from .._worker._task_retries import Retries, RetryOn, retry_test
-from ._enqueue import check_key, milliseconds
+from ._enqueue import check_key, key_partition, milliseconds
 
-_CHOSEN_PARTITION = re.compile(r"Default((-high|-low)?-[0-9]{1,4})?")  # those for jobs without a key
 _CONFLATING_GROUP = "tasks"  # queue mode cannot conflate
 _DEFAULT_BACKOFF = 5  # that of a new queue
 KEY_OPTIONS = ("order_by", "one_run_per", "partition_by")
@@ -166,13 +163,7 @@ class TaskSettings:
         """Return the partition of a job, or None if the task has no key function."""
         if not self._key_option:
             return None
-        key = check_key(f"the key from {self._key_option}", getattr(self, self._key_option)(payload))
-        if _CHOSEN_PARTITION.fullmatch(key):
-            warn_once(
-                f'the key "{key}" from {self._key_option} names a partition that Regent itself chooses, '
-                "so the limits and order of a key may not hold for it; give all keys a prefix"
-            )
-        return key
+        return key_partition(check_key(f"the key from {self._key_option}", getattr(self, self._key_option)(payload)))
 
     def loop_options(self) -> dict[str, Any]:
         """Return the options of the consume loop."""

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from typing import Any
 
+from .._tasks._enqueue import check_key
 from .._tasks._filter import JobFilter, Signature
 from .._tasks._function import is_callable
 from .._tasks._listed_job import ListedJob
@@ -22,7 +23,8 @@ class TaskScope(DjangoScope):
 
     def request(self, filter: JobFilter) -> Row:
         request = super().request(filter)
-        if (key := request.get("partition")) and (stored := _result_ids.short_partition(key)) != key:
+        key = check_key("key", filter["key"]) if "partition" in request else ""
+        if key and (stored := _result_ids.short_partition(key)) != key:
             keyed = [t.name for t in self.tasks.values() if isinstance(t, QueueTask) and t._settings._key_option]
             if self.task:
                 request["partition"] = stored

@@ -6,7 +6,6 @@ import type { MiddlewareOptions } from './middleware.js';
 import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
-import { warnOnce } from './warnings.js';
 
 export interface RegentOptions extends MiddlewareOptions {
   /** A JWT or an API key, sent with every call. */
@@ -64,8 +63,6 @@ export class Caller {
   /** Makes one attempt. */
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
-    const warning = result.response?.headers.get('Regent-Warning');
-    if (warning?.includes('belongs to a task')) warnOnce(Buffer.from(warning, 'latin1').toString()); // fetch reads its UTF-8 as Latin-1
     return check(result) as D;
   }
 

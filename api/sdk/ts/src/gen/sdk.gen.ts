@@ -552,9 +552,9 @@ export const findJob = <ThrowOnError extends boolean = false>(options: Options<F
 });
 
 /**
- * Enqueue jobs with only the given options
+ * Enqueue jobs
  *
- * For callers that have the task's code, and send all of its options; others use /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
+ * The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId: those that the first attempt has stored are then duplicates. The quotas and switches of timers apply to delayed jobs. An unknown member is an error.
  */
 export const enqueueJobs = <ThrowOnError extends boolean = false>(options: Options<EnqueueJobsData, ThrowOnError>): RequestResult<EnqueueJobsResponses, EnqueueJobsErrors, ThrowOnError> => (options.client ?? client).post<EnqueueJobsResponses, EnqueueJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

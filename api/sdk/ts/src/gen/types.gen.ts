@@ -1178,6 +1178,10 @@ export type DoctorReport = {
 
 export type EnqueueRequest = {
     /**
+     * A caller that has the task's code sends false, and then only the given options apply.
+     */
+    applyDefinition?: boolean | null;
+    /**
      * At most 10000. Those of one partition keep their order.
      */
     jobs: Array<NewJob>;
@@ -4016,6 +4020,10 @@ export type PurgeResponse = {
 
 export type PushItem = {
     /**
+     * By default, a message for a task gets the uniqueness, priority and expiry of its stored definition, and must have the keys that its code computes. A caller that has the task's code sends false.
+     */
+    applyDefinition?: boolean | null;
+    /**
      * For the job of a task whose queue may not exist yet. It is applied first, as by POST /api/v1/resources/queues/{queue}/definition, and is spooled with the job.
      */
     definition?: QueueDefinition;
@@ -4029,6 +4037,10 @@ export type PushItem = {
      * Message key. Compacted queues keep the latest message of each key.
      */
     key?: string | null;
+    /**
+     * Says that the message is a job of a task with order_by or one_run_per, and must not be spooled.
+     */
+    ordered?: boolean | null;
     /**
      * Defaults to Default. Order is kept inside a partition.
      */
@@ -4073,7 +4085,7 @@ export type PushResult = {
      */
     reference?: string;
     /**
-     * queued: stored. duplicate: already stored. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
+     * queued: stored. duplicate: already stored, or its task is unique and has such a job. buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
      */
     status: 'queued' | 'duplicate' | 'buffered' | 'failed';
     /**
@@ -4119,7 +4131,7 @@ export type QueueDefinition = {
      */
     conflation?: boolean;
     /**
-     * The rules for each job, which /api/v1/enqueue applies. Without this member they are unknown.
+     * The rules for each job, which apply to all calls but the task's own. Without this member they are unknown.
      */
     jobs?: JobRules;
     /**
@@ -5629,7 +5641,7 @@ export type SchedulePage = {
 
 export type ScheduleRequest = {
     /**
-     * Takes the uniqueness, priority and expiry that are not given from the task of the queue, and refuses a missing key.
+     * By default, the task of the queue supplies the uniqueness, priority and expiry that are not given, and a missing key is refused. A caller that has the task's code sends false.
      */
     applyDefinition?: boolean;
     /**
@@ -7144,9 +7156,9 @@ export type TimerResult = {
      */
     reference?: string;
     /**
-     * A timer that has already fired is absent.
+     * A timer that has already fired is absent. One for a task is a duplicate if it repeats the id or unique key of another job, whose ids the result then has.
      */
-    status: 'scheduled' | 'rescheduled' | 'cancelled' | 'absent';
+    status: 'scheduled' | 'rescheduled' | 'cancelled' | 'absent' | 'duplicate';
     timerKey: string;
     /**
      * The timer's transaction id; for an absent timer, the one in the request.

@@ -3,9 +3,11 @@ import type { Caller, Checks } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
 import { transient } from '../core/retry.js';
 import type { Item } from '../core/types.js';
-import type { PushResult, QueueDefinition } from '../gen/types.gen.js';
+import type { PushItem, PushResult } from '../gen/types.gen.js';
 import { Collector, itemLength, type Collected } from './collector.js';
 import { encodeItems, ItemsFailed, pushEncoded, pushOnce, type EncodedItem } from './push.js';
+
+type TaskMembers = Pick<PushItem, 'applyDefinition' | 'ordered' | 'definition'>;
 
 /** A request stays below the 1 MiB that many proxies allow, even if each character has three bytes. */
 const LIMITS = { atOnce: 1, most: Infinity, size: 500, length: 192 << 10, lingerMs: 1 };
@@ -18,10 +20,10 @@ export const plainFetches = new WeakSet<typeof fetch>([globalThis.fetch].filter(
 /** The destinations with requests in flight. The key stands for a client's server, which a test can replace. */
 const active = new WeakMap<Checks, Map<string, Collector<PushResult | undefined>>>();
 
-/** Pushes an application's messages through the middleware. definition is that of a task whose queue may not exist yet. */
-export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string, definition?: QueueDefinition): Promise<PushResult[]> {
+/** Pushes an application's messages through the middleware. ofTask has the further members of a task's job. */
+export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[], generateId?: () => string, ofTask?: TaskMembers): Promise<PushResult[]> {
   const encoded = encodeItems(queue, items, generateId);
-  if (definition) encoded[0].definition = definition;
+  if (ofTask) Object.assign(encoded[0], ofTask);
   const mayShare = items.length === 1 && (items[0].id ?? '') === '' && encoded[0].key === undefined;
   return throughMiddleware(caller, encoded, () => {
     if (!mayShare || itemLength(encoded[0]) > MAX_SHARED_LENGTH || mayUseContext(caller)) return pushEncoded(caller, encoded);

@@ -9,6 +9,7 @@ export interface Pushed {
   messageId: string;
   transactionId: string;
   partition: string;
+  /** -1 for a job that is still scheduled. */
   offset: number;
 }
 
@@ -69,5 +70,5 @@ export function pushOneCall(row: Row): { call: string; values: string[] } {
 
 /** Adds the references to the rows of pushStatement. */
 export function withReferences(queue: string, rows: Pushed[]): WithReference<Pushed>[] {
-  return rows.map((row) => ({ ...row, reference: reference(queue, row.partition, row.transactionId, row.offset) }));
+  return rows.map((row) => ({ ...row, offset: row.offset ?? -1, reference: reference(queue, row.partition, row.transactionId, row.offset ?? '') }));
 }

@@ -15,8 +15,8 @@ import { pushOneCall, pushStatement, toRows, withReferences, type Pushed, type S
 
 /** The result of DatabaseTransaction.schedule. */
 export interface Scheduled {
-  /** rescheduled if it has replaced a pending timer. */
-  status: 'scheduled' | 'rescheduled';
+  /** rescheduled if it has replaced a pending timer, and duplicate if it repeats a job of a task. */
+  status: 'scheduled' | 'rescheduled' | 'duplicate';
   key: string;
   /** The ids that the message will have. */
   messageId: string;

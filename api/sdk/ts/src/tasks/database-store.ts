@@ -45,7 +45,7 @@ export class DatabaseStore implements JobStore {
     for (const message of messages) message.transactionId ??= isSingle ? jobId(queue) : groupedId(queue);
     const response = await throughMiddleware(caller, messages, () => {
       const texts = members().map((each, i) => `${JSON.stringify(each).slice(0, -1)},"payload":${payloads[i]}}`);
-      const text = `{"queue":${JSON.stringify(queue)},"jobs":[${texts.join(',')}]}`;
+      const text = `{"queue":${JSON.stringify(queue)},"applyDefinition":false,"jobs":[${texts.join(',')}]}`;
       return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }));
     });
     return response.jobs.map((row, i) => ({
@@ -84,8 +84,9 @@ export class DatabaseStore implements JobStore {
   private async push({ text, members: { partition, transactionId: id, headers } }: EncodedJob): Promise<StoredJob> {
     const { caller, queue } = this;
     const definition = (await this.ensureQueue(true)) ? undefined : this.definition;
+    const ofTask = { applyDefinition: false, ordered: this.definition.ordered || undefined, definition };
     const item = { value: JSON.parse(text) as unknown, partition, id, headers };
-    const [{ reference, status }] = await pushMessages(caller, queue, [item], () => groupedId(queue), definition);
+    const [{ reference, status }] = await pushMessages(caller, queue, [item], () => groupedId(queue), ofTask);
     // The server stores a job from its spool when the database is back, however late that is.
     return { reference, duplicate: status === 'duplicate' && id !== undefined, unseenForMs: status === 'buffered' ? Infinity : 0 };
   }

@@ -3,7 +3,6 @@ import { toText } from '../core/encoding.js';
 import { fromText, toNumber } from '../core/numbers.js';
 import type { StandardSchema } from '../core/schema.js';
 import type { Priority } from '../core/types.js';
-import { warnOnce } from '../core/warnings.js';
 import type { QueueDefinition, RateLimit, TaskSchedule } from '../gen/types.gen.js';
 import { toSettings, type WorkerOptions } from '../worker/consumer.js';
 import type { Failure, RetryOn } from '../worker/task-failure.js';
@@ -142,13 +141,14 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
   return { ...settings, schedule: schedule(options, settings, parameters) };
 }
 
+/** Returns the partition for a key of a task, as queen._key_partition does. */
+export function keyPartition(key: string): string {
+  return CHOSEN_PARTITION.test(key) ? `regent-key:${key}` : key;
+}
+
 /** Returns the members of a job that depend on its payload. */
 export function jobKeys<T>({ key, unique }: TaskSettings<T>, payload: T, given?: string): { partition?: string; unique?: true; uniqueKey?: string } {
-  const partition = key && callKey(key.option, key.of, payload);
-  if (key && partition && CHOSEN_PARTITION.test(partition)) {
-    warnOnce(`the key "${partition}" from ${key.option} names a partition that Regent itself chooses, `
-      + 'so the limits and order of a key may not hold for it; give all keys a prefix');
-  }
+  const partition = key && keyPartition(callKey(key.option, key.of, payload));
   const uniqueKey = toText('uniqueKey', given) ?? (typeof unique === 'function' ? callKey('unique', unique, payload) : undefined);
   return uniqueKey === undefined ? { partition, unique: unique === true || undefined } : { partition, uniqueKey: checkKey('uniqueKey', uniqueKey, 1024) };
 }

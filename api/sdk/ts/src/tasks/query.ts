@@ -4,7 +4,7 @@ import { cancelJobs, countMatchingJobs, queryJobs, redriveJobs, retryJobs } from
 import type { JobQuery, JobSelection, JobStep, StoredJob, StoredJobPage } from '../gen/types.gen.js';
 import { DatabaseStore } from './database-store.js';
 import { STATES, toListedJob, type JobSource, type ListedState, type ListedTaskJob } from './listed-job.js';
-import { requireKnown } from './options.js';
+import { keyPartition, requireKnown } from './options.js';
 import { encodeTaskValue } from './values.js';
 
 /** Any part of a payload of type T. */
@@ -148,7 +148,7 @@ function toSelection(filter: JobFilter<unknown>): JobSelection {
     state: state === undefined ? undefined : stateList([state].flat()),
     match: match === undefined ? undefined : encodeMatch(match),
     error: error === undefined ? undefined : filterText('error', error),
-    partition: key === undefined ? undefined : filterText('key', key as string),
+    partition: key === undefined ? undefined : keyPartition(filterText('key', key as string)),
   };
 }
 

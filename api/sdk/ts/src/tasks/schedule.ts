@@ -19,10 +19,9 @@ export async function setTaskSchedule<T, R>(
   const path = { queue: enqueuer.queue, name: requiredText('name', name) };
   const { timezone, catchUp, paused, ...jobOptions } = options;
   const { text, members } = await enqueuer.encode(payload, jobOptions);
-  const body = { ...members, cron, timezone, catchUp, paused, payload: JSON.parse(text) as unknown };
+  const body = { ...members, cron, timezone, catchUp, paused, applyDefinition: false, payload: JSON.parse(text) as unknown };
   await enqueuer.database.ensureQueue();
   const schedule = await caller.read((client) => setSchedule({ client, path, body }));
-  // The other warnings compare the schedule with the stored definition, over which this code takes precedence.
-  schedule.warnings?.filter((warning) => warning.startsWith('cron ')).forEach(warnOnce);
+  schedule.warnings?.forEach(warnOnce);
   return schedule;
 }

@@ -27,6 +27,11 @@ class PushItem:
         headers (Any | Unset): Text that travels with the message and is never encrypted. At most 16384 bytes of names
             and values.
         definition (QueueDefinition | Unset):
+        apply_definition (bool | None | Unset): By default, a message for a task gets the uniqueness, priority and
+            expiry of its stored definition, and must have the keys that its code computes. A caller that has the task's
+            code sends false.
+        ordered (bool | None | Unset): Says that the message is a job of a task with order_by or one_run_per, and must
+            not be spooled.
     """
 
     payload: Any
@@ -36,6 +41,8 @@ class PushItem:
     transaction_id: None | str | Unset = UNSET
     headers: Any | Unset = UNSET
     definition: QueueDefinition | Unset = UNSET
+    apply_definition: bool | None | Unset = UNSET
+    ordered: bool | None | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -67,6 +74,18 @@ class PushItem:
         if not isinstance(self.definition, Unset):
             definition = self.definition.to_dict()
 
+        apply_definition: bool | None | Unset
+        if isinstance(self.apply_definition, Unset):
+            apply_definition = UNSET
+        else:
+            apply_definition = self.apply_definition
+
+        ordered: bool | None | Unset
+        if isinstance(self.ordered, Unset):
+            ordered = UNSET
+        else:
+            ordered = self.ordered
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -85,6 +104,10 @@ class PushItem:
             field_dict["headers"] = headers
         if definition is not UNSET:
             field_dict["definition"] = definition
+        if apply_definition is not UNSET:
+            field_dict["applyDefinition"] = apply_definition
+        if ordered is not UNSET:
+            field_dict["ordered"] = ordered
 
         return field_dict
 
@@ -133,6 +156,24 @@ class PushItem:
         else:
             definition = QueueDefinition.from_dict(_definition)
 
+        def _parse_apply_definition(data: object) -> bool | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(bool | None | Unset, data)
+
+        apply_definition = _parse_apply_definition(d.pop("applyDefinition", UNSET))
+
+        def _parse_ordered(data: object) -> bool | None | Unset:
+            if data is None:
+                return data
+            if isinstance(data, Unset):
+                return data
+            return cast(bool | None | Unset, data)
+
+        ordered = _parse_ordered(d.pop("ordered", UNSET))
+
         push_item = cls(
             payload=payload,
             queue=queue,
@@ -141,6 +182,8 @@ class PushItem:
             transaction_id=transaction_id,
             headers=headers,
             definition=definition,
+            apply_definition=apply_definition,
+            ordered=ordered,
         )
 
         push_item.additional_properties = d

@@ -21,8 +21,8 @@ class PushResult:
         message_id (UUID): The message id. For a duplicate, the id of the original, or all zeros if that was deleted.
             For a buffered message, the generated transaction id, or all zeros if the client sent one.
         queue_name (str):
-        status (PushResultStatus): queued: stored. duplicate: already stored. buffered: on the server's disk, to be
-            stored exactly once when the database accepts it. failed: not stored.
+        status (PushResultStatus): queued: stored. duplicate: already stored, or its task is unique and has such a job.
+            buffered: on the server's disk, to be stored exactly once when the database accepts it. failed: not stored.
         transaction_id (str): The deduplication key that was used.
         error (str | Unset): Why it failed.
         reference (str | Unset): Identifies the job for status, cancel and retry. Absent if it failed.

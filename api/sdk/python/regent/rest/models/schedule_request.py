@@ -32,8 +32,8 @@ class ScheduleRequest:
         unique (bool | Unset): Skips a time while a unique job with an equal payload is unfinished, such as the previous
             one. The key is shown as the header regent-unique-key.
         unique_key (str | Unset): Like unique, with this key in place of the payload.
-        apply_definition (bool | Unset): Takes the uniqueness, priority and expiry that are not given from the task of
-            the queue, and refuses a missing key.
+        apply_definition (bool | Unset): By default, the task of the queue supplies the uniqueness, priority and expiry
+            that are not given, and a missing key is refused. A caller that has the task's code sends false.
     """
 
     cron: str

@@ -20,7 +20,8 @@ class TimerResult:
     Attributes:
         ok (bool): False if the status is absent.
         queue (str):
-        status (TimerResultStatus): A timer that has already fired is absent.
+        status (TimerResultStatus): A timer that has already fired is absent. One for a task is a duplicate if it
+            repeats the id or unique key of another job, whose ids the result then has.
         timer_key (str):
         txn (None | str): The timer's transaction id; for an absent timer, the one in the request.
         deliver_at (datetime.datetime | Unset): The message is not pushed before this time.

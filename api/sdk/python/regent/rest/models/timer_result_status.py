@@ -4,6 +4,7 @@ from enum import StrEnum
 class TimerResultStatus(StrEnum):
     ABSENT = "absent"
     CANCELLED = "cancelled"
+    DUPLICATE = "duplicate"
     RESCHEDULED = "rescheduled"
     SCHEDULED = "scheduled"
 

@@ -100,12 +100,11 @@ def sync_detailed(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> Response[EnqueueResponse | Error]:
-    """Enqueue jobs with only the given options
+    """Enqueue jobs
 
-     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
-    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
-    those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
-    to delayed jobs. An unknown member is an error.
+     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
+    every job has a transactionId: those that the first attempt has stored are then duplicates. The
+    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -134,12 +133,11 @@ def sync(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> EnqueueResponse | Error | None:
-    """Enqueue jobs with only the given options
+    """Enqueue jobs
 
-     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
-    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
-    those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
-    to delayed jobs. An unknown member is an error.
+     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
+    every job has a transactionId: those that the first attempt has stored are then duplicates. The
+    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -163,12 +161,11 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> Response[EnqueueResponse | Error]:
-    """Enqueue jobs with only the given options
+    """Enqueue jobs
 
-     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
-    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
-    those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
-    to delayed jobs. An unknown member is an error.
+     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
+    every job has a transactionId: those that the first attempt has stored are then duplicates. The
+    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):
@@ -195,12 +192,11 @@ async def asyncio(
     client: AuthenticatedClient,
     body: EnqueueRequest,
 ) -> EnqueueResponse | Error | None:
-    """Enqueue jobs with only the given options
+    """Enqueue jobs
 
-     For callers that have the task's code, and send all of its options; others use /api/v1/enqueue.
-    Stores all jobs or none, and never spools them. A retry is safe if every job has a transactionId:
-    those that the first attempt has stored are then duplicates. The quotas and switches of timers apply
-    to delayed jobs. An unknown member is an error.
+     The same as POST /api/v1/enqueue. Stores all jobs or none, and never spools them. A retry is safe if
+    every job has a transactionId: those that the first attempt has stored are then duplicates. The
+    quotas and switches of timers apply to delayed jobs. An unknown member is an error.
 
     Args:
         body (EnqueueRequest):

@@ -1,0 +1,206 @@
+-- These functions apply the rules of tasks to a call with groups of messages, whose arguments are those of log_push_v1. The
+-- caller passes the result of _ruled_groups to _push_by_rules.
+
+/*
+ * Returns an element for each group, or NULL if no message needs the rules of a task. The element has the group's jobs, or is
+ * NULL if the group is pushed as it is. p_accepted_at has a time for each group, if the messages have been accepted earlier.
+ *
+ * Raises:    without p_accepted_at, as _message_jobs.
+ */
+CREATE OR REPLACE FUNCTION queen._ruled_groups(
+    p_tenant_id uuid,
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_sealed boolean[],
+    p_headers text[],
+    p_own_options boolean[] DEFAULT NULL,
+    p_accepted_at timestamptz[] DEFAULT NULL
+) RETURNS queen._ruled_group[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_task record;
+    r_queue queen.queues;
+    r_group queen._ruled_group;
+    v_groups queen._ruled_group[];
+    v_ends integer[];
+    g integer;
+    v_from integer;
+    v_to integer;
+    v_is_ruled boolean;
+BEGIN
+    FOR r_task IN SELECT * FROM queen._message_rules(p_tenant_id, p_queues) LOOP
+        CONTINUE WHEN r_task.rules = '{}';
+        IF v_ends IS NULL THEN
+            PERFORM queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, NULL, NULL, NULL, p_sealed, p_headers);
+            v_ends := queen._running_sums(p_counts);
+        END IF;
+        FOREACH g IN ARRAY array_positions(p_queues, r_task.queue) LOOP
+            v_to := v_ends[g];
+            v_from := v_to - p_counts[g] + 1;
+            v_is_ruled := false;
+            FOR i IN v_from..v_to LOOP
+                v_is_ruled := p_own_options[i] IS NOT TRUE AND queen._needs_rules(r_task.rules, p_partitions[g], p_headers[i]);
+                EXIT WHEN v_is_ruled;
+            END LOOP;
+            CONTINUE WHEN v_is_ruled IS NOT TRUE;
+            r_queue := queen._queue_of_task(p_tenant_id, r_task.queue);
+            r_group.sealed := r_queue.encryption_enabled IS TRUE;
+            CONTINUE WHEN p_sealed[g] <> r_group.sealed; -- _push refuses the group
+            r_group.queue := r_task.queue;
+            r_group.has_order := r_queue.ordered OR p_partitions[g] <> 'Default';
+            BEGIN
+                r_group.jobs := queen._message_jobs(r_queue, r_task.rules, p_payloads[v_from:v_to],
+                    array_fill(p_partitions[g], ARRAY[p_counts[g]]), p_ids[v_from:v_to], p_keys[v_from:v_to], p_headers[v_from:v_to],
+                    p_own_options[v_from:v_to], p_accepted_at[g]);
+            EXCEPTION WHEN SQLSTATE 'QN400' OR SQLSTATE 'QN413' OR data_exception THEN
+                CONTINUE WHEN p_accepted_at IS NOT NULL;
+                RAISE;
+            END;
+            v_groups := coalesce(v_groups, array_fill(NULL::queen._ruled_group, ARRAY[cardinality(p_queues)]));
+            v_groups[g] := r_group;
+        END LOOP;
+    END LOOP;
+    RETURN v_groups;
+END $$;
+
+/*
+ * Reserves the unique keys of _ruled_groups, for a caller that locks partitions before it calls _push_by_rules.
+ *
+ * Locks:     as _reserve_keys, for each queue in order.
+ */
+CREATE OR REPLACE FUNCTION queen._reserve_ruled_keys(p_tenant_id uuid, p_groups queen._ruled_group[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+DECLARE
+    r record;
+BEGIN
+    -- A loop guarantees the lock order.
+    FOR r IN
+        SELECT g.queue COLLATE "C" AS queue, array_agg(j.unique_key) AS keys FROM unnest(p_groups) g, unnest(g.jobs) j
+        WHERE j.unique_key IS NOT NULL GROUP BY 1 ORDER BY 1
+    LOOP
+        PERFORM FROM queen._reserve_keys(p_tenant_id, r.queue, r.keys);
+    END LOOP;
+END $$;
+
+/*
+ * Stores the jobs of one of _ruled_groups, and returns a row for each. p_grp counts from 0.
+ *
+ * Locks:     as _store_jobs. With p_skip_locked, the group is busy if it would have to wait.
+ */
+CREATE OR REPLACE FUNCTION queen._push_ruled_group(p_tenant_id uuid, p_grp integer, r_group queen._ruled_group, p_skip_locked boolean)
+RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+    v_jobs queen._new_job[] := r_group.jobs;
+    v_rows queen.push_row[];
+    r_row queen.push_row;
+    r record;
+BEGIN
+    IF p_skip_locked THEN
+        BEGIN
+            v_timeout := queen._limit_lock_wait('1ms');
+            v_rows := queen._push_ruled_group(p_tenant_id, p_grp, r_group, false);
+            v_timeout := set_config('lock_timeout', v_timeout, true);
+            RETURN v_rows;
+        EXCEPTION WHEN lock_not_available THEN
+            r_row := queen._unstored_row(p_grp, 'busy');
+            IF NOT r_group.has_order THEN -- as for a locked id, which lets the server's later pushes go ahead
+                r_row.items := '{}';
+                r_row.code := '55P03';
+            END IF;
+            RETURN ARRAY[r_row];
+        END;
+    END IF;
+    FOR r IN
+        SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs, r_group.sealed, NULL, false) j
+        CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m
+    LOOP
+        r_row := queen._unstored_row(p_grp, 'duplicate');
+        r_row.items := ARRAY[r.item];
+        r_row.partition_id := r.partition_id;
+        r_row.referenced_partition := r.partition;
+        IF r.duplicate THEN
+            r_row.item_ids := ARRAY[r.message_id];
+            r_row.item_offsets := ARRAY[coalesce(r.at, -1)];
+        ELSE
+            r_row.status := 'queued';
+            r_row.frames := 1;
+            r_row.id_base := r.message_id;
+            r_row.base_offset := coalesce(r.at, -1);
+        END IF;
+        IF r.at IS NULL OR r.duplicate AND r.transaction_id IS DISTINCT FROM v_jobs[r.item + 1].id THEN
+            r_row.reference := r.reference;
+        END IF;
+        v_rows := array_append(v_rows, r_row);
+    END LOOP;
+    RETURN v_rows;
+END $$;
+
+/*
+ * Does what _push does, and stores the groups that have an element in p_groups as jobs.
+ *
+ * Locks:     as _push or _push_ruled_group, for one group after the other.
+ */
+CREATE OR REPLACE FUNCTION queen._push_by_rules(
+    p_groups queen._ruled_group[],
+    p_queues text[],
+    p_partitions text[],
+    p_counts integer[],
+    p_payloads text[],
+    p_ids text[],
+    p_keys text[],
+    p_nonces bigint[],
+    p_skip_locked boolean,
+    p_tenant_id uuid,
+    p_trace_ids text[],
+    p_producer_subs text[],
+    p_sealed boolean[],
+    p_headers text[]
+) RETURNS queen.push_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_group queen._ruled_group;
+    r_job queen._new_job;
+    v_jobs queen._new_job[];
+    r_row queen.push_row;
+    v_rows queen.push_row[] := '{}';
+    v_from integer;
+    v_to integer := 0;
+BEGIN
+    IF p_groups IS NULL THEN
+        RETURN queen._push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces, p_skip_locked, p_tenant_id,
+            p_trace_ids, p_producer_subs, p_sealed, p_headers);
+    END IF;
+    -- A loop keeps the order of the groups that have the same partition.
+    FOR g IN 1..cardinality(p_queues) LOOP
+        v_from := v_to + 1;
+        v_to := v_to + p_counts[g];
+        CONTINUE WHEN p_counts[g] = 0;
+        r_group := p_groups[g];
+        IF r_group.queue IS NULL THEN
+            FOREACH r_row IN ARRAY queen._push(p_queues[g:g], p_partitions[g:g], p_counts[g:g], p_payloads[v_from:v_to], p_ids[v_from:v_to],
+                p_keys[v_from:v_to], p_nonces[g:g], p_skip_locked, p_tenant_id, p_trace_ids[v_from:v_to], p_producer_subs[v_from:v_to],
+                p_sealed[g:g], p_headers[v_from:v_to])
+            LOOP
+                r_row.grp := g - 1;
+                v_rows := array_append(v_rows, r_row);
+            END LOOP;
+        ELSE
+            v_jobs := '{}';
+            FOREACH r_job IN ARRAY r_group.jobs LOOP
+                r_job.trace_id := p_trace_ids[v_from + r_job.item - 1];
+                r_job.producer_sub := p_producer_subs[v_from + r_job.item - 1];
+                r_job.nonce := p_nonces[g];
+                v_jobs := array_append(v_jobs, r_job);
+            END LOOP;
+            r_group.jobs := v_jobs;
+            v_rows := v_rows || queen._push_ruled_group(p_tenant_id, g - 1, r_group, p_skip_locked);
+        END IF;
+    END LOOP;
+    RETURN v_rows;
+END $$;
