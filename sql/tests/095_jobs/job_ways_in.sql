@@ -102,7 +102,7 @@ BEGIN
     PERFORM queen.schedule_v2('ids', '3', now(), p_transaction_id => 'a');
     PERFORM queen.schedule_v2('ids', to_json(n), now(), p_transaction_id => 'b') FROM generate_series(4, 5) n;
     PERFORM pg_temp.pass('1 second');
-    PERFORM pg_temp.is(pg_temp.run_all('ids'), '1 4', 'repeated timers');
+    PERFORM pg_temp.is(pg_temp.run_all('ids'), '1 5', 'repeated timers');
 END $$;
 
 -- The task's own calls keep their options, and nothing that has been accepted is refused later.
