@@ -15,8 +15,11 @@ BEGIN
     PERFORM queen.set_output_v1(m.partition_id, m."offset", m.lease_id, m.payload::json);
     PERFORM queen.ack_lease_v1(m.lease_id);
 END $$;
+-- Unlike a delayed job, a timer for a queue without a definition can use an id again.
 CREATE FUNCTION pg_temp.enqueue(p_queue text, p_payload json, p_delay interval) RETURNS text LANGUAGE sql AS $$
-    SELECT queen.enqueue_v1(p_queue, p_payload, p_transaction_id => 'report', p_deliver_at => clock_timestamp() + p_delay)
+    SELECT CASE WHEN p_delay IS NULL THEN queen.enqueue_v1(p_queue, p_payload, p_transaction_id => 'report') ELSE (
+        SELECT queen.reference_v1(p_queue, 'Default', t.transaction_id, p_deliver_at => t.deliver_at)
+        FROM queen.schedule_v2(p_queue, p_payload, clock_timestamp() + p_delay, p_transaction_id => 'report') t) END
 $$;
 DO $$
 DECLARE
