@@ -10,3 +10,6 @@ COMMENT ON COLUMN queen.job_journal.begun_xid IS 'The transaction in which the f
 
 ALTER TABLE queen.job_child_counts ADD COLUMN ended_at timestamptz;
 COMMENT ON COLUMN queen.job_child_counts.ended_at IS 'When the latest of these children has ended, if that is known.';
+
+ALTER TABLE queen.job_checks ADD COLUMN deadlocked_queue_id uuid;
+COMMENT ON COLUMN queen.job_checks.deadlocked_queue_id IS 'The queue of the job, if it waits for children that in turn wait for it.';

@@ -71,13 +71,15 @@ BEGIN
         ON CONFLICT DO NOTHING;
         PERFORM queen._record_task_event(r_job.queue_id, 'changed');
     END LOOP;
+    PERFORM queen._cancel_children_of(j.partition_id, j."offset") FROM queen._jobs_at(r_place, r_ref, p_group) j
+    WHERE v_at IS NULL AND j.state = 'dead_letter';
     RETURN QUERY SELECT * FROM queen.get_job_v1(p_reference, p_group, v_tenant);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.cancel_job_v1(text, text, uuid) IS
 'Cancels a job for a consumer group, or without p_group for all, and returns its status. After canceled, it is not '
 'delivered again. canceling means that a consumer has it, and that it will not be retried. A finished job keeps its '
-'state. A scheduled job is canceled for all groups.';
+'state, but the children of a dead letter are canceled. A scheduled job is canceled for all groups.';
 
 /*
  * Rejects a cancellation that some consumer would ignore.

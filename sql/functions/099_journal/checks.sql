@@ -24,7 +24,7 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Wakes a job whose wait is over, or cancels or forgets some of the children of one that has ended.
+ * Wakes a job whose wait is over, or cancels or forgets some of the children of one that is being canceled or has ended.
  *
  * Locks:     as _wake_job, or else as _release_children.
  * Isolation: READ COMMITTED. One statement reads the status and the lease, or a postponement between them would be missed.
@@ -35,9 +35,11 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
     v_repeats boolean := false;
+    v_is_canceling boolean := false;
 BEGIN
     k.watched_id := NULL;
     k.watched_offset := NULL;
+    k.deadlocked_queue_id := NULL;
     -- A loop, because after a seek, several messages of a redriven job can be unfinished.
     FOR r IN
         SELECT j AS job, j.state, queen._job_delivery(j.partition_id, j.consumer_group, j."offset") AS delivery
@@ -50,6 +52,7 @@ BEGIN
         CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, g.name, clock_timestamp()) j
     LOOP
         k.cancels := k.cancels OR r.state = 'canceled';
+        v_is_canceling := v_is_canceling OR r.state = 'canceling';
         CONTINUE WHEN r.state NOT IN ('pending', 'running', 'retrying', 'canceling');
         k.watched_id := (r.job).partition_id;
         k.watched_offset := (r.job)."offset";
@@ -59,8 +62,17 @@ BEGIN
         RETURN queen._release_children(k);
     END IF;
     k.cancels := false; -- a seek has made the job run again
-    IF NOT v_repeats THEN
-        k.due_at := (SELECT now() + interval '1 hour' FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" LIMIT 1);
+    IF v_is_canceling THEN
+        k.due_at := CASE WHEN queen._cancel_children(k) THEN clock_timestamp() ELSE k.due_at END;
+    ELSIF v_repeats THEN
+        NULL;
+    ELSIF NOT EXISTS (SELECT FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset") THEN
+        k.due_at := NULL;
+    ELSIF queen._is_deadlocked(k) THEN
+        k.deadlocked_queue_id := (SELECT o.queue_id FROM queen._owner(k.watched_id) o);
+        k.due_at := now() + interval '1 minute';
+    ELSE
+        k.due_at := now() + interval '1 hour';
     END IF;
     RETURN k;
 END $$;
@@ -90,24 +102,16 @@ BEGIN
 END $$;
 
 /*
- * Requests the cancellation of some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
+ * Cancels some children of a canceled job. Once the job has been deleted, it deletes some of their rows.
  *
- * Locks:     those rows, and as _forget_references_to.
- * Bounds:    200 cancellations, or as _forget_children.
+ * Locks:     as _cancel_children, _forget_references_to or _forget_children.
+ * Bounds:    as _cancel_children or _forget_children.
  */
 CREATE OR REPLACE FUNCTION queen._release_children(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     k.due_at := clock_timestamp();
-    WITH reached AS (
-        UPDATE queen.job_children c SET follows = false
-        WHERE c.ctid = ANY (ARRAY(
-            SELECT x.ctid FROM queen.job_children x
-            WHERE k.cancels AND x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.follows AND x.state = 'unfinished' LIMIT 200))
-        RETURNING c.name, c.item
-    )
-    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels) SELECT k.partition_id, k."offset", r.name, r.item, true FROM reached r;
-    IF FOUND THEN
+    IF (CASE WHEN k.cancels THEN queen._cancel_children(k) END) THEN
         RETURN k;
     END IF;
     PERFORM queen._forget_references_to(ARRAY[k.partition_id], ARRAY[k."offset"]); -- a signal may have committed after the job's deletion

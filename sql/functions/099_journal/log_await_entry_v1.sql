@@ -50,6 +50,8 @@ BEGIN
             WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = w.kind AND e.name = w.name AND e.number = w.number;
         ELSIF v_is_new THEN
             PERFORM queen._reset_attempts(j);
+            -- The check looks for a deadlock.
+            INSERT INTO queen.job_checks (partition_id, "offset") SELECT j.journal_id, j.journal_offset WHERE w.kind = 'child_wait';
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

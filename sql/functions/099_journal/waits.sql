@@ -85,7 +85,10 @@ BEGIN
         WHEN 'sleep' THEN format('It is in the sleep %s until %s.', to_json(w.name), queen._utc_seconds(w.until))
         WHEN 'signal_wait' THEN format('It waits for the signal %s%s.', to_json(w.name), v_timeout)
         WHEN 'child_wait' THEN (
-            SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout)
+            SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout) || CASE WHEN EXISTS (
+                SELECT FROM queen.job_checks k
+                WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = '' AND (k.deadlocked_queue_id IS NOT NULL) IS TRUE)
+                THEN ' It is stuck: a child needs the key of a job that in turn waits for this one. Cancel one of them.' ELSE '' END
             FROM queen._child_counts(w.partition_id, w."offset", w.name) c) END;
     RETURN r;
 END $$;

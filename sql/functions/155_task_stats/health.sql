@@ -16,6 +16,7 @@ DECLARE
     v_unfinished bigint := c.pending + c.running + c.retrying + c.postponed;
     v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
     r_lost record := queen._expiring_jobs(c.queue_id);
+    v_deadlocked bigint := (SELECT count(*) FROM queen.job_checks k WHERE k.deadlocked_queue_id = c.queue_id);
     v_is_limited boolean;
     r queen._health;
 BEGIN
@@ -34,14 +35,15 @@ BEGIN
         (2, 'no_worker', p_without_worker AND v_unfinished > 0, v_unfinished, '%s waiting, and no worker has this task'),
         (3, 'failing', v_failing > 0, v_failing, '%s affected by failures'),
         (4, 'stuck', c.stuck > 0, c.stuck, '%s held up by a handler that hangs, or by an attempt that is repeated without success'),
-        (5, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
+        (5, 'stuck', v_deadlocked > 0, v_deadlocked, '%s waiting for children that need the key of a job that waits in turn'),
+        (6, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
             '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
-        (6, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
+        (7, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
             to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END || ' expired without a run',
             'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job' || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
-        (7, 'limited', v_is_limited, 0, NULL),
-        (8, 'active', v_unfinished > 0, 0, NULL),
-        (9, 'idle', true, 0, NULL)
+        (8, 'limited', v_is_limited, 0, NULL),
+        (9, 'active', v_unfinished > 0, 0, NULL),
+        (10, 'idle', true, 0, NULL)
     ) s (precedence, state, applies, affected, reason)
     WHERE s.applies
     ORDER BY s.precedence

@@ -47,14 +47,14 @@ BEGIN
     PERFORM queen.repair_clock_v1(), pg_temp.run_checks(), pg_temp.is(pg_temp.take('clock'), '0', 'after the repair');
 END $$;
 
--- A later request replaces a debounced child, whose parent then gets the result of that.
+-- A child is not debounced, so a later request does not replace it.
 DO $$
 DECLARE
     v_ref text := pg_temp.start('debounces');
 BEGIN
     PERFORM queen.define_job_queue_v1('one', '{"ordered": true, "conflation": true}');
     PERFORM pg_temp.spawn('debounces', 'one', '{1}', '{"partition": "k", "debounceKey": "d", "delayMs": 60000}');
-    PERFORM pg_temp.enqueue('one', 2, '[{"partition": "k"}]'), pg_temp.pass('1 hour'), pg_temp.is(pg_temp.run_all('one'), '2', 'replaced');
+    PERFORM pg_temp.enqueue('one', 2, '[{"partition": "k"}]'), pg_temp.pass('1 hour'), pg_temp.is(pg_temp.run_all('one'), '2|1', 'both run');
     PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.children(v_ref), 'completed=null', 'debounced');
 END $$;
 

@@ -54,4 +54,32 @@ BEGIN
     PERFORM pg_temp.start('unordered'), pg_temp.spawn('unordered', 'unordered', '{1}');
     PERFORM pg_temp.is(pg_temp.wait_entry('unordered') ->> 'state', 'waiting', 'unordered');
 END $$;
+
+-- Jobs of two tasks each wait for a child that needs the other's key.
+CREATE FUNCTION pg_temp.stuck(VARIADIC p_queues text[]) RETURNS boolean LANGUAGE sql AS $$
+    SELECT queen.log_refresh_all_stats_v1();
+    SELECT bool_or(s.health = 'stuck') FROM queen.task_status s WHERE s.task = ANY (p_queues)
+$$;
+DO $$
+DECLARE
+    r record;
+    a text;
+    b text;
+    v_refs text[];
+BEGIN
+    FOR r IN SELECT * FROM (VALUES ('order', '{"ordered": true}', '{"partition": "k"}', NULL), ('key', '{}', '{"uniqueKey": "k"}', NULL),
+        ('timeout', '{"ordered": true}', '{"partition": "k"}', 9000000)) t (name, definition, options, timeout)
+    LOOP
+        a := r.name || ' a';
+        b := r.name || ' b';
+        v_refs := ARRAY[pg_temp.start(a, r.definition::jsonb, r.options::jsonb), pg_temp.start(b, r.definition::jsonb, r.options::jsonb)];
+        PERFORM pg_temp.spawn(a, b, '{1}', r.options::jsonb), pg_temp.spawn(b, a, '{1}', r.options::jsonb);
+        PERFORM pg_temp.await(a, 'child_wait', 'parts', r.timeout), pg_temp.run_checks(), pg_temp.is(pg_temp.stuck(a, b), false, 'one is running');
+        PERFORM pg_temp.await(b, 'child_wait', 'parts'), pg_temp.run_checks(), pg_temp.is(pg_temp.stuck(a, b), r.timeout IS NULL, r.name);
+        PERFORM pg_temp.is((SELECT e.explanation LIKE '%It is stuck%' FROM queen.explain_job_v1(v_refs[2]) e), r.timeout IS NULL, r.name);
+        PERFORM pg_temp.cancel_job(v_refs[1]);
+        UPDATE queen.job_checks SET due_at = now() WHERE deadlocked_queue_id IS NOT NULL;
+        PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.stuck(a, b), false, 'after a cancellation');
+    END LOOP;
+END $$;
 ROLLBACK;

@@ -1,0 +1,113 @@
+-- How the cancellation of a job reaches its children.
+
+/*
+ * Cancels some children of a job, and reports whether it has found any.
+ *
+ * Most children are messages that have not started. It cancels those in bulk, and records their end at once. Any other gets a
+ * check of its own, which also follows a timer or a redrive, and passes the cancellation on through a dead letter.
+ *
+ * Locks:     as _cancel_runs and _end_canceled_children, then the children.
+ * Bounds:    1,000 children of one spawn.
+ */
+CREATE OR REPLACE FUNCTION queen._cancel_children(k queen.job_checks) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_children queen.job_children[] := ARRAY(
+        (SELECT c FROM queen.job_children c
+         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.follows AND c.state = 'unfinished')
+        UNION ALL
+        (SELECT c FROM queen.job_children c
+         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.state NOT IN ('unfinished', 'completed')
+           AND (c.follows AND c.state = 'dead_letter') IS TRUE)
+        LIMIT 1000);
+    v_name text := v_children[1].name;
+    v_items integer[] := ARRAY(SELECT c.item FROM unnest(v_children) c WHERE c.name = v_name);
+    v_watches queen.job_checks[];
+    v_runs queen._job_run[];
+BEGIN
+    IF v_name IS NULL THEN
+        RETURN false;
+    END IF;
+    -- A child that has further checks may have moved.
+    v_watches := ARRAY(
+        SELECT w.checks[1] FROM unnest(v_items) i (item) CROSS JOIN LATERAL (
+            SELECT array_agg(x) AS checks FROM queen.job_checks x
+            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = v_name COLLATE "C" AND x.item = i.item) w
+        WHERE cardinality(w.checks) = 1);
+    v_runs := queen._child_runs(k, v_name, v_watches);
+    IF v_runs <> '{}' THEN
+        v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs];
+        PERFORM queen._record_task_event(v_runs[1].queue_id, 'changed'), queen._end_canceled_children(v_runs, v_watches);
+    END IF;
+    WITH reached AS (
+        UPDATE queen.job_children c SET follows = false
+        WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.name = v_name COLLATE "C" AND c.item = ANY (v_items)
+          AND c.follows IS TRUE
+        RETURNING c.item
+    )
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels) SELECT k.partition_id, k."offset", v_name, r.item, true FROM reached r;
+    RETURN true;
+END $$;
+
+-- Returns the watched messages of a spawn as runs for _cancel_runs. Under one run for each key, a job can stand for others, so it has none.
+CREATE OR REPLACE FUNCTION queen._child_runs(k queen.job_checks, p_name text, p_watches queen.job_checks[]) RETURNS queen._job_run[]
+LANGUAGE plpgsql STABLE
+SET enable_sort = on AS $$
+DECLARE
+    v_queue_id uuid := (
+        SELECT q.id FROM queen._child_counts(k.partition_id, k."offset", p_name) c, queen._journal_owner(k.partition_id, k."offset") o,
+            queen._named_queue(o.tenant_id, c.task) q);
+    v_group text := queen._task_group(v_queue_id);
+BEGIN
+    RETURN ARRAY(
+        SELECT jsonb_populate_record(NULL::queen._job_run, jsonb_build_object('queue_id', v_queue_id, 'consumer_group', v_group,
+            'partition_id', w.watched_id, 'offsets', range_agg(int8range(w.watched_offset, w.watched_offset, '[]'))::text, 'jobs', count(*)))
+        FROM unnest(p_watches) w
+        WHERE v_group <> queen._definition_group('{"conflation": true}')
+          AND (SELECT p.queue_id = v_queue_id AND p.log_start <= w.watched_offset FROM queen.log_partitions p WHERE p.id = w.watched_id)
+        GROUP BY w.watched_id ORDER BY w.watched_id);
+END $$;
+
+/*
+ * Does what _check_child would do for those watched children of one spawn whose messages are canceled.
+ *
+ * Locks:     as _copy_result; their checks.
+ */
+CREATE OR REPLACE FUNCTION queen._end_canceled_children(p_runs queen._job_run[], p_watches queen.job_checks[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    k queen.job_checks := p_watches[1];
+    v_items integer[] := ARRAY(
+        WITH canceled AS MATERIALIZED (
+            SELECT u.partition_id, o.at FROM unnest(p_runs) u
+            CROSS JOIN LATERAL unnest(u.offsets) r (offsets)
+            CROSS JOIN LATERAL queen._states(u.partition_id, u.consumer_group, lower(r.offsets), upper(r.offsets) - 1, clock_timestamp()) s
+            CROSS JOIN LATERAL queen._each_offset(s.offsets) o
+            WHERE s.state = 'canceled'
+        )
+        SELECT w.item FROM unnest(p_watches) w
+        FULL JOIN canceled c ON c.partition_id = w.watched_id AND c.at = w.watched_offset -- FULL rules out a nested loop
+        WHERE num_nonnulls(w.item, c.at) = 2);
+BEGIN
+    WITH ended AS (
+        UPDATE queen.job_children c SET state = 'canceled', follows = false
+        WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.name = k.name AND c.item = ANY (v_items)
+          AND (c.state = 'unfinished') IS TRUE
+        RETURNING c.item
+    ), unwatched AS (
+        DELETE FROM queen.job_checks d
+        WHERE d.partition_id = k.partition_id AND d."offset" = k."offset" AND d.name = k.name AND d.item = ANY (ARRAY(SELECT e.item FROM ended e))
+    )
+    INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
+    SELECT k.partition_id, k."offset", k.name, 0, 0, count(*), clock_timestamp() FROM ended
+    ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE SET failed = n.failed + excluded.failed, ended_at = excluded.ended_at;
+END $$;
+
+-- Requests the cancellation of the children of a dead letter, which itself stays as it is.
+CREATE OR REPLACE FUNCTION queen._cancel_children_of(p_partition_id uuid, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    INSERT INTO queen.job_checks (partition_id, "offset", cancels)
+    SELECT j.partition_id, j."offset", true FROM queen._journal_of(p_partition_id, p_offset) j
+    WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1);
+END $$;
