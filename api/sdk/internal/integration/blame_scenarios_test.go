@@ -16,7 +16,7 @@ import (
 
 // blameScenarios are about handlers that crash their process or never return, and what an operator sees of them.
 var blameScenarios = []scenario{
-	{name: "a crash dead-letters none of the messages that ran beside it", run: func(f *fixture) {
+	{name: "a crash dead-letters none of the messages that ran beside it", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":2}`)
 		f.spread(4, "wait")
 		f.spread(1, "slow crash")
@@ -29,7 +29,7 @@ var blameScenarios = []scenario{
 		f.awaitDone(10)
 		require.Regexp(f, `^5 maxDeliveries.*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "a crash dead-letters none of the messages that were leased ahead", run: func(f *fixture) {
+	{name: "a crash dead-letters none of the messages that were leased ahead", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":1}`)
 		resume := f.startAhead(workerConfig{})
 		f.spread(1, "ok")
@@ -43,7 +43,7 @@ var blameScenarios = []scenario{
 		f.awaitDone(f.pushed)
 		require.Regexp(f, fmt.Sprint("^", crash, " .*$"), strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "lost responses and acks that come too late are no crashes", tier: quick, run: func(f *fixture) {
+	{name: "lost responses and acks that come too late are no crashes", tier: quick, task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":3}`)
 		f.push("a", "ok")
 		var pops, acks atomic.Int32
@@ -67,7 +67,7 @@ var blameScenarios = []scenario{
 		}, waitLimit, 20*time.Millisecond)
 		f.requireNoCrash()
 	}},
-	{name: "a last attempt whose renewals did not get through is no crash", run: func(f *fixture) {
+	{name: "a last attempt whose renewals did not get through is no crash", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.pushSuspect("a", "wait")
 		f.start(workerConfig{LeaseMs: 12_000}) // long enough that no slow machine makes it look blocked
@@ -79,7 +79,7 @@ var blameScenarios = []scenario{
 		f.await(1, "regent: lease lost")
 		f.requireNoCrash()
 	}},
-	{name: "a last attempt that keeps its lease from being renewed counts as a crash", run: func(f *fixture) {
+	{name: "a last attempt that keeps its lease from being renewed counts as a crash", task: orderedTask, run: func(f *fixture) {
 		if f.name == "Go" {
 			f.Skip("no handler can stop the other goroutines")
 		}
@@ -91,7 +91,7 @@ var blameScenarios = []scenario{
 		}, waitLimit, 20*time.Millisecond)
 		require.Regexp(f, `^1 maxDeliveries.*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "a message that may have crashed a consumer waits for the running handlers, and nothing starts beside it", run: func(f *fixture) {
+	{name: "a message that may have crashed a consumer waits for the running handlers, and nothing starts beside it", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3, LeaseMs: hourMs})
 		f.await(1, "run 1")
@@ -104,7 +104,7 @@ var blameScenarios = []scenario{
 		require.Never(f, func() bool { return f.handled() != "1 3" }, dbtest.Scaled(beyondHold), 20*time.Millisecond)
 		f.awaitLeases(1) // the others are left to other workers
 	}},
-	{name: "a suspect runs beside a handler that does not end, but not beside another suspect", run: func(f *fixture) {
+	{name: "a suspect runs beside a handler that does not end, but not beside another suspect", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "stay")
 		f.start(workerConfig{Concurrency: 4, LeaseMs: keptLease})
 		f.await(1, "run 1")
@@ -118,7 +118,7 @@ var blameScenarios = []scenario{
 		f.openGate()
 		f.await(1, "run 3")
 	}},
-	{name: "a slow message is not blamed for a crash beside it", run: func(f *fixture) {
+	{name: "a slow message is not blamed for a crash beside it", task: orderedTask, run: func(f *fixture) {
 		f.longLeases.Store(true)
 		f.pushSuspect("a", "stay")
 		f.start(workerConfig{Concurrency: 2, LeaseMs: 2000})
@@ -128,7 +128,7 @@ var blameScenarios = []scenario{
 		f.expireLeases()
 		require.Equal(f, []string{"1"}, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`))
 	}},
-	{name: "a message whose shared run has crashed runs alone however long that takes", run: func(f *fixture) {
+	{name: "a message whose shared run has crashed runs alone however long that takes", task: orderedTask, run: func(f *fixture) {
 		const leaseMs = 2000
 		f.longLeases.Store(true)
 		f.push("a", "wait")
@@ -145,7 +145,7 @@ var blameScenarios = []scenario{
 		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'b', 0)::text`)
 		f.await(1, "run 3")
 	}},
-	{name: "a message that hangs while it runs alone is not blamed for a later crash", run: func(f *fixture) {
+	{name: "a message that hangs while it runs alone is not blamed for a later crash", task: orderedTask, run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
 		f.start(workerConfig{TimeoutMs: 500, GraceMs: 20})
 		f.await(1, "run 1")
@@ -154,7 +154,7 @@ var blameScenarios = []scenario{
 		f.expireLeases()
 		require.Equal(f, []string{"1"}, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1, 'g', 'a')`))
 	}},
-	{name: "the next suspect runs when an operator dead-letters a message that hangs while it runs alone", run: func(f *fixture) {
+	{name: "the next suspect runs when an operator dead-letters a message that hangs while it runs alone", task: orderedTask, run: func(f *fixture) {
 		f.pushSuspect("a", "ignore")
 		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "run 1")
@@ -162,7 +162,7 @@ var blameScenarios = []scenario{
 		f.query(`SELECT queen.dead_letter_message_v1('q', 'g', 'a', 0)::text`)
 		f.await(1, "run 2")
 	}},
-	{name: "hung handlers free their slots, show as stuck, and are named when the worker stops", run: func(f *fixture) {
+	{name: "hung handlers free their slots, show as stuck, and are named when the worker stops", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "ignore", "ok")
 		f.push("b", "ignore")
@@ -183,7 +183,7 @@ var blameScenarios = []scenario{
 			require.Len(f, f.query(`SELECT '' FROM queen.log_dlq WHERE stack ~ 'worker(_test\.go|\.py)' AND transaction_id IN ('1', '3')`), 2)
 		}
 	}},
-	{name: "a stop leaves the process time to end before an abandoned message is delivered again", run: func(f *fixture) {
+	{name: "a stop leaves the process time to end before an abandoned message is delivered again", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ignore")
 		f.start(workerConfig{TimeoutMs: 20, GraceMs: 20, LeaseMs: hourMs, Name: "mailer é"})
 		f.await(1, "handler abandoned")
@@ -192,7 +192,7 @@ var blameScenarios = []scenario{
 		f.requireExit(1)
 		f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE retry_at > now() + interval '50 minutes' AND batch_retry_count = 1`)
 	}},
-	{name: "an abandoned handler that returns fails its attempt, and its partition continues in order", run: func(f *fixture) {
+	{name: "an abandoned handler that returns fails its attempt, and its partition continues in order", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ignore", "ok")
 		f.start(workerConfig{TimeoutMs: 1000, GraceMs: 20, BackoffMs: 1})
 		f.await(1, "handler abandoned")
@@ -202,7 +202,7 @@ var blameScenarios = []scenario{
 		f.requireExit(0)
 		require.Equal(f, []string{"1 1", "1 2"}, f.lines("run")[:2])
 	}},
-	{name: "a partition continues when an operator dead-letters the message of an abandoned handler", run: func(f *fixture) {
+	{name: "a partition continues when an operator dead-letters the message of an abandoned handler", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ignore", "ok")
 		f.start(workerConfig{TimeoutMs: 500, GraceMs: 20, LeaseMs: hourMs})
 		f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE lease_timed_out`)
@@ -210,7 +210,7 @@ var blameScenarios = []scenario{
 		f.awaitDone(2)
 		require.Regexp(f, `operator.*timed out`, f.deadLetters()[0])
 	}},
-	{name: "releaseAbandoned lets the partition go on, up to maxAbandoned", run: func(f *fixture) {
+	{name: "releaseAbandoned lets the partition go on, up to maxAbandoned", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":1}`)
 		f.push("a", "ignore", "ignore", "ok")
 		f.start(workerConfig{TimeoutMs: 200, GraceMs: 20, BackoffMs: 1, ReleaseAbandoned: true, MaxAbandoned: 3})
@@ -219,7 +219,7 @@ var blameScenarios = []scenario{
 		require.Regexp(f, `^1 .*timed out.*$`, strings.Join(f.deadLetters(), "\n"))
 		require.Contains(f, f.output.String(), "end the process")
 	}},
-	{name: "a dead letter has the stack trace of its last failure", run: func(f *fixture) {
+	{name: "a dead letter has the stack trace of its last failure", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "bug")
 		f.start(workerConfig{})
@@ -253,9 +253,9 @@ func (f *fixture) pushCrashed(partition, action string, crashes int) {
 	require.NoError(f, pgx.BeginFunc(f.Context(), f.db.Pool, func(tx pgx.Tx) error {
 		batch := &pgx.Batch{}
 		batch.Queue(`SELECT queen.push_v1('q', $1, $2, $3)`, job{f.pushed, action}, partition, fmt.Sprint(f.pushed))
-		batch.Queue(`SELECT queen.pop_v1('q', 1, 'g', $1)`, partition)
+		batch.Queue(f.inGroup(`SELECT queen.pop_v1('q', 1, 'g', $1)`), partition)
 		batch.Queue(`UPDATE queen.log_consumers c SET lease_expires_at = now() - interval '1 second',
-				expired_offset = c.batch_end, expired_count = $2::integer - 1
+				expired_offset = c.batch_end, expired_count = $2::integer - 1, lease_shared = nullif($2 > 1, false)
 			FROM queen.log_partitions p WHERE p.id = c.partition_id AND p.name = $1`, partition, crashes)
 		batch.Queue(`UPDATE queen.log_open_messages SET due_at = now() - interval '1 second' WHERE lease_id IS NOT NULL`)
 		batch.Queue(`UPDATE queen.log_consumers SET next_due = '2000-01-01' WHERE next_due IS NOT NULL`)

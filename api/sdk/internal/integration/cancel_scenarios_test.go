@@ -9,7 +9,7 @@ import (
 
 // cancelScenarios cancel jobs that a worker holds, and store outputs. The model test adds the races and the limits.
 var cancelScenarios = []scenario{
-	{name: "cancel: a running call ends, a waiting one never starts, and the others go on", run: func(f *fixture) {
+	{name: "cancel: a running call ends, a waiting one never starts, and the others go on", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "ok", "cause", "ok")
 		f.push("b", "finish", "ok", "ok")
@@ -48,7 +48,7 @@ var cancelScenarios = []scenario{
 		require.ElementsMatch(f, []string{"4", "5", "6"}, f.query(`SELECT value::text FROM queen_streams.state`))
 		require.NotContains(f, f.output.String(), "failed")
 	}},
-	{name: "output: it is stored during a call and with its ack, and needs the lease", run: func(f *fixture) {
+	{name: "output: it is stored during a call and with its ack, and needs the lease", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "output")
 		f.start(workerConfig{Database: f.databaseURL()})
 		f.await(2, "run ")

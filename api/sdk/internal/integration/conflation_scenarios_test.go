@@ -30,7 +30,7 @@ var conflationScenarios = []scenario{
 		f.await(1, "run 10")
 		require.Equal(f, []string{"2 1", "6 1", "5 1", "5 2", "8 1", "10 2"}, f.lines("run"))
 	}},
-	{name: "conflation: a newer message does not run beside an abandoned handler that has lost its lease", run: func(f *fixture) {
+	{name: "conflation: a newer message does not run beside an abandoned handler that has lost its lease", task: latestTask, run: func(f *fixture) {
 		f.push("a", "ignore")
 		f.start(workerConfig{Conflation: true, TimeoutMs: 200, GraceMs: 20, LeaseMs: hourMs})
 		f.await(1, "handler abandoned")

@@ -21,7 +21,7 @@ const beyondHold = 600 * time.Millisecond
 // controlScenarios count the handler calls under a pause or a limit. Those with slow calls set Batch, because the rest
 // of a lease would otherwise be released whatever the controls are.
 var controlScenarios = []scenario{
-	{name: "a failure returns the tokens of the rest of its batch", run: func(f *fixture) {
+	{name: "a failure returns the tokens of the rest of its batch", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "fail once")
 		f.push("a", slices.Repeat([]string{"ok"}, 29)...)
 		f.limitCalls(20)
@@ -29,7 +29,7 @@ var controlScenarios = []scenario{
 		f.requireCalls(20)
 		f.awaitDone(19)
 	}},
-	{name: "leases that were taken ahead and released return their tokens", run: func(f *fixture) {
+	{name: "leases that were taken ahead and released return their tokens", task: orderedTask, run: func(f *fixture) {
 		resume := f.startAhead(workerConfig{})
 		before := f.pushed
 		f.limitCalls(5)
@@ -39,7 +39,7 @@ var controlScenarios = []scenario{
 		f.openGate()
 		f.requireCalls(before + 5)
 	}},
-	{name: "a postponed message keeps its token", run: func(f *fixture) {
+	{name: "a postponed message keeps its token", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "postpone", "ok", "ok")
 		f.limitCalls(7)
 		f.start(workerConfig{})
@@ -53,7 +53,7 @@ var controlScenarios = []scenario{
 		require.Equal(f, []string{"1 2 3 4", "1", "2"}, f.lines("batch"))
 		require.Equal(f, 6, f.count("run", `\d 1`))
 	}},
-	{name: "tokens that waited behind a slow handler allow no burst", run: func(f *fixture) {
+	{name: "tokens that waited behind a slow handler allow no burst", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok", "ok", "ok")
 		f.limitCalls(5)
 		f.start(workerConfig{Batch: 100, Concurrency: 2})
@@ -65,7 +65,7 @@ var controlScenarios = []scenario{
 		f.openGate()
 		f.requireCalls(6)
 	}},
-	{name: "under partitionRate, the messages behind a slow call are released with their tokens", run: func(f *fixture) {
+	{name: "under partitionRate, the messages behind a slow call are released with their tokens", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
 		f.setControls(`{"partitionRate":{"messages":3,"perSeconds":31536000}}`)
 		// The late response makes the worker read the controls. Its first read would release the second lease anyway.
@@ -78,7 +78,7 @@ var controlScenarios = []scenario{
 		f.awaitDone(3)
 		require.Contains(f, f.acked(), "2=unstarted")
 	}},
-	{name: "the messages behind a handler that does not end return their tokens to other partitions", run: func(f *fixture) {
+	{name: "the messages behind a handler that does not end return their tokens to other partitions", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok", "ok", "ok", "ok")
 		f.limitCalls(6)
 		f.start(workerConfig{Batch: 100, Concurrency: 2, LeaseMs: hourMs})
@@ -99,7 +99,7 @@ var controlScenarios = []scenario{
 		f.openGate()
 		f.requireCalls(3)
 	}},
-	{name: "a pause lets the running call finish and releases the rest", run: func(f *fixture) {
+	{name: "a pause lets the running call finish and releases the rest", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
 		f.start(workerConfig{Batch: 100})
 		f.await(1, "run 1")
@@ -112,7 +112,7 @@ var controlScenarios = []scenario{
 		f.await(1, "run 3")
 		require.Equal(f, []string{"1 1", "2 1", "3 1"}, f.lines("run"))
 	}},
-	{name: "a lowered maxConcurrency applies to the batches that are running", run: func(f *fixture) {
+	{name: "a lowered maxConcurrency applies to the batches that are running", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "stay")
 		f.push("b", "wait", "stay")
 		f.push("c", "wait", "stay")
@@ -126,7 +126,7 @@ var controlScenarios = []scenario{
 		f.await(4, "run ")
 		require.Never(f, func() bool { return len(f.lines("run")) > 4 }, dbtest.Scaled(beyondHold), 20*time.Millisecond)
 	}},
-	{name: "a response that was delayed across a pause starts nothing", run: func(f *fixture) {
+	{name: "a response that was delayed across a pause starts nothing", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok")
 		var pops atomic.Int32
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
@@ -158,7 +158,7 @@ var controlScenarios = []scenario{
 		f.awaitLine("acks", "1=unstarted")
 		require.Empty(f, f.lines("run"))
 	}},
-	{name: "a slow connection makes progress under a rate limit", run: func(f *fixture) {
+	{name: "a slow connection makes progress under a rate limit", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "ok")
 		f.limitCalls(2)
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
@@ -170,7 +170,7 @@ var controlScenarios = []scenario{
 		f.start(workerConfig{})
 		f.awaitDone(2)
 	}},
-	{name: "a slow connection makes progress if the controls cannot be read", run: func(f *fixture) {
+	{name: "a slow connection makes progress if the controls cannot be read", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "ok")
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			if r.isPop() {
@@ -185,14 +185,14 @@ var controlScenarios = []scenario{
 		f.awaitDone(2)
 		require.Contains(f, f.acked(), "2=unstarted")
 	}},
-	{name: "a group without controls keeps a batch of a given size while the handler is slow", run: func(f *fixture) {
+	{name: "a group without controls keeps a batch of a given size while the handler is slow", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "slow", "slow", "slow", "slow")
 		f.start(workerConfig{Batch: 100})
 		f.awaitDone(4)
 		require.Zero(f, f.count("acks", ".*unstarted.*"))
 		require.Positive(f, f.count("request", ".*/controls"))
 	}},
-	{name: "under a rate limit, slow handlers lease only what they can start", run: func(f *fixture) {
+	{name: "under a rate limit, slow handlers lease only what they can start", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "slow", "slow")
 		f.limitCalls(100)
 		f.start(workerConfig{Batch: 100})

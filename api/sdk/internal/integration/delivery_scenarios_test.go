@@ -37,7 +37,7 @@ var deliveryScenarios = []scenario{
 			require.Len(f, f.query(`SELECT transaction_id FROM queen.pop_v1('q', 1000, $1, p_max_partitions => 200)`, group), want)
 		}
 	}},
-	{name: "a worker waits in its pop while the group is paused or out of tokens", run: func(f *fixture) {
+	{name: "a worker waits in its pop while the group is paused or out of tokens", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "ok", "ok")
 		f.setControls(`{"paused":true}`)
 		f.start(workerConfig{Concurrency: 4})
@@ -46,7 +46,7 @@ var deliveryScenarios = []scenario{
 		f.awaitDone(3)
 		require.Less(f, len(f.lines("pop")), 20)
 	}},
-	{name: "a worker leases nothing ahead in a group with few slots", run: func(f *fixture) {
+	{name: "a worker leases nothing ahead in a group with few slots", task: orderedTask, run: func(f *fixture) {
 		f.spread(40, "ok")
 		f.setControls(`{"maxConcurrency":4}`)
 		f.start(workerConfig{})

@@ -41,6 +41,7 @@ type fixture struct {
 	db        *dbtest.Database
 	url, gate string
 	pushed    int
+	task      taskKind // empty if "q" is a plain queue
 	worker    *exec.Cmd
 	// input, if set, is the standard input of the next worker.
 	input io.Reader
@@ -77,7 +78,7 @@ func newFixture(t *testing.T, l language) *fixture {
 // query returns the only column of a statement's rows.
 func (f *fixture) query(sql string, args ...any) []string {
 	f.Helper()
-	rows, _ := f.db.Pool.Query(f.Context(), sql, args...)
+	rows, _ := f.db.Pool.Query(f.Context(), f.inGroup(sql), args...)
 	values, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	require.NoError(f, err)
 	return values
@@ -85,7 +86,7 @@ func (f *fixture) query(sql string, args ...any) []string {
 
 func (f *fixture) exec(sql string) {
 	f.Helper()
-	_, err := f.db.Pool.Exec(f.Context(), sql)
+	_, err := f.db.Pool.Exec(f.Context(), f.inGroup(sql))
 	require.NoError(f, err)
 }
 
@@ -124,7 +125,7 @@ func (f *fixture) spread(n int, action string) {
 }
 
 func (f *fixture) start(cfg workerConfig) {
-	cfg.URL, cfg.Gate = f.url, f.gate
+	cfg.URL, cfg.Gate, cfg.Task = f.url, f.gate, f.task
 	if cfg.LeaseMs == keptLease {
 		f.longLeases.Store(true)
 	}

@@ -11,7 +11,7 @@ import (
 
 // handlerScenarios are about timeouts, delays, batches, middleware and the stream loop.
 var handlerScenarios = []scenario{
-	{name: "a timeout cancels the handler and is a failure, and order holds if the handler ignores it", run: func(f *fixture) {
+	{name: "a timeout cancels the handler and is a failure, and order holds if the handler ignores it", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "wait", "ignore", "ok")
 		f.start(workerConfig{TimeoutMs: 500, LeaseMs: keptLease, Concurrency: 2})
@@ -22,12 +22,12 @@ var handlerScenarios = []scenario{
 		f.awaitDone(3)
 		require.Regexp(f, `^1 .*timed out.*\n2 .*timed out`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "a handler without a timeout is logged when it runs for long", run: func(f *fixture) {
+	{name: "a handler without a timeout is logged when it runs for long", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait")
 		f.start(workerConfig{LeaseMs: 1000})
 		f.await(1, "handler is still running")
 	}},
-	{name: "a handler postpones without a failure, or names its retry delay", run: func(f *fixture) {
+	{name: "a handler postpones without a failure, or names its retry delay", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":1,"retryBackoffMs":1}`)
 		f.push("a", "ok", "postpone", "retry after")
 		f.start(workerConfig{})

@@ -74,7 +74,7 @@ var inputScenarios = []scenario{
 		require.Equal(f, []string{"3", "7"}, f.runProgram("streamSteps"))
 		require.Regexp(f, `^a .+\nd .+$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "a handler that keeps the lease from being renewed is named as the cause", run: func(f *fixture) {
+	{name: "a handler that keeps the lease from being renewed is named as the cause", task: orderedTask, run: func(f *fixture) {
 		if f.language.name == "Go" {
 			return // no handler can stop the other goroutines
 		}

@@ -24,7 +24,7 @@ const (
 
 // leaseAgeScenarios let a lease expire in each place where a worker can be held up before a call.
 var leaseAgeScenarios = []scenario{
-	{name: "expiry: a worker that was frozen while it waited starts nothing", run: func(f *fixture) {
+	{name: "expiry: a worker that was frozen while it waited starts nothing", task: orderedTask, run: func(f *fixture) {
 		f.freezeAt((*request).isPop)
 	}},
 	{name: "expiry: nor does it after a renewal whose response has waited", run: func(f *fixture) {
@@ -33,7 +33,7 @@ var leaseAgeScenarios = []scenario{
 			return r.LeaseIds != nil
 		})
 	}},
-	{name: "expiry: the renewal before a call is repeated while the cursor is locked", run: func(f *fixture) {
+	{name: "expiry: the renewal before a call is repeated while the cursor is locked", task: orderedTask, run: func(f *fixture) {
 		f.longLeases.Store(true)
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			r.delayLeases()
@@ -51,7 +51,7 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "run 1 1")
 		require.NotContains(f, f.output.String(), "lease lost")
 	}},
-	{name: "expiry: a lease that ends before the server responds starts nothing", run: func(f *fixture) {
+	{name: "expiry: a lease that ends before the server responds starts nothing", task: orderedTask, run: func(f *fixture) {
 		f.exec(`CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NULL; END';
 			CREATE TRIGGER stall AFTER UPDATE ON queen.log_consumers FOR EACH ROW
 			WHEN (NEW.worker_id IS NOT NULL AND NEW.attempt_count = 1) EXECUTE FUNCTION public.stall()`)
@@ -60,7 +60,7 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "run 1")
 		require.NotContains(f, f.lines("run"), "1 1")
 	}},
-	{name: "expiry: a delivery that arrives after its lease does not count as the start of a job that can expire", run: func(f *fixture) {
+	{name: "expiry: a delivery that arrives after its lease does not count as the start of a job that can expire", task: orderedTask, run: func(f *fixture) {
 		f.pushed++
 		f.exec(`SELECT queen.enqueue_v1('q', '{"n":1,"do":"ok"}', 'a', p_expires_at => now() + '1 hour')`)
 		delayed, resume := context.WithCancel(f.Context())
@@ -83,7 +83,7 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "run 2")
 		require.Zero(f, f.count("run", "1 .*"))
 	}},
-	{name: "expiry: a batch does not go on while its renewals fail", run: func(f *fixture) {
+	{name: "expiry: a batch does not go on while its renewals fail", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.longLeases.Store(true)
 		f.start(workerConfig{Batch: 100, LeaseMs: shortLease})
@@ -113,7 +113,7 @@ var leaseAgeScenarios = []scenario{
 		f.awaitOutput("run 1|request failed, retrying")
 		require.Empty(f, f.lines("run"))
 	}},
-	{name: "expiry: a handler is not called after its middleware has waited for too long", run: func(f *fixture) {
+	{name: "expiry: a handler is not called after its middleware has waited for too long", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait in middleware")
 		f.longLeases.Store(true)
 		f.start(workerConfig{Middleware: true, LeaseMs: shortLease})
@@ -126,7 +126,7 @@ var leaseAgeScenarios = []scenario{
 		require.Empty(f, f.lines("run"))
 		require.NotContains(f, f.output.String(), "handler failed")
 	}},
-	{name: "expiry: the time in which the machine was suspended counts", run: func(f *fixture) {
+	{name: "expiry: the time in which the machine was suspended counts", task: orderedTask, run: func(f *fixture) {
 		if f.name == "Go" {
 			f.Skip("a Go program cannot change its clock; see TestAgeIncludesSuspension")
 		}
@@ -139,7 +139,7 @@ var leaseAgeScenarios = []scenario{
 		f.await(1, "lease lost")
 		require.Zero(f, f.count("run", "2 .*"))
 	}},
-	{name: "expiry: a long poll needs no renewal before its call", run: func(f *fixture) {
+	{name: "expiry: a long poll needs no renewal before its call", task: orderedTask, run: func(f *fixture) {
 		f.spread(1, "ok") // Python's first pop is short
 		f.start(workerConfig{LeaseMs: keptLease})
 		f.awaitDone(1)

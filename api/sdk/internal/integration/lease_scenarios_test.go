@@ -17,7 +17,7 @@ import (
 
 // leaseScenarios are about workers that hold many leases.
 var leaseScenarios = []scenario{
-	{name: "one pop fills all slots and their leases are renewed together", run: func(f *fixture) {
+	{name: "one pop fills all slots and their leases are renewed together", task: orderedTask, run: func(f *fixture) {
 		f.spread(20, "wait")
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
 			if r.LeaseIds != nil && r.Seconds*1000 != keptLease {
@@ -33,7 +33,7 @@ var leaseScenarios = []scenario{
 		f.awaitDone(20)
 		require.Len(f, f.lines("run"), 20)
 	}},
-	{name: "a default worker drains many partitions with few requests", run: func(f *fixture) {
+	{name: "a default worker drains many partitions with few requests", task: orderedTask, run: func(f *fixture) {
 		f.spread(400, "ok")
 		// How many results an ack can share depends on how long the previous one took. Here each takes as long as 20
 		// calls of the handler, however busy the machine is.
@@ -58,7 +58,7 @@ var leaseScenarios = []scenario{
 		require.Regexp(f, `,([5-9]|\d\d+) ahead`, strings.Join(f.lines("pop"), ","), "and then several partitions at once")
 		require.Empty(f, f.lines("extend"))
 	}},
-	{name: "workers with slow handlers share the partitions", run: func(f *fixture) {
+	{name: "workers with slow handlers share the partitions", task: orderedTask, run: func(f *fixture) {
 		f.start(workerConfig{})
 		f.start(workerConfig{})
 		f.spread(2, "wait")
@@ -83,14 +83,14 @@ var leaseScenarios = []scenario{
 		require.Equal(f, 1, f.count("acks", ".*x=completed x=completed.*"))
 		require.Equal(f, 1, f.count("acks", ".*5=(completed 6=dlq|upto).*"))
 	}},
-	{name: "a slow handler delays no other partition", run: func(f *fixture) {
+	{name: "a slow handler delays no other partition", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait")
 		f.start(workerConfig{Concurrency: 2})
 		f.await(1, "run 1")
 		f.spread(50, "ok")
 		f.awaitDone(50)
 	}},
-	{name: "leases that wait behind a slow handler are released without being renewed", run: func(f *fixture) {
+	{name: "leases that wait behind a slow handler are released without being renewed", task: orderedTask, run: func(f *fixture) {
 		resume := f.startAhead(workerConfig{LeaseMs: keptLease})
 		f.spread(3, "wait")
 		resume()
@@ -100,7 +100,7 @@ var leaseScenarios = []scenario{
 		require.Empty(f, f.linesExcept("extend", "1"))
 		require.Equal(f, []string{"1", "1"}, f.attemptsAvailable())
 	}},
-	{name: "a stop releases the leases that have not started", run: func(f *fixture) {
+	{name: "a stop releases the leases that have not started", task: orderedTask, run: func(f *fixture) {
 		resume := f.startAhead(workerConfig{GraceMs: 20, LeaseMs: hourMs})
 		f.spread(3, "wait")
 		resume()
@@ -114,7 +114,7 @@ var leaseScenarios = []scenario{
 		}, waitLimit, 20*time.Millisecond)
 		require.ElementsMatch(f, []string{"1", "1", "2"}, attempts)
 	}},
-	{name: "after a stop, a pop outlasts the acks, which may release messages to it", run: func(f *fixture) {
+	{name: "after a stop, a pop outlasts the acks, which may release messages to it", task: orderedTask, run: func(f *fixture) {
 		if f.language.name == "Python" {
 			f.Log("it closes only the sending half of the connection, and so receives any response")
 			return
@@ -133,7 +133,7 @@ var leaseScenarios = []scenario{
 		f.requireExit(0)
 		require.Equal(f, []string{"2"}, f.available())
 	}},
-	{name: "a stop in the middle of a backlog leaves no lease behind", run: func(f *fixture) {
+	{name: "a stop in the middle of a backlog leaves no lease behind", task: orderedTask, run: func(f *fixture) {
 		f.spread(1000, "ok")
 		f.start(workerConfig{Concurrency: 4})
 		f.await(100, "run ")
@@ -142,7 +142,7 @@ var leaseScenarios = []scenario{
 		f.awaitLeases(0)
 		f.awaitDone(len(f.lines("run")))
 	}},
-	{name: "finished leases are bounded while acks stall", run: func(f *fixture) {
+	{name: "finished leases are bounded while acks stall", task: orderedTask, run: func(f *fixture) {
 		resumePop := f.startAhead(workerConfig{})
 		resumeAcks, before := f.hold(func(r *request) bool { return r.Acknowledgments != nil }), f.pushed
 		const finished, ahead = 1000, 2000 // the most leases that a worker may hold of each kind
@@ -156,7 +156,7 @@ var leaseScenarios = []scenario{
 		resumeAcks()
 		f.awaitDone(f.pushed)
 	}},
-	{name: "a locked cursor delays neither the acks nor the renewals of other leases", run: func(f *fixture) {
+	{name: "a locked cursor delays neither the acks nor the renewals of other leases", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait")
 		f.start(workerConfig{Concurrency: 2, LeaseMs: keptLease})
 		f.await(1, "run 1")
@@ -171,7 +171,7 @@ var leaseScenarios = []scenario{
 		f.awaitDone(2)
 		require.Equal(f, "1 2", f.handled())
 	}},
-	{name: "acks that fail because they share a request are sent separately", run: func(f *fixture) {
+	{name: "acks that fail because they share a request are sent separately", task: orderedTask, run: func(f *fixture) {
 		var shared atomic.Int32
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			if len(r.Acknowledgments) < 2 {
@@ -192,7 +192,7 @@ var leaseScenarios = []scenario{
 		}
 		require.Empty(f, f.lines("hook"))
 	}},
-	{name: "a partition does not run twice at once after a lost lease", run: func(f *fixture) {
+	{name: "a partition does not run twice at once after a lost lease", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait")
 		f.start(workerConfig{Concurrency: 2})
 		f.await(1, "run 1")
@@ -207,7 +207,7 @@ var leaseScenarios = []scenario{
 		f.await(1, "run 2")
 		require.Equal(f, "1 3 1 2", f.handled())
 	}},
-	{name: "a handler that commits its own acks loses no lease to its own worker", run: func(f *fixture) {
+	{name: "a handler that commits its own acks loses no lease to its own worker", task: orderedTask, run: func(f *fixture) {
 		resumePop := f.startAhead(workerConfig{})
 		f.push("a", "commit")
 		first := fmt.Sprint(f.pushed, "=")

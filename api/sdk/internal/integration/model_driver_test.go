@@ -116,7 +116,7 @@ func (d *driver) timeRequest(server http.Handler, w http.ResponseWriter, r *http
 	if response.empty {
 		took -= popWait
 	}
-	if took > popWait {
+	if took > popWait && r.URL.Path != "/api/v1/wait" { // idle tasks wait there for longer
 		d.log.add(event{Kind: "slow", Ms: int(took.Milliseconds())})
 	}
 }
@@ -155,6 +155,9 @@ func (d *driver) run() {
 }
 
 func (d *driver) prepareQueue() {
+	if d.Task != "" {
+		d.sql.defineTask(d.Task)
+	}
 	d.sql.configure(fmt.Sprintf(`{"retryLimit":%d,"maxDeliveries":%d}`, d.RetryLimit, d.MaxDeliveries))
 	must(d.sql.db.Pool.Exec(d.Context(), recordExpiries))
 	if d.Priorities {
@@ -399,7 +402,7 @@ func (d *driver) readUnfinished() {
 // readCount logs the numbers that an operator would see.
 func (d *driver) readCount() {
 	began, e := time.Now(), event{Kind: "count"}
-	d.request(http.MethodGet, "/api/v1/resources/queues/q/depth?group=g", &e.Depth)
+	d.request(http.MethodGet, "/api/v1/resources/queues/q/depth?group="+d.sql.group(), &e.Depth)
 	e.Ms = int(time.Since(began).Milliseconds()) + 1
 	d.log.add(e)
 	d.readLog()

@@ -105,7 +105,7 @@ func (d *driver) cancel(n int, via string) {
 	} else {
 		tx := must(d.sql.db.Pool.Begin(d.Context()))
 		defer tx.Rollback(d.Context())
-		require.NoError(d, tx.QueryRow(d.Context(), `SELECT state FROM queen.cancel_job_v1($1, 'g')`, reference).Scan(&job.State))
+		require.NoError(d, tx.QueryRow(d.Context(), d.sql.inGroup(`SELECT state FROM queen.cancel_job_v1($1, 'g')`), reference).Scan(&job.State))
 		log("answer", job.State)
 		time.Sleep(tickInterval / 2)
 		if via == "commit" {

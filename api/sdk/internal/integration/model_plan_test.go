@@ -214,6 +214,9 @@ func (d *draw) pick(values ...int) int   { return pick(d, values...) }
 // as they are, and the second has them on an unordered queue. In later rounds, every other one without themes, the kind
 // of queue is random, and so are further controls, behaviors and actions.
 func drawPlan(seed uint64) plan {
+	if seed > onTask {
+		return drawPlan(seed - onTask).withTask()
+	}
 	d := &draw{random: rand.New(rand.NewPCG(seed, 0))}
 	d.Servers, d.Workers, d.Consumers, d.Batches = d.pick(1, 2), d.pick(1, 2), d.pick(1, 1, 2), pick(d, false, true)
 	d.RetryLimit, d.Usual, d.Scripts = d.pick(1, 2), pick(d, "", "sleep:5", "sleep:30"), map[int]string{}
@@ -239,6 +242,24 @@ func drawPlan(seed uint64) plan {
 		d.MaxDeliveries = d.pick(1, 2, 4)
 	}
 	return d.plan
+}
+
+// onTask, added to a seed, makes its plan use a task instead of a plain queue.
+const onTask = 10_000_000_000
+
+// withTask leaves out what a task does not have: batch handlers, several consumers in a process, seeks and changes of the order.
+func (p plan) withTask() plan {
+	switch {
+	case p.Options.Conflation:
+		p.Task, p.Controls.Unordered = latestTask, false
+	case p.Controls.Unordered:
+		p.Task = unorderedTask
+	default:
+		p.Task = orderedTask
+	}
+	p.Batches, p.Consumers, p.Options.Concurrency = false, 1, p.Consumers*p.Options.Concurrency
+	p.Actions = slices.DeleteFunc(p.Actions, func(a action) bool { return a.Do == "seek" || a.Do == "switch order" })
+	return p
 }
 
 func roundOf(seed uint64) uint64 { return (seed - 1) / uint64(len(themes)) }

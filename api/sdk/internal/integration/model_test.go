@@ -30,12 +30,15 @@ var modelLanguages = []language{
 //test:slow
 func TestModelOfWorkers(t *testing.T) { runModels(t, modelSeeds(t)) }
 
-// The first seeds give each theme an ordered and an unordered queue.
+// The first seeds give each theme an ordered and an unordered queue, and then such a task.
 func TestModelOfWorkersWithEveryTheme(t *testing.T) {
 	dbtest.Long(t)
 	var seeds []uint64
 	for i := range 2*len(themes) + 1 {
 		seeds = append(seeds, uint64(i+1))
+	}
+	for i := range 2 * len(themes) {
+		seeds = append(seeds, onTask+uint64(i+1))
 	}
 	runModels(t, seeds)
 }
@@ -56,8 +59,8 @@ func runModels(t *testing.T, seeds []uint64) {
 	}
 }
 
-// modelSeeds returns REGENT_MODEL_SEED, or a seed with an ordered queue and one with an unordered queue for each language.
-// Under make explore it returns random ones. A seed fixes the plan, but not how the processes interleave.
+// modelSeeds returns REGENT_MODEL_SEED, or for each language a seed with an ordered queue, one with an unordered queue and one with
+// a task. Under make explore it returns random ones. A seed fixes the plan, but not how the processes interleave.
 func modelSeeds(t *testing.T) (seeds []uint64) {
 	if text := os.Getenv("REGENT_MODEL_SEED"); text != "" {
 		for word := range strings.SplitSeq(text, ",") {
@@ -69,10 +72,11 @@ func modelSeeds(t *testing.T) (seeds []uint64) {
 	}
 	if !dbtest.IsExploring() {
 		unordered := uint64(len(themes))
-		return []uint64{1, 3, 6, 14, unordered + 18, unordered + 15, unordered + 11, unordered + 7}
+		return []uint64{1, 3, 6, 14, unordered + 18, unordered + 15, unordered + 11, unordered + 7,
+			onTask + 15, onTask + unordered + 7, onTask + unordered + 16, onTask + 11}
 	}
-	for range 8 {
-		seeds = append(seeds, uint64(rand.Uint32()))
+	for i := range uint64(8) {
+		seeds = append(seeds, i%2*onTask+uint64(rand.Uint32()))
 	}
 	return seeds
 }

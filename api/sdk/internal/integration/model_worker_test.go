@@ -33,6 +33,8 @@ type modelConfig struct {
 	Consumers int          `json:"consumers"`
 	Batches   bool         `json:"batches"`
 	Options   modelOptions `json:"options"`
+	// Task makes the only consumer run "q" as a task of this kind.
+	Task taskKind `json:"task,omitempty"`
 }
 
 // modelOptions are the options of a consume call, with their names in TypeScript.
@@ -117,9 +119,11 @@ func (w *modelWorker) consume(ctx context.Context, consumer int) error {
 			return w.handle(ctx, consumer, messages...)
 		})
 	}
-	return regent.Consume(ctx, w.client, "q", o, func(ctx context.Context, m regent.Message[task]) error {
-		return w.handle(ctx, consumer, m)
-	})
+	handle := func(ctx context.Context, m regent.Message[task]) error { return w.handle(ctx, consumer, m) }
+	if w.Task != "" {
+		return runTask(ctx, w.client, w.Task, o, handle)
+	}
+	return regent.Consume(ctx, w.client, "q", o, handle)
 }
 
 func (w *modelWorker) handle(ctx context.Context, consumer int, messages ...regent.Message[task]) (err error) {

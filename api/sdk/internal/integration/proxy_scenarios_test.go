@@ -66,13 +66,13 @@ var proxyPages = []struct {
 
 // proxyScenarios are about responses that are not Regent's.
 var proxyScenarios = []scenario{
-	{name: "proxy: its refusal of the first request ends the loop", run: func(f *fixture) {
+	{name: "proxy: its refusal of the first request ends the loop", task: orderedTask, run: func(f *fixture) {
 		f.outage.Store(http.StatusNotFound)
 		f.start(workerConfig{})
 		f.requireExit(1)
 		require.Len(f, f.lines("request"), 1)
 	}},
-	{name: "proxy: a running consumer outlasts its own responses", run: func(f *fixture) { f.outlastProxyPages("") }},
+	{name: "proxy: a running consumer outlasts its own responses", task: orderedTask, run: func(f *fixture) { f.outlastProxyPages("") }},
 	{name: "proxy: a running stream outlasts its own responses", run: func(f *fixture) { f.outlastProxyPages("stream") }},
 	{name: "proxy: a lasting refusal of the credentials ends the loop", run: func(f *fixture) {
 		f.push("a", "wait")
@@ -83,7 +83,7 @@ var proxyScenarios = []scenario{
 		f.requireExit(1)
 		require.Greater(f, f.count("request", "/api/v1/ack/batch"), 1)
 	}},
-	{name: "proxy: no output is lost and no job fails, whenever its outage ends", run: func(f *fixture) {
+	{name: "proxy: no output is lost and no job fails, whenever its outage ends", task: orderedTask, run: func(f *fixture) {
 		f.startEcho()
 		for n := range int32(5) {
 			f.refuseNext(n+1, "ack/outputs", "outputs", "ack/batch")
@@ -98,7 +98,7 @@ var proxyScenarios = []scenario{
 		}
 		require.NotContains(f, f.output.String(), "cannot be stored")
 	}},
-	{name: "proxy: its success does not fail a job that waits for a newer worker", run: func(f *fixture) {
+	{name: "proxy: its success does not fail a job that waits for a newer worker", task: orderedTask, run: func(f *fixture) {
 		f.startEcho()
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {
 			if r.URL.Path != "/api/v1/refusals" {
@@ -112,7 +112,7 @@ var proxyScenarios = []scenario{
 		f.await(1, "newer=")
 		require.Contains(f, f.acked(), "newer=unstarted")
 	}},
-	{name: "proxy: a worker uses its fallbacks if only some routes pass", run: func(f *fixture) {
+	{name: "proxy: a worker uses its fallbacks if only some routes pass", task: orderedTask, run: func(f *fixture) {
 		f.startEcho()
 		f.refuseNext(1000, "ack/outputs")
 		require.Equal(f, `completed "x"`, f.echo(`"x"`))

@@ -16,7 +16,7 @@ const slowCallsPerTurn = 4
 
 // rotationScenarios are about partitions of an ordered queue that share a slot.
 var rotationScenarios = []scenario{
-	{name: "turns: a backlog that becomes slow gives way, and gets whole batches again when it is quick", run: func(f *fixture) {
+	{name: "turns: a backlog that becomes slow gives way, and gets whole batches again when it is quick", task: orderedTask, run: func(f *fixture) {
 		f.push("a", slices.Concat([]string{"ok"}, slices.Repeat([]string{"slow"}, 7), slices.Repeat([]string{"ok"}, 5))...)
 		f.recordBatchSizes()
 		f.start(workerConfig{})
@@ -42,7 +42,7 @@ var rotationScenarios = []scenario{
 		f.requireTurn("b")
 		require.Equal(f, []string{"100"}, slices.Compact(f.lines("size")))
 	}},
-	{name: "turns: after a call of more than a second, another partition comes next", run: func(f *fixture) {
+	{name: "turns: after a call of more than a second, another partition comes next", task: orderedTask, run: func(f *fixture) {
 		// The worker delays its ack by 20 ms, so that its pop arrives first. A busy machine can undo that head start, so
 		// the delay and its effect are checked separately.
 		var acked atomic.Pointer[time.Time]
@@ -63,7 +63,7 @@ var rotationScenarios = []scenario{
 		require.Equal(f, "1 3 2", f.handled())
 		require.Greater(f, acked.Load().Sub(opened), 15*time.Millisecond)
 	}},
-	{name: "turns: the wait for a slow server does not shorten a lease", run: func(f *fixture) {
+	{name: "turns: the wait for a slow server does not shorten a lease", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "ok")
 		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
 			if r.Method == http.MethodGet {

@@ -2,6 +2,7 @@ package integration
 
 import (
 	"fmt"
+	"hash/crc32"
 	"net/http"
 	"os"
 	"slices"
@@ -47,6 +48,7 @@ const (
 type scenario struct {
 	name string
 	tier tier
+	task taskKind // if it also applies to such a task
 	run  func(*fixture)
 }
 
@@ -59,7 +61,7 @@ var scenarios = []scenario{
 		require.Len(f, f.deadLetters(), 1)
 		f.requireDelays(8, 32, 128, 512)
 	}},
-	{name: "each message has its own attempt", run: func(f *fixture) {
+	{name: "each message has its own attempt", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":1000}`)
 		f.push("a", "fail", "ok", "fail once", "ok")
 		f.start(workerConfig{BackoffMs: 1})
@@ -79,7 +81,7 @@ var scenarios = []scenario{
 		require.Empty(f, f.deadLetters())
 		f.requireDelays(1, 1, 1)
 	}},
-	{name: "a back-off holds only its partition and the queue's setting wins", run: func(f *fixture) {
+	{name: "a back-off holds only its partition and the queue's setting wins", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "fail", "ok")
 		f.start(workerConfig{BackoffMs: hourMs})
 		f.awaitQuery(`SELECT '' FROM queen.log_consumers WHERE retry_at > now()`)
@@ -106,7 +108,7 @@ var scenarios = []scenario{
 		f.await(3, "regent: handler failed")
 		f.requireDelays(1000, 1000)
 	}},
-	{name: "a deeply nested payload affects no other message", run: func(f *fixture) {
+	{name: "a deeply nested payload affects no other message", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", `ok, "data":[{`)
 		deep := `{"n":0,"do":"bug","data":` + strings.Repeat("[", 2000) + strings.Repeat("]", 2000) + `}`
@@ -118,7 +120,7 @@ var scenarios = []scenario{
 		require.Regexp(f, `^1 (0 )?2$`, f.handled())
 		require.Regexp(f, `^deep .*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "only the message that crashes the worker is dead-lettered", run: func(f *fixture) {
+	{name: "only the message that crashes the worker is dead-lettered", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":1}`)
 		f.push("a", "ok", "ok", "crash", "ok")
 		f.start(workerConfig{})
@@ -129,7 +131,7 @@ var scenarios = []scenario{
 		f.await(1, "run 4")
 		require.Regexp(f, `^3 .*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "partitions run concurrently and finished work is acknowledged", tier: quick, run: func(f *fixture) {
+	{name: "partitions run concurrently and finished work is acknowledged", tier: quick, task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok", "wait", "ok")
 		f.push("b", "ok", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3})
@@ -144,7 +146,7 @@ var scenarios = []scenario{
 		require.Len(f, f.lines("run"), 6)
 		require.Empty(f, f.lines("hook"))
 	}},
-	{name: "pops and acks survive an outage", run: func(f *fixture) {
+	{name: "pops and acks survive an outage", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.outage.Store(dropConnection)
 		f.start(workerConfig{})
@@ -168,7 +170,7 @@ var scenarios = []scenario{
 		f.requireExit(1)
 		require.Len(f, f.lines("request"), 3)
 	}},
-	{name: "a stop lets the handler finish and releases the rest", tier: quick, run: func(f *fixture) {
+	{name: "a stop lets the handler finish and releases the rest", tier: quick, task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok", "ok")
 		f.start(workerConfig{Batch: 100, GraceMs: hourMs})
 		f.await(1, "run 1")
@@ -178,7 +180,7 @@ var scenarios = []scenario{
 		f.requireExit(0)
 		require.Equal(f, []string{"2", "3"}, f.available())
 	}},
-	{name: "the handler is canceled after the grace period", run: func(f *fixture) {
+	{name: "the handler is canceled after the grace period", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":0}`)
 		f.push("a", "ok", "wait", "ok")
 		f.start(workerConfig{GraceMs: 20})
@@ -187,7 +189,7 @@ var scenarios = []scenario{
 		f.requireExit(0)
 		require.Equal(f, []string{"2", "3"}, f.available())
 	}},
-	{name: "a lost lease is logged and ends the batch", run: func(f *fixture) {
+	{name: "a lost lease is logged and ends the batch", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "wait", "ok")
 		f.start(workerConfig{Batch: 100, LeaseMs: keptLease})
 		f.await(1, "run 1")
@@ -224,7 +226,7 @@ var scenarios = []scenario{
 		// A request can start before the connection of the previous one is back in the pool.
 		require.LessOrEqual(f, connections, callers*rounds/2)
 	}},
-	{name: "five seconds of failures dead-letter nothing", tier: long, run: func(f *fixture) {
+	{name: "five seconds of failures dead-letter nothing", tier: long, task: orderedTask, run: func(f *fixture) {
 		for i := range 200 {
 			f.push(fmt.Sprint(i%10), "fail")
 		}
@@ -235,7 +237,7 @@ var scenarios = []scenario{
 		f.awaitDone(200)
 		require.Empty(f, f.deadLetters())
 	}},
-	{name: "reconnection outlasts the tries of a push", tier: long, run: func(f *fixture) {
+	{name: "reconnection outlasts the tries of a push", tier: long, task: orderedTask, run: func(f *fixture) {
 		f.push("a", "ok")
 		f.outage.Store(dropConnection)
 		f.start(workerConfig{})
@@ -272,21 +274,60 @@ func TestScenariosLong(t *testing.T) {
 //test:slow
 func TestGuaranteeAJobRunsAtLeastOnce(t *testing.T) { runScenarios(t, atLeastOnce) }
 
+// TestScenariosOnTasks runs each scenario that applies to a task in one language, which its name determines.
+//
+//test:slow
+func TestScenariosOnTasks(t *testing.T) {
+	runOnTasks(t, func(s scenario, l int) bool { return s.isInSample(l) })
+}
+
+func TestScenariosOnTasksLong(t *testing.T) {
+	dbtest.Long(t)
+	runOnTasks(t, func(s scenario, l int) bool { return !s.isInSample(l) })
+}
+
+func (s scenario) isInSample(language int) bool {
+	return s.tier != long && int(crc32.ChecksumIEEE([]byte(s.name)))%len(languages) == language
+}
+
+func allScenarios() []scenario {
+	return slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
+		controlScenarios, proxyScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
+		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, serverScenarios)
+}
+
 func runScenarios(t *testing.T, of tier) {
 	prepareLanguages()
 	t.Parallel()
-	for _, scenario := range slices.Concat(scenarios, slotScenarios, leaseScenarios, deliveryScenarios, inputScenarios, handlerScenarios, transactionScenarios,
-		controlScenarios, proxyScenarios, blameScenarios, supervisorScenarios, bytesScenarios, unorderedScenarios, rotationScenarios, conflationScenarios,
-		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, serverScenarios) {
-		if scenario.tier != of {
-			continue
-		}
+	for _, s := range allScenarios() {
 		for _, l := range languages {
-			t.Run(scenario.name+"/"+l.name, func(t *testing.T) {
-				t.Parallel()
-				requireTools(t, l.tools)
-				scenario.run(newFixture(t, l))
-			})
+			if s.tier == of {
+				s.runIn(t, l, "")
+			}
 		}
 	}
+}
+
+func runOnTasks(t *testing.T, includes func(s scenario, language int) bool) {
+	prepareLanguages()
+	t.Parallel()
+	for _, s := range allScenarios() {
+		for i, l := range languages {
+			if s.task != "" && includes(s, i) {
+				s.runIn(t, l, s.task)
+			}
+		}
+	}
+}
+
+func (s scenario) runIn(t *testing.T, l language, task taskKind) {
+	t.Run(s.name+"/"+l.name, func(t *testing.T) {
+		t.Parallel()
+		requireTools(t, l.tools)
+		f := newFixture(t, l)
+		if task != "" {
+			f.defineTask(task)
+		}
+		s.run(f)
+	})
 }

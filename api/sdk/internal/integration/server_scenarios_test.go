@@ -14,6 +14,17 @@ import (
 
 // serverScenarios show that the state of a server or a queue neither ends a job that has not run, nor keeps other jobs from running.
 var serverScenarios = []scenario{
+	{name: "the handler of a redriven job sees its first id, and can acknowledge it", run: func(f *fixture) {
+		f.defineTask(unorderedTask)
+		f.push("a", "commit")
+		f.query(`SELECT a.success::text FROM queen.pop_v1('q', 1) p, queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') a`)
+		f.query(`SELECT queen.redrive_jobs_step_v1('{"task": "q"}')::text`)
+		f.start(workerConfig{})
+		f.awaitDone(2)
+		id, reference, _ := strings.Cut(f.lines("commits")[0], " ")
+		require.Equal(f, "1", id)
+		require.Equal(f, []string{"1 completed 1"}, f.query(`SELECT concat_ws(' ', transaction_id, state, attempts) FROM queen.get_job_v2($1)`, reference))
+	}},
 	{name: "a worker refuses an older server and pops nothing", tier: quick, run: func(f *fixture) {
 		older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			f.output.addLine("request", r.URL.Path)

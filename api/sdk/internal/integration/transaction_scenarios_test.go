@@ -50,7 +50,7 @@ func (f *fixture) requireEffects(jobs ...string) {
 
 // transactionScenarios are about handlers that commit their effects and their ack in their own database transaction.
 var transactionScenarios = []scenario{
-	{name: "a handler's push, timer and ack commit or roll back together, and pass through middleware", run: func(f *fixture) {
+	{name: "a handler's push, timer and ack commit or roll back together, and pass through middleware", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "own:ok:ok:ok", "own:ok:fail once:ok", "ok", "own:ok:dead:ok", "own:ok:ok:ok")
 		f.start(workerConfig{Database: f.databaseURL(), BackoffMs: 1, Middleware: true})
 		f.awaitDone(5)
@@ -62,7 +62,7 @@ var transactionScenarios = []scenario{
 		require.Equal(f, []string{"+outer+inner"}, f.query(`SELECT queen.get_timer_headers_v1('effects', '1')->>'via'`))
 		require.Equal(f, []string{"+outer+inner"}, f.query(`SELECT headers->>'via' FROM queen.read_v2('effects', 'Default', 0, 1)`))
 	}},
-	{name: "an effect happens once if the worker is killed before or after its commit", tier: atLeastOnce, run: func(f *fixture) {
+	{name: "an effect happens once if the worker is killed before or after its commit", tier: atLeastOnce, task: orderedTask, run: func(f *fixture) {
 		f.push("a", "own:ok:wait:ok")
 		f.push("b", "own:ok:ok:ok")
 		kill := func() {
@@ -82,7 +82,7 @@ var transactionScenarios = []scenario{
 		f.awaitDone(4)
 		require.ElementsMatch(f, []string{"1", "2", "3", "4"}, f.query(`SELECT payload::text FROM queen.pop_v1('effects', 100)`))
 	}},
-	{name: "a handler that has lost its lease cannot commit", run: func(f *fixture) {
+	{name: "a handler that has lost its lease cannot commit", task: orderedTask, run: func(f *fixture) {
 		f.push("a", "own:wait:ok:ok")
 		f.start(workerConfig{Database: f.databaseURL()})
 		f.await(1, "run 1")

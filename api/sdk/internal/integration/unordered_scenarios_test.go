@@ -9,7 +9,7 @@ import (
 
 // unorderedScenarios are about queues with ordered: false. Unless they say otherwise, all their jobs share a partition.
 var unorderedScenarios = []scenario{
-	{name: "unordered: a slow, failed or postponed job delays no other", run: func(f *fixture) {
+	{name: "unordered: a slow, failed or postponed job delays no other", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "wait", "fail", "retry after", "postpone", "dead", "ok", "ok")
 		f.start(workerConfig{Concurrency: 2, BackoffMs: hourMs, LeaseMs: keptLease})
@@ -23,7 +23,7 @@ var unorderedScenarios = []scenario{
 		require.Regexp(f, `^5 .*never$`, strings.Join(f.deadLetters(), "\n"))
 		require.NotContains(f, f.output.String(), "lease lost")
 	}},
-	{name: "unordered: one partition fills all slots, and a stop releases each job", run: func(f *fixture) {
+	{name: "unordered: one partition fills all slots, and a stop releases each job", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "wait", "wait", "wait", "ok")
 		f.start(workerConfig{Concurrency: 3, LeaseMs: keptLease, GraceMs: 20})
@@ -34,7 +34,7 @@ var unorderedScenarios = []scenario{
 		f.requireExit(0)
 		require.Equal(f, []string{"1", "2", "3", "4"}, f.available())
 	}},
-	{name: "unordered: new jobs start oldest first, and each has its own attempts", run: func(f *fixture) {
+	{name: "unordered: new jobs start oldest first, and each has its own attempts", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false,"retryLimit":2}`)
 		f.push("a", "fail", "fail once", "ok", "fail once")
 		f.postdateResponses() // a newer job could overtake one that is being released
@@ -44,7 +44,7 @@ var unorderedScenarios = []scenario{
 		require.ElementsMatch(f, []string{"1 1", "1 2", "1 3", "2 1", "2 2", "3 1", "4 1", "4 2"}, f.lines("run"))
 		require.Len(f, f.deadLetters(), 1)
 	}},
-	{name: "unordered: a busy worker does not hold a job a second time", run: func(f *fixture) {
+	{name: "unordered: a busy worker does not hold a job a second time", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		resume := f.startAhead(workerConfig{})
 		f.push("a", "wait", "ok")
@@ -94,7 +94,7 @@ var unorderedScenarios = []scenario{
 		require.Empty(f, f.deadLetters())
 		require.NotContains(f, f.output.String(), "lease lost")
 	}},
-	{name: "unordered: an ack in an open transaction delays no other job", run: func(f *fixture) {
+	{name: "unordered: an ack in an open transaction delays no other job", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "own:ok:wait:bug")
 		f.start(workerConfig{Concurrency: 2, Database: f.databaseURL(), BackoffMs: 1})
@@ -109,7 +109,7 @@ var unorderedScenarios = []scenario{
 		f.requireEffects("1")
 		require.NotContains(f, f.output.String(), "lease lost")
 	}},
-	{name: "unordered: a job that has lost its lease cannot commit, and does not run twice at once", run: func(f *fixture) {
+	{name: "unordered: a job that has lost its lease cannot commit, and does not run twice at once", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false}`)
 		f.push("a", "own:wait:ok:ok")
 		f.start(workerConfig{Concurrency: 3, Database: f.databaseURL()})
@@ -124,7 +124,7 @@ var unorderedScenarios = []scenario{
 		f.awaitDone(2)
 		f.requireEffects("1")
 	}},
-	{name: "unordered: an abandoned job keeps its lease and gives up its slot", run: func(f *fixture) {
+	{name: "unordered: an abandoned job keeps its lease and gives up its slot", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false,"retryLimit":0}`)
 		f.push("a", "ignore", "ok", "ok")
 		f.start(workerConfig{TimeoutMs: 500, GraceMs: 20})
@@ -134,7 +134,7 @@ var unorderedScenarios = []scenario{
 		f.awaitDone(3)
 		require.Regexp(f, `^1 .*timed out[^\n]*$`, strings.Join(f.deadLetters(), "\n"))
 	}},
-	{name: "unordered: only the job that crashes the worker is dead-lettered", run: func(f *fixture) {
+	{name: "unordered: only the job that crashes the worker is dead-lettered", task: unorderedTask, run: func(f *fixture) {
 		f.configure(`{"ordered":false,"maxDeliveries":1}`)
 		f.push("a", "slow", "slow crash", "slow")
 		f.start(workerConfig{Concurrency: 3})

@@ -53,6 +53,8 @@ type workerConfig struct {
 	Conflation       bool   `json:"conflation,omitempty"`
 	// Loop is "batch" or "stream" for a worker whose handler takes batches, or "several" for runSeveral.
 	Loop string `json:"loop,omitempty"`
+	// Task makes the worker run "q" as a task of this kind, and in that task's group.
+	Task taskKind `json:"task,omitempty"`
 	// Cron is that of runSeveral's schedule. Linger makes it sleep afterwards, as a program whose clean-up is blocked.
 	Cron   string `json:"cron,omitempty"`
 	Linger bool   `json:"linger,omitempty"`
@@ -125,6 +127,9 @@ func runGoWorker(config string) error {
 			fmt.Println("hook -")
 		}),
 	}
+	if cfg.Task != "" {
+		return runTask(ctx, c, cfg.Task, o, func(ctx context.Context, m regent.Message[job]) error { return cfg.handle(ctx, c, m) })
+	}
 	switch cfg.Loop {
 	case "batch":
 		return regent.ConsumeBatch(ctx, c, "q", o, func(ctx context.Context, messages []regent.Message[job]) error {
@@ -184,6 +189,7 @@ func (cfg workerConfig) handle(ctx context.Context, c *regent.Client, m regent.M
 	case "slow":
 		time.Sleep(300 * time.Millisecond)
 	case "commit":
+		fmt.Println("commits", m.TransactionID, m.Reference())
 		var tx regent.Transaction
 		tx.Ack(m.PoppedMessage)
 		_, err := c.Commit(ctx, &tx)

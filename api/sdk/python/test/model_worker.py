@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import no_httpx_command  # noqa: F401
+from on_task import run_task
 
 import regent
 from regent import AsyncRegent, Item, Message, Regent, Transaction
@@ -148,7 +149,9 @@ def main() -> None:
 
     def consume(consumer: int) -> None:
         with logged_consume(consumer, stop) as options:
-            if CONFIG["batches"]:
+            if "task" in CONFIG:
+                run_task(client, CONFIG["task"], lambda m: handle(client, consumer, [m]), **options)
+            elif CONFIG["batches"]:
                 client.consume_batch("q", lambda messages: handle(client, consumer, messages), **options)
             else:
                 client.consume("q", lambda m: handle(client, consumer, [m]), **options)
@@ -173,7 +176,9 @@ async def main_async() -> None:
 
     async def consume(consumer: int) -> None:
         with logged_consume(consumer, stop) as options:
-            if CONFIG["batches"]:
+            if "task" in CONFIG:
+                await run_task(client, CONFIG["task"], lambda m: handle_async(client, consumer, [m]), **options)
+            elif CONFIG["batches"]:
                 await client.consume_batch("q", lambda messages: handle_async(client, consumer, messages), **options)
             else:
                 await client.consume("q", lambda m: handle_async(client, consumer, [m]), **options)

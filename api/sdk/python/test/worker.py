@@ -19,6 +19,7 @@ import no_httpx_command  # noqa: F401
 from bytes_programs import BYTES_PROGRAMS
 from input_programs import INPUT_PROGRAMS
 from middleware import client_options
+from on_task import run_task
 from programs import PROGRAMS
 from remote_programs import REMOTE_PROGRAMS
 from several import registrations, run_several
@@ -56,6 +57,8 @@ def begin(m: Message) -> None:
             raise ValueError("cut \ud83d \0 " + "x" * 5000)
         case "dead":
             raise regent.DeadLetter("never")
+        case "commit":
+            emit("commits", m.info.transaction_id, m.reference)
         case "headers":
             emit("via", m.headers.get("via", "-"))
         case "block":
@@ -259,6 +262,8 @@ def main() -> None:
         with ThreadPoolExecutor(CONFIG["callers"]) as callers:
             for _ in range(CONFIG["rounds"]):
                 list(callers.map(lambda n: client.push("q", Item(n, str(n))), range(CONFIG["callers"])))
+    elif "task" in CONFIG:
+        run_task(client, CONFIG["task"], partial(handle, client), **options(threading.Event()))
     elif CONFIG.get("loop") == "several":
         asyncio.run(run_several(client, CONFIG, loop_options(), partial(handle, client), partial(handle_all, client)))
     elif CONFIG.get("loop") == "stream":
@@ -288,6 +293,8 @@ async def main_async() -> None:
         elif "callers" in CONFIG:
             for _ in range(CONFIG["rounds"]):
                 await asyncio.gather(*(client.push("q", Item(n, str(n))) for n in range(CONFIG["callers"])))
+        elif "task" in CONFIG:
+            await run_task(client, CONFIG["task"], partial(handle_async, client), **options(asyncio.Event()))
         elif CONFIG.get("loop") == "several":
             handlers = partial(handle_async, client), partial(handle_all_async, client)
             await run_several(client, CONFIG, loop_options(), *handlers)

@@ -3,11 +3,12 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { appendFileSync, existsSync, openSync, statSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DeadLetter, Postpone, Regent, RetryAfter, Transaction, type ConsumeHandler, type ConsumeOptions } from '../src/index.js';
+import { runTask } from './on-task.js';
 
 type Task = { n: number; script: string[][] };
 type Delivered = Parameters<ConsumeHandler<Task>>[0];
 type Config = {
-  url: string; database: string; dir: string; process: number; consumers: number; batches: boolean; options: ConsumeOptions;
+  url: string; database: string; dir: string; process: number; consumers: number; batches: boolean; options: ConsumeOptions; task?: string;
 };
 
 const TICK_MS = 50;
@@ -81,7 +82,8 @@ async function handle(consumer: number, messages: Delivered[]): Promise<void> {
 async function consume(consumer: number): Promise<void> {
   const options = { ...config.options, group: 'g', signal: stop.signal };
   try {
-    if (config.batches) await regent.consumeBatch<Task>('q', options, (messages) => handle(consumer, messages));
+    if (config.task) await runTask<Task>(regent, config.task, options, (message) => handle(consumer, [message]));
+    else if (config.batches) await regent.consumeBatch<Task>('q', options, (messages) => handle(consumer, messages));
     else await regent.consume<Task>('q', options, (message) => handle(consumer, [message]));
     log('return', { consumer });
   } catch (error) {

@@ -8,13 +8,14 @@ import {
 import { bytesPrograms } from './bytes-programs.js';
 import { deploymentPrograms } from './deployments.js';
 import { inputPrograms } from './input-programs.js';
+import { runTask } from './on-task.js';
 import { outcome, programs, say } from './programs.js';
 import { remotePrograms } from './remote-programs.js';
 import { scripts } from './script-program.js';
 import { registrations, runSeveral } from './several.js';
 
 type Job = { n?: number; do: string };
-type Config = ConsumeOptions & { loop?: string; middleware?: boolean; database?: string } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
+type Config = ConsumeOptions & { loop?: string; task?: string; middleware?: boolean; database?: string } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
 const layers = config.middleware ? ['outer', 'inner'] : [];
 const pushMiddleware = layers.map((name): PushMiddleware => (messages, next) => {
@@ -59,6 +60,7 @@ const handle: ConsumeHandler<Job> = async (message) => {
   while (value.do === 'ignore' && !existsSync(config.gate)) await sleep(10);
   if (value.do === 'suspend') await suspend();
   if (value.do === 'slow') await sleep(300);
+  if (value.do === 'commit') print('commits', message.transactionId, (message as { reference?: string }).reference ?? '');
   if (value.do === 'commit') await regent.commit(new Transaction().ack(message));
   while (value.do === 'wait' && !existsSync(config.gate)) await sleep(10, undefined, { signal });
 };
@@ -125,6 +127,7 @@ async function consume(): Promise<void> {
     if (message) throw new Error('a broken hook must not end the loop');
   };
   const options = { ...config, group: 'g', waitMs: 3_600_000, signal: stop.signal, onError };
+  if (config.task) return runTask(regent, config.task, options, handle);
   if (config.loop === 'batch') return regent.consumeBatch('q', options, handleAll);
   if (config.loop !== 'stream') return regent.consume('q', options, handle);
   await regent.stream<Job, number>('s', 'q').run(options, (cycle, signal) => {
