@@ -11,8 +11,8 @@ import sys
 from collections.abc import Iterator
 from typing import Any
 
-from .._core._types import job_id
 from .._core._reference import build_reference
+from .._core._types import job_id
 from ._lease import Popped
 
 _log = logging.getLogger("regent")
