@@ -1,8 +1,8 @@
 // The application of steps_program_test.go.
 import type { Pool, PoolClient } from 'pg';
 import {
-  ChildFailed, ChildTimeout, Postpone, Regent, RegentError, SignalTimeout, StepFailed, Suspended,
-  type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
+  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, SignalTimeout, StepFailed, Suspended,
+  type Cancellation, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
   type TaskSpawner,
 } from '../src/index.js';
 import { say, type Program } from './programs.js';
@@ -18,6 +18,9 @@ interface Call {
   priority?: Priority;
   reference?: string;
   catch?: boolean;
+  retryLimit?: number;
+  handler?: Call[];
+  rethrow?: boolean;
 }
 
 interface Config {
@@ -25,7 +28,7 @@ interface Config {
   scripts: string;
   database: string;
   leaseMs: number;
-  scriptTasks: { name: string; steps: boolean; key?: string; hook?: boolean; retryLimit: number; concurrency: number; maxConcurrency?: number }[];
+  scriptTasks: { name: string; steps: boolean; key?: string; hook?: boolean; cancelHook?: boolean; retryLimit: number; concurrency: number; maxConcurrency?: number }[];
 }
 
 interface Run {
@@ -72,25 +75,42 @@ async function perform(run: Run, calls: Call[] = []): Promise<unknown> {
 
 async function execute(run: Run, call: Call): Promise<unknown> {
   const { message, tasks } = run;
-  const { name = '', value, calls = [], ms, task = '', reference = '' } = call;
+  const { name = '', value, calls = [], ms, task = '', reference = '', retryLimit } = call;
   switch (call.do) {
     case 'value': return value;
     case 'time': return new Date(0);
     case 'unencodable': return { toJSON: () => { throw new TypeError('it has no JSON form'); } };
     case 'fail': throw new Error(value as string);
+    case 'dead': throw new DeadLetter(value as string);
+    case 'try': return attempt(run, call);
+    case 'lastAttempt': return message.lastAttempt ?? false;
     case 'ask': return perform(run, await tell(run, { do: 'ask', name }));
     case 'together': return void (await Promise.all(calls.map((each) => perform(run, [each]))));
-    case 'step': return message.step(name, ({ key }) => perform({ ...run, key }, calls));
-    case 'transaction': return message.step(name, (tx, { key }) => perform({ ...run, key, tx }, calls), { transaction: run.pool });
+    case 'step': return message.step(name, ({ key }) => perform({ ...run, key }, calls), { retryLimit });
+    case 'transaction': return message.step(name, (tx, { key }) => perform({ ...run, key, tx }, calls), { transaction: run.pool, retryLimit });
     case 'key': return run.key;
     case 'write': return void (await run.tx!.query('INSERT INTO effects VALUES ($1, $2)', [run.job, value]));
+    case 'commit': return void (await run.tx!.query('COMMIT'));
+    case 'setRole': return void (await run.tx!.query(`SET LOCAL ROLE ${run.tx!.escapeIdentifier(value as string)}`));
     case 'ack': return acknowledge(run);
     case 'sleep': return message.sleep(name, ms ?? 0);
     case 'sleepUntil': return message.sleep(name, new Date(ms!));
     case 'signal': return message.waitForSignal(name, { timeoutMs: ms });
     case 'send': return (await tasks[task].job(reference).sendSignal(name, value, { within: run.tx })).duplicate;
+    case 'redrive': return void (await tasks[task].job(reference).redrive({ fromStep: value as string | undefined }));
     case 'journal': return (await tasks[task].job(reference).journal()).map((entry) => `${entry.kind} ${entry.name} ${entry.state}`);
     default: return executeForChildren(run, call);
+  }
+}
+
+async function attempt(run: Run, { calls, handler, rethrow }: Call): Promise<unknown> {
+  try {
+    return await perform(run, calls);
+  } catch (error) {
+    if (![StepFailed, ChildFailed, SignalTimeout, ChildTimeout].some((type) => error instanceof type)) throw error;
+    const value = await perform(run, handler);
+    if (rethrow) throw error;
+    return value;
   }
 }
 
@@ -158,12 +178,13 @@ export const scripts: Program = async (_, given) => {
     const run = { regent, config, pool, tasks, job, message, spawned: {} };
     return perform(run, await tell(run, { do: 'begin', value: message.attempt }));
   };
-  for (const { name, key, hook, ...options } of config.scriptTasks) {
+  for (const { name, key, hook, cancelHook, ...options } of config.scriptTasks) {
     tasks[name] = regent.task(name, {
       ...options, backoffMs: 1, maxBackoffMs: 1000, leaseMs: config.leaseMs,
       ...(key && { [key]: (job: string) => job.split('#')[0] }),
       partitionConcurrency: key === 'partitionBy' ? 1 : undefined,
       onFailure: hook ? ({ payload }: Failure<string>, message: StepMessage<unknown>) => begin(`${payload}/hook`, message) : undefined,
+      onCancel: cancelHook ? ({ payload }: Cancellation<string>, message: StepMessage<unknown>) => begin(`${payload}/cancel`, message) : undefined,
     }, begin);
   }
   await regent.work({ graceMs: 3_600_000 });

@@ -30,9 +30,10 @@ export class Worker {
 
   /** Registers a task, which can be one of another client. */
   add(task: AnyTask): this {
-    const { queue, options, calls, hook } = registrationOf(task);
+    const { queue, options, calls, hooks } = registrationOf(task);
     this.register(queue, options, calls);
-    return hook ? this.add(hook) : this;
+    for (const hook of Object.values(hooks)) this.add(hook);
+    return this;
   }
 
   /**

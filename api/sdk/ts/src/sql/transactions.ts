@@ -23,6 +23,9 @@ export type TransactionOf<D> =
   : D extends { connect(): Promise<infer Client>; connect(callback: never): void } ? Client
   : never;
 
+/** By default, Prisma waits two seconds for a connection, and ends a transaction after five. */
+const PRISMA_LIMIT_MS = 86_400_000;
+
 type Callback = (transaction: unknown) => Promise<void>;
 
 /** Runs callbacks in new transactions. */
@@ -34,10 +37,12 @@ export interface Transactor {
 
 /** A source has only the members of its own library. */
 interface Members {
-  transaction(callback?: Callback): PromiseLike<unknown> & { execute(callback: Callback): PromiseLike<unknown> };
-  $transaction(callback: Callback): PromiseLike<unknown>;
+  transaction(callback?: Callback, options?: object): PromiseLike<unknown> & { execute(callback: Callback): PromiseLike<unknown> };
+  $transaction(callback: Callback, options?: object): PromiseLike<unknown>;
   begin(callback: Callback): PromiseLike<unknown>;
   connect(): Promise<PoolClient>;
+  raw?: unknown;
+  session?: { client?: unknown };
 }
 
 interface PoolClient {
@@ -54,6 +59,11 @@ export function toTransactor(given: unknown): Transactor {
   const source = given as Members;
   const offers = (method: string): boolean => has(given, method);
   const isCustom = kind === 'unknown';
+  if (offers('selectDistinctOn') && kindOfHandle(source.session?.client) === 'transaction') {
+    throw new TypeError('transaction must be a Drizzle database on a pool, because the steps on a single pg.Client would share one transaction');
+  }
+  if (!isCustom && offers('$transaction')) return { isCustom, run: (callback) => source.$transaction(callback, { maxWait: PRISMA_LIMIT_MS, timeout: PRISMA_LIMIT_MS }) };
+  if (!isCustom && has(source.raw, 'sql')) return { isCustom, run: (callback) => source.transaction(callback, { timeout: PRISMA_LIMIT_MS }) };
   if (offers('$transaction')) return { isCustom, run: (callback) => source.$transaction(callback) };
   if (offers('withoutPlugins')) return { isCustom, run: (callback) => source.transaction().execute(callback) };
   if (offers('transaction')) return { isCustom, run: (callback) => source.transaction(callback) };
@@ -80,6 +90,11 @@ async function inTransaction(client: PoolClient, callback: Callback): Promise<vo
   }
 }
 
+/** Reports whether a transaction has failed because of a concurrent one. P2034 is Prisma's code for both SQLSTATEs. */
+export function isConflict(error: unknown): boolean {
+  return databaseMessage(error, ['40001', '40P01', 'P2034']) !== undefined;
+}
+
 /** Returns the message of the database if an error has one of the SQLSTATEs. Each library wraps it differently. */
 export function databaseMessage(error: unknown, states: string[]): string | undefined {
   const found = new Set([error]);
@@ -87,7 +102,7 @@ export function databaseMessage(error: unknown, states: string[]): string | unde
     if (typeof each !== 'object' || each === null) continue;
     const { code, sqlState, originalCode, message, cause, original, meta, driverAdapterError } = each as Record<string, unknown>;
     // Knex puts the statement before the message.
-    if (states.some((state) => [code, sqlState, originalCode].includes(state))) return String(message).replace(/^SELECT .*?::text - /s, '');
+    if (states.some((state) => [code, sqlState, originalCode].includes(state))) return String(message).replace(/^SELECT .*? AS result( WHERE .*?::text)? - /s, '');
     for (const inner of [cause, original, meta, driverAdapterError]) found.add(inner);
   }
   return undefined;

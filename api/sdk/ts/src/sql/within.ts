@@ -108,17 +108,20 @@ export class DatabaseTransaction {
   }
 
   /**
-   * Records the result of a step, which is JSON text, and reports whether the job has been canceled.
+   * Is a StepRecorder. The database, and not the guard of the other methods, tells whether the step's function has ended the transaction.
    * @internal
    */
-  async recordResult(lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string, value: string): Promise<boolean> {
-    const record = () => this.run<{ canceled: boolean }>({
-      text: `SELECT queen.record_result_v1(i."partitionId", i."offset", i."leaseId", i.name, i.value::json, i."consumerGroup") AS canceled
-        FROM json_to_record($1::text::json) AS i ("partitionId" uuid, "offset" bigint, "leaseId" text, name text, value text, "consumerGroup" text)`,
-      argument: JSON.stringify({ ...lease, name, value }),
-    });
-    const [{ canceled }] = await (value === 'null' ? record() : this.unlessEncrypted('step', lease.partitionId, record));
-    return canceled;
+  async beginStep(lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string): Promise<(value: string) => Promise<boolean>> {
+    const step = [lease.partitionId, String(lease.offset), lease.leaseId, name];
+    const parameters = '$1::text::uuid, $2::text::bigint, $3::text, $4::text';
+    const role = await this.guarded<string>(`SELECT to_json(queen.begin_step_v1(${parameters}, $5::text))::text AS result`, [...step, lease.consumerGroup]);
+    return async (value) => {
+      // The function may have set a role that cannot use Regent's schema. Deferred triggers must run with that role again.
+      const ownRole = await this.value(`SELECT (ARRAY[pg_catalog.current_setting('role'), pg_catalog.set_config('role', $1::text, true)])[1] AS result`, role);
+      const finish = () => this.value(`SELECT (ARRAY[queen.finish_step_v1(${parameters}, $5::text::json, $6::text)::text,
+        pg_catalog.set_config('role', $7::text, true)])[1] AS result`, ...step, value, lease.consumerGroup, ownRole ?? role);
+      return 'true' === await (value === 'null' ? finish() : this.unlessEncrypted('step', lease.partitionId, finish));
+    };
   }
 
   /**
@@ -195,7 +198,8 @@ export class DatabaseTransaction {
     const key = `${kind} ${target}`;
     const now = performance.now();
     if (now - (unencrypted.get(key) ?? -Infinity) > TRUSTED_MS) {
-      await this.guarded('SELECT queen.check_unencrypted_v1($1::text, $2::text)::text AS result', [kind, target]);
+      const check = 'SELECT queen.check_unencrypted_v1($1::text, $2::text)::text AS result';
+      await (kind === 'step' ? this.value(check, kind, target) : this.guarded(check, [kind, target]));
       if (unencrypted.size >= MAX_TARGETS) unencrypted.clear();
       unencrypted.set(key, now);
     }

@@ -1,4 +1,3 @@
-import { LeaseLost } from '../core/errors.js';
 import { JobCanceled } from '../core/outcome.js';
 import type { SchemaOptions } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
@@ -9,6 +8,8 @@ import type { WorkerBase } from '../worker/base.js';
 import { singleCalls, type Calls } from '../worker/calls.js';
 import type { JobOutput, Span } from '../worker/lease.js';
 import { deliverOutput, lostOutput } from '../worker/output.js';
+import { stopExcuses } from '../worker/stop.js';
+import { mayRetry } from '../worker/task-failure.js';
 import { DatabaseJournal } from './journal.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { Progress } from './progress.js';
@@ -47,6 +48,7 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         await calls.handle(worker, span, undefined);
         delivery.throwIfStopped();
       } catch (error) {
+        span.stepRetry = delivery.retry;
         throw delivery.errorAfter(error);
       } finally {
         ownOutputs.delete(span.lease.id);
@@ -59,14 +61,17 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
   };
 }
 
-function stepJob(worker: WorkerBase, { lease, start }: Span): StepJob {
+function stepJob(worker: WorkerBase, span: Span): StepJob {
+  const { lease, start } = span;
   const message = lease.messages[start];
   return {
     journal: new DatabaseJournal(worker.caller, message, reference(worker.queue, message.partition, message.transactionId, message.offset ?? '')),
     isStopping: () => worker.stopping.signal.aborted,
-    throwIfLeaseLost() {
-      if (lease.hold === 'dropped') throw new LeaseLost('lease lost before the next step');
-    },
+    isAboutToStop: (error) => stopExcuses(worker, lease, span.attempt, error),
+    isLeaseLost: () => lease.hold === 'dropped',
+    mayRetry: (error) => mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)),
+    restartAttempts: (lastAttempt) => void ([span.attempt, message.lastAttempt] = [1, lastAttempt]),
+    log: (text, step, error) => worker.log(text, { job: message.transactionId, step }, error),
     cancel() {
       (lease.canceled ??= [])[start] = true;
       if (lease.completed === start) lease.controller?.abort(new JobCanceled());

@@ -1,15 +1,25 @@
 import type { Caller } from '../core/caller.js';
 import { awaitEntry, listChildren, openJournal, recordResult, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
-import type { AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, SpawnRequest, SpawnResponse } from '../gen/types.gen.js';
+import type {
+  AwaitRequest, AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, ReopenRequest, SpawnRequest, SpawnResponse,
+} from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import type { EncodedJob, JobStore } from './job-store.js';
 
-/** Identifies a wait. number counts the earlier waits of its run for the same kind and name. */
-export interface WaitKey {
-  kind: 'sleep' | 'signal_wait' | 'child_wait';
+/** Identifies a call. number counts the earlier waits of its run for the same kind and name. */
+export interface EntryKey {
+  kind: 'step' | 'spawn' | 'sleep' | 'signal_wait' | 'child_wait';
   name: string;
   number: number;
+}
+
+/** The error of a step, from which the journal decides whether the step is retried. */
+export interface StepError {
+  error: string;
+  errorType?: string;
+  mayRetry: boolean;
+  retryLimit?: number;
 }
 
 /** When a sleep ends or a wait times out. A wait with neither member has no timeout. */
@@ -33,15 +43,19 @@ export interface Chunk {
   jobs: EncodedJob[];
 }
 
+/** Begins a step in a transaction. The function that it returns records the step's value, and reports whether the job is canceled. */
+export type StepRecorder = (name: string) => Promise<(text: string) => Promise<boolean>>;
+
 /** The journal of a running job, in the database or in a test's capture. Values are passed as JSON text. */
 export interface Journal {
   /** Returns the entries that have ended, or only that of one step. */
   open(step?: string): Promise<OpenJournalResponse>;
-  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse>;
-  /** Returns a function that records a step in a transaction, and reports whether the job is canceled. A capture lacks it. */
-  within?(transaction: unknown): (name: string, text: string) => Promise<boolean>;
-  wait(key: WaitKey, limit: WaitLimit): Promise<AwaitResponse>;
-  reopen(key: WaitKey): Promise<unknown>;
+  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse>;
+  /** Returns the part of the journal that works in the application's transaction. A capture lacks it. */
+  within?(transaction: unknown): StepRecorder;
+  wait(key: EntryKey, limit: WaitLimit): Promise<AwaitResponse>;
+  /** Marks a failure, so that a redrive forgets it. */
+  reopen(key: EntryKey): Promise<unknown>;
   spawn(task: ChildTask, chunk: Chunk): Promise<SpawnResponse>;
   children(name: string, after?: string): Promise<ChildPage>;
 }
@@ -62,22 +76,23 @@ export class DatabaseJournal implements Journal {
     return this.caller.read((client) => openJournal({ client, body: { ...this.lease, step } }));
   }
 
-  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse> {
+  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse> {
     const body = { ...this.lease, name, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
     return this.caller.read((client) => recordResult({ client, body }));
   }
 
-  within(handle: unknown): (name: string, text: string) => Promise<boolean> {
+  within(handle: unknown): StepRecorder {
     const transaction = new DatabaseTransaction(this.caller, handle as TransactionHandle);
-    return (name, text) => transaction.recordResult(this.lease, name, text);
+    return (name) => transaction.beginStep(this.lease, name);
   }
 
-  wait(key: WaitKey, limit: WaitLimit): Promise<AwaitResponse> {
-    return this.caller.read((client) => awaitEntry({ client, body: { ...this.lease, ...key, ...limit } }));
+  wait(key: EntryKey, limit: WaitLimit): Promise<AwaitResponse> {
+    const body = { ...this.lease, ...key, ...limit } as AwaitRequest;
+    return this.caller.read((client) => awaitEntry({ client, body }));
   }
 
-  reopen(key: WaitKey): Promise<unknown> {
-    const body = { ...this.lease, ...key, kind: key.kind as 'signal_wait' | 'child_wait' };
+  reopen(key: EntryKey): Promise<unknown> {
+    const body = { ...this.lease, ...key } as ReopenRequest;
     return this.caller.read((client) => reopenEntry({ client, body }));
   }
 

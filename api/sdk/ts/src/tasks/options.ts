@@ -76,7 +76,7 @@ const KEY_OPTIONS = ['orderBy', 'oneRunPer', 'partitionBy'] as const;
 const OTHER_OPTIONS = [
   'schema', 'retryLimit', 'backoffMs', 'concurrency', 'maxConcurrency', 'rateLimit', 'priority', 'partitionConcurrency', 'partitionRate',
   'timeoutMs', 'graceMs', 'leaseMs', 'onError', 'rolloutMs', 'onFailure', 'maxBackoffMs', 'retryOn', 'cron', 'timezone', 'unique', 'expiresMs',
-  'steps',
+  'steps', 'onCancel',
 ];
 /** The server does not conflate in queue mode. */
 const CONFLATING_GROUP = 'tasks';
@@ -84,7 +84,7 @@ const CONFLATING_GROUP = 'tasks';
 export const DEFAULT_RETRY_LIMIT = 12;
 export const DEFAULT_BACKOFF_MS = 5000;
 const CONTROL = /[^\x20-\x7e\x80-\uffff]/;
-const MAX_INTEGER = 2 ** 31 - 1;
+export const MAX_INTEGER = 2 ** 31 - 1;
 
 /** Options that are checked, divided by who needs them. */
 export interface TaskSettings<T> {
@@ -102,7 +102,7 @@ export interface TaskSettings<T> {
 }
 
 /** Checks the options of a task. parameters is the length of its handler. */
-export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: number): TaskSettings<T> {
+export function toTaskSettings<T>(options: TaskOptions<T, unknown> & { onCancel?: unknown }, parameters: number): TaskSettings<T> {
   requireKnown('a task', options, [...KEY_OPTIONS, ...OTHER_OPTIONS]);
   const key = keyFunction(options);
   checkPriority(options.priority);
@@ -134,8 +134,12 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown>, parameters: 
     backoffMs: definition.retryBackoffMs === 0 ? 0 : undefined,
   };
   toSettings(worker);
-  if (options.onFailure !== undefined && typeof options.onFailure !== 'function') throw new TypeError('onFailure must be a function');
+  for (const hook of ['onFailure', 'onCancel'] as const) {
+    if (options[hook] !== undefined && typeof options[hook] !== 'function') throw new TypeError(`${hook} must be a function`);
+  }
   if (typeof (options.steps ?? false) !== 'boolean') throw new TypeError('steps must be a boolean');
+  if (options.onCancel && !options.steps) throw new TypeError('onCancel needs steps: true');
+  if (options.steps && definition.conflation) throw new TypeError('steps cannot be combined with oneRunPer, because a newer job would replace one that is halfway done; use orderBy');
   const rolloutMs = toNumber('rolloutMs', options.rolloutMs ?? 600_000, { least: 0 });
   const settings = { definition, worker, key, unique, rolloutMs, expiresMs, priority: key ? undefined : priority, retryOn: retryFilter(options.retryOn) };
   return { ...settings, schedule: schedule(options, settings, parameters) };
@@ -218,7 +222,8 @@ function keyFunction<T>(options: TaskOptions<T, unknown>): TaskSettings<T>['key'
   return { option, of };
 }
 
-function whole(name: string, value: number | undefined, least: number, most: number): number | undefined {
+/** Checks an option that is a whole number. */
+export function whole(name: string, value: number | undefined, least: number, most: number): number | undefined {
   if (value === undefined) return undefined;
   const number = fromText(value);
   if (Number.isInteger(number) && number >= least && number <= most) return number;

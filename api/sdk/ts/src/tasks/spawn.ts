@@ -18,7 +18,8 @@ export interface TaskSpawner<R, Input> {
   spawn(this: void, message: StepMessage, name: string, payload: Input, options?: PrepareOptions): Promise<TaskChild<R>>;
   /**
    * Enqueues one child for each item. It sends them in chunks, so an iterable need not fit in memory, and a generator may use
-   * steps and waits. Only an interrupted spawn reads its items again, and recognizes them by their id, or else their payload.
+   * steps and waits. Only an interrupted spawn reads its items again, and recognizes them by their payload, or by an id that
+   * is unique within the spawn.
    */
   spawnMany(
     this: void, message: StepMessage, name: string, items: Iterable<Input | PreparedJob> | AsyncIterable<Input | PreparedJob>,
@@ -50,7 +51,8 @@ export type ChildOutcome<R> = Omit<Child, 'state' | 'output'> & {
 };
 
 type Items = Iterable<unknown> | AsyncIterable<unknown>;
-type Counts = { completed: number; failed: number };
+/** task is that of the first child that has failed. */
+type Counts = { completed: number; failed: number; task?: string };
 
 /** Returns the methods with which jobs spawn children of a task. */
 export function spawner<T, R, Input>(enqueuer: Enqueuer<T, R>): TaskSpawner<R, Input> {
@@ -116,17 +118,26 @@ class Children<R> {
     private readonly name: string,
   ) {}
 
-  async wait(options?: StepWaitOptions): Promise<void> {
+  wait(options?: StepWaitOptions): Promise<void> {
+    return this.waitThen(options, () => {});
+  }
+
+  results(options?: StepWaitOptions): Promise<Recorded<R>[]> {
+    return this.waitThen(options, () => this.outputs());
+  }
+
+  private async waitThen<V>(options: StepWaitOptions | undefined, read: () => V | Promise<V>): Promise<V> {
     const { run, name } = this;
-    await run.wait('child_wait', name, run.checked('wait', () => waitLimit(options)), ({ state, value }) => {
-      if (state === 'timed_out') return new ChildTimeout(`the children of ${JSON.stringify(name)} have not ended in time`);
-      const { completed, failed } = value as Counts;
-      return failed > 0 ? new ChildFailed(`${failed} of ${completed + failed} children of ${JSON.stringify(name)} failed`, completed, failed) : undefined;
+    return run.wait('child_wait', name, run.checked('wait', () => waitLimit(options)), ({ state, value, error }) => {
+      if (state === 'timed_out') throw new ChildTimeout(`the children of ${JSON.stringify(name)} have not ended in time`);
+      const { completed, failed, task } = value as Counts;
+      if (failed === 0) return read();
+      const first = task ? `; the first, of task ${JSON.stringify(task)}${error ? `: ${error}` : ''}` : '';
+      throw new ChildFailed(`${failed} of ${completed + failed} children of ${JSON.stringify(name)} failed${first}`, completed, failed);
     });
   }
 
-  async results(options?: StepWaitOptions): Promise<Recorded<R>[]> {
-    await this.wait(options);
+  private async outputs(): Promise<Recorded<R>[]> {
     const outputs: Recorded<R>[] = [];
     let lost: ChildOutcome<R> | undefined;
     for await (const child of this.outcomes()) {

@@ -1,19 +1,24 @@
+import { errorText, errorType } from '../core/errors.js';
+
 /**
- * Leaves the function of a job that has to wait. The worker postpones the job even if the function catches it, and every
- * further step, wait or spawn of this run throws it again.
+ * Leaves the function of a job that has to wait, or whose step will be retried. The run ends even if the function catches it,
+ * and every further step, wait or spawn of this run throws it again.
  */
 export class Suspended extends Error {
   override name = 'Suspended';
 }
 
-/** Thrown in a replay by a step that failed before the job reached a wait. If it is not caught, the job becomes a dead letter. */
+/** Thrown by a step that has failed for good, alike in every run. If it is not caught, the job becomes a dead letter. */
 export class StepFailed extends Error {
   override name = 'StepFailed';
 
   constructor(
     /** The name of the step. */
     readonly step: string,
-    error: string,
+    /** Its last error, as the job's status would show it. */
+    readonly error: string,
+    /** The name of that error, or else of its class. A thrown value that is not an Error has none. */
+    readonly errorType?: string,
   ) {
     super(`step ${JSON.stringify(step)} has failed: ${error}`);
   }
@@ -44,7 +49,7 @@ export class ChildFailed extends Error {
   }
 }
 
-/** Reports whether an error comes from the journal, so that a retry would repeat it. */
-export function isRecorded(error: unknown): boolean {
-  return [StepFailed, SignalTimeout, ChildTimeout, ChildFailed].some((type) => error instanceof type);
+/** Returns what a journal keeps of a step's error. */
+export function describeError(error: unknown): { error: string; errorType?: string } {
+  return { error: errorText(error), errorType: error instanceof Error ? errorType(error) : undefined };
 }

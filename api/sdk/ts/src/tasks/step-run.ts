@@ -2,26 +2,40 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Watched } from '../core/chain.js';
-import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf } from '../core/errors.js';
+import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf, RegentError } from '../core/errors.js';
 import { Postpone } from '../core/outcome.js';
-import { hasStatus } from '../core/retry.js';
+import { hasStatus, sleep } from '../core/retry.js';
 import type { Delivered } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
-import { databaseMessage, type Transactor } from '../sql/transactions.js';
+import { databaseMessage, isConflict, type Transactor } from '../sql/transactions.js';
+import type { StepRetry } from '../worker/lease.js';
 import { forbidOwnAck } from '../worker/own-ack.js';
-import type { Journal, WaitKey, WaitLimit } from './journal.js';
-import { isRecorded, StepFailed, Suspended } from './step-errors.js';
+import { CallsInProgress, isWait, type Call } from './calls-in-progress.js';
+import type { EntryKey, Journal, WaitLimit } from './journal.js';
+import { describeError, StepFailed, Suspended } from './step-errors.js';
 import { expectRejections } from './stray-rejections.js';
 import { encodeEntryValue } from './values.js';
+
+/** How often a step's transaction is repeated after a serialization failure or a deadlock. */
+const MAX_REPEATS = 20;
+/** How long a job waits for a server that can decrypt its journal. */
+const UNDECRYPTABLE_MS = 10_000;
 
 /** What a run needs of the worker that has its job. */
 export interface StepJob {
   journal: Journal;
   /** Reports whether the worker is stopping, and would like to give the job back. */
   isStopping(): boolean;
-  throwIfLeaseLost(): void;
+  /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */
+  isAboutToStop(error: unknown): Promise<boolean>;
+  isLeaseLost(): boolean;
+  /** Applies the task's option retryOn. */
+  mayRetry(error: unknown): Promise<boolean>;
+  /** Tells the worker that the job's attempts count from 1 again. */
+  restartAttempts(lastAttempt: boolean): void;
+  log(text: string, step: string, error: unknown): void;
   /** Tells the worker that the job has been canceled, which aborts the signal of its message. */
   cancel(): void;
 }
@@ -30,13 +44,28 @@ export interface StepJob {
 export interface Step {
   name: string;
   transactor?: Transactor;
+  retryLimit?: number;
   call(key: string, transaction?: unknown): unknown;
 }
 
-type Result = Pick<JournalEntry, 'state' | 'value' | 'error'>;
+type Result = Pick<JournalEntry, 'state' | 'value' | 'error' | 'errorType'> & { cause?: unknown };
 
-/** Why a run cannot complete its job: its function has thrown, the run itself has failed or been misused, or the job has to wait. */
-type Stop = { error: unknown } & ({ source: 'function' | 'run' } | { source: 'wait'; resumeAt: number });
+/** Why a run cannot complete its job. error is what its calls throw. */
+type Stop = { error: unknown } & (
+  | { source: 'function' }
+  | { source: 'run' } // it has been misused, or has lost its journal or its job
+  | { source: 'wait'; resumeAt: number }
+  | { source: 'step'; cause: unknown; retry?: StepRetry }
+);
+
+/** A recorded failure that the function has received. */
+interface Failure {
+  key: EntryKey;
+  /** The error of a step that has failed in this run. */
+  cause?: unknown;
+  /** It is that of a wait, after which the function has begun another that has failed too. */
+  isSuperseded?: boolean;
+}
 
 /** The call of a step's function. Its asynchronous context can outlast it, for example in a timer. */
 interface StepScope {
@@ -51,12 +80,13 @@ const currentStep = new AsyncLocalStorage<StepScope>();
 /**
  * One call of a job's function, from its top. It answers steps, waits and spawns from the journal, or else executes and records them.
  *
- * A run stops when it has to wait, is misused, loses its journal or its job, or when the function throws. From then on no step
- * starts, every call throws the same error, and the job does not complete, whatever the function catches. Steps that are
+ * A run stops when it has to wait, is misused, loses its journal or its job, or when a step or the function throws. From then on no
+ * step starts, every call throws the same error, and the job does not complete, whatever the function catches. Steps that are
  * already running are still recorded.
  */
 export class StepRun {
   private stopped?: Stop;
+  private message?: Delivered<unknown>;
   /** The signal of the message. It is kept here, because the worker forgets it when it abandons a handler. */
   private signal?: AbortSignal;
   /** While it is settling, the function has ended, but calls that it has made are still running. */
@@ -67,16 +97,16 @@ export class StepRun {
   /** How often each kind and name has been used. */
   private readonly uses = new Map<string, number>();
   /** The promises that the function has received, and those that it has derived from them. */
-  private readonly calls: Watched<unknown>[] = [];
+  private readonly promises: Watched<unknown>[] = [];
+  private readonly calls = new CallsInProgress();
   private hasExecutedStep = false;
-  /** The errors of the steps that have failed in this run, by name, until a wait makes them final. */
-  private readonly failures = new Map<string, unknown>();
-  private isWaiting = false;
-  /** A step has succeeded after a wait had begun. */
-  private hasStepBesideWait = false;
   private unfinishedSpawns = 0;
-  /** The latest call if it is a wait that has failed. A redrive repeats it, unless the function has handled the error. */
-  private failedWait?: { key: WaitKey; error: Error };
+  /** By their errors. */
+  private readonly failures = new Map<unknown, Failure>();
+  /** Those since the last step or spawn began, which a redrive forgets. */
+  private latestFailures: Failure[] = [];
+  /** What stop has thrown, which is never the error of a step. */
+  private readonly reasons = new Set<unknown>();
 
   /** The run of a task without the option steps has no job, and refuses every call. */
   constructor(private readonly job?: StepJob) {}
@@ -86,47 +116,49 @@ export class StepRun {
   }
 
   /** What must become of the job even if middleware catches the error. */
-  get verdict(): { error: unknown } | undefined {
+  get verdict(): { error: unknown; retry?: StepRetry } | undefined {
     const { stopped } = this;
-    if (stopped?.source !== 'wait') return stopped?.source === 'run' ? stopped : undefined;
-    // The suspension may have kept the next step from starting, and the wait may need that step. A replay starts it.
-    return { error: new Postpone(this.hasStepBesideWait ? 0 : Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
+    if (stopped?.source === 'wait') return { error: new Postpone(Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
+    if (stopped?.source === 'step') return { error: stopped.cause, retry: stopped.retry };
+    return stopped?.source === 'run' ? stopped : undefined;
   }
 
   /** Calls the job's function, and waits for the calls that it has left running. It throws Postpone if the job has to wait. */
   async execute<R>(message: Delivered<unknown>, handle: () => R | Promise<R>): Promise<R> {
-    this.signal = message.signal;
+    [this.message, this.signal] = [message, message.signal];
     const allowAck = forbidOwnAck(message, () => this.misuse('a task with steps cannot acknowledge its own job; use a step with the option transaction'));
     let result: R | undefined;
     try {
       result = await handle();
+      if (this.calls.wait && !this.stopped) this.refuseUnawaited(this.calls.wait.key);
     } catch (error) {
       this.fail(error);
     }
     this.phase = 'settling';
-    for (let settled = 0; settled < this.calls.length; ) {
-      while (settled < this.calls.length) await this.calls[settled++].settled;
+    for (let settled = 0; settled < this.promises.length; ) {
+      while (settled < this.promises.length) await this.promises[settled++].settled;
       await nextTurn(); // a helper that has received a result may make its next call
     }
     this.phase = 'ended';
     allowAck();
-    for (const { unhandled } of this.calls) if (unhandled) this.fail(unhandled.error);
+    for (const { unhandled } of this.promises) if (unhandled) this.fail(unhandled.error);
     if (!this.stopped) return result as R;
-    // This step has failed beside the wait, which may never end unless a retry repeats the step.
-    const failures = [...this.failures.values()].filter((error) => !(error instanceof Suspended));
-    if (this.isSuspended && failures.length > 0) this.stopped = { source: 'run', error: failures[0] };
     // The server counts the items of a spawn for each lease, so middleware must not call the function again.
-    if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped.source = 'run';
+    if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped = { ...this.stopped, source: 'run' };
     const { error } = this.verdict ?? this.stopped;
-    if (!isRecorded(error)) throw error;
-    const { failedWait } = this;
-    if (failedWait && failedWait.error === error) await this.request((journal) => journal.reopen(failedWait.key));
-    throw new DeadLetter(errorText(error), { cause: error });
+    if (error instanceof Postpone || error instanceof LeaseLost || this.verdict?.retry) throw error;
+    const failure = this.failures.get(error);
+    for (const each of this.latestFailures) if (each === failure || !each.isSuperseded) await this.request((journal) => journal.reopen(each.key));
+    if (!failure) throw error;
+    // A retry would only repeat a recorded failure.
+    if (failure.cause !== undefined) (error as Error).cause = failure.cause;
+    const hint = this.latestFailures.includes(failure) ? '' : ' (later steps have run, so a redrive needs fromStep)';
+    throw new DeadLetter(errorText(error) + hint, { cause: error });
   }
 
   /** Returns the promise that the function receives for a call. If nothing awaits its error, that fails the attempt instead of the process. */
   track<R>(call: Promise<R>): Promise<R> {
-    return new Watched(call, this.calls);
+    return new Watched(call, this.promises);
   }
 
   /** Returns the result of check, and treats its error as misuse. */
@@ -141,12 +173,8 @@ export class StepRun {
   /** Throws if the run has stopped, or must stop now. */
   throwIfStopped(): void {
     if (this.stopped) throw this.stopped.error;
-    try {
-      this.signal?.throwIfAborted();
-      this.job?.throwIfLeaseLost();
-    } catch (error) {
-      this.stop({ source: 'run', error });
-    }
+    if (this.signal?.aborted) this.stop({ source: 'run', error: this.signal.reason });
+    if (this.job?.isLeaseLost()) this.stop({ source: 'run', error: new LeaseLost('lease lost before the next step') });
   }
 
   /** Makes a request to the journal. Any error stops the run. */
@@ -156,6 +184,7 @@ export class StepRun {
       if ((response as { canceled?: boolean } | undefined)?.canceled) this.job!.cancel();
       return response;
     } catch (cause) {
+      if (cause instanceof RegentError && cause.code === 'undecryptable') return this.suspend(cause.message, UNDECRYPTABLE_MS);
       if (hasStatus(cause, 400, 413) && !isProxyRefusal(cause)) return this.misuse(messageOf(cause));
       return this.stop({ source: 'run', error: hasStatus(cause, 409) ? new LeaseLost(messageOf(cause), { cause }) : cause });
     }
@@ -163,59 +192,38 @@ export class StepRun {
 
   /** Resolves to the value of a step, which it executes unless it is recorded. */
   async step(step: Step): Promise<unknown> {
-    const { name } = step;
-    let result: Result | undefined = await this.recorded('step', name, this.enter('step', name));
-    if (!result) {
-      this.throwIfStopped();
-      // After a failure, the job would run that step again without a limit.
-      if (this.hasExecutedStep && this.failures.size === 0 && this.job!.isStopping()) this.suspend('the worker is stopping', 0);
-      this.hasExecutedStep = true;
-      try {
-        result = step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(name, await this.callStep(step));
-        this.hasStepBesideWait ||= this.isWaiting || this.isSuspended;
-      } catch (error) {
-        this.failures.set(name, error);
-        if (this.isSuspended) expectRejections(error); // the function may have been left
-        throw error;
-      }
-    }
-    if (result.state === 'failed') throw new StepFailed(name, result.error ?? '');
-    return result.value ?? null;
+    const call = this.enter('step', step.name);
+    const result: Result = await this.calls.run(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
+    if (result.state !== 'failed') return result.value ?? null;
+    return this.raise(new StepFailed(step.name, result.error ?? '', result.errorType), call.key, result.cause);
   }
 
-  /** Resolves to the value of a wait that has ended, or throws what errorOf makes of its entry. Otherwise it suspends the run. */
-  async wait(kind: WaitKey['kind'], name: string, limit: WaitLimit, errorOf?: (entry: JournalEntry) => Error | undefined): Promise<unknown> {
-    const key = { kind, name, number: this.enter(kind, name) };
-    if (this.isWaiting) this.misuse(`a job cannot wait for two things at once; await the earlier wait before ${JSON.stringify(name)}`);
-    this.isWaiting = true;
+  /** Resolves to what resultOf makes of the entry of a wait that has ended. Otherwise it suspends the run. */
+  async wait<R>(kind: EntryKey['kind'], name: string, limit: WaitLimit, resultOf: (entry: JournalEntry) => R | Promise<R>): Promise<R> {
+    const call = this.enter(kind, name);
+    const earlier = this.latestFailures.filter(({ key }) => isWait(key));
     try {
-      // Only these failures are final. The function has not seen those of the steps that are still running.
-      const failures = [...this.failures];
-      let entry = await this.recorded(kind, name, key.number);
-      for (const [step, error] of failures) {
-        await this.request((journal) => journal.record(step, { error: errorText(error) }));
-        this.failures.delete(step);
-      }
-      entry ??= await this.beginWait(key, limit);
-      const error = errorOf?.(entry);
-      if (!error) return entry.value ?? null;
-      this.failedWait = { key, error };
-      throw error;
-    } finally {
-      this.isWaiting = false;
+      return await this.calls.runWait(call, async () => resultOf((await this.recorded(call.key)) ?? (await this.beginWait(call.key, limit))));
+    } catch (error) {
+      this.throwIfStopped();
+      for (const failure of earlier) failure.isSuperseded = true;
+      return this.raise(error, call.key);
     }
   }
 
   /** Calls send unless an earlier run has sent all items of the spawn. */
-  async spawn(name: string, send: () => Promise<void>): Promise<void> {
-    if ((await this.recorded('spawn', name, this.enter('spawn', name)))?.state === 'completed') return;
-    this.unfinishedSpawns++;
-    await send();
-    this.unfinishedSpawns--;
+  spawn(name: string, send: () => Promise<void>): Promise<void> {
+    const call = this.enter('spawn', name);
+    return this.calls.runSpawn(call, async () => {
+      if ((await this.recorded(call.key))?.state === 'completed') return;
+      this.unfinishedSpawns++;
+      await send();
+      this.unfinishedSpawns--;
+    });
   }
 
-  /** Checks that a call is allowed, and returns the number of earlier ones with its kind and name. */
-  private enter(kind: string, name: string): number {
+  /** Begins a call if it is allowed. Nothing may be awaited before, so that a refusal does not depend on timing. */
+  private enter(kind: EntryKey['kind'], name: string): Call {
     if (!this.job) this.misuse('steps, sleeps, signals and child jobs need a task with steps: true');
     const quoted = JSON.stringify(this.checked(kind, () => entryName(name)));
     const outer = currentStep.getStore();
@@ -225,65 +233,120 @@ export class StepRun {
       this.stop({ source: 'function', error: new Error('the function of the job has returned') });
     }
     this.throwIfStopped();
-    const number = this.uses.get(keyOf(kind, name)) ?? 0;
-    if (number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
-    this.uses.set(keyOf(kind, name), number + 1);
-    this.failedWait = undefined;
-    return number;
+    const key = { kind, name, number: this.uses.get(keyOf({ kind, name })) ?? 0 };
+    if (key.number > 0 && !kind.endsWith('_wait')) this.misuse(`the name ${quoted} is used for more than one ${kind}; in a loop, add a number to it`);
+    this.uses.set(keyOf({ kind, name }), key.number + 1);
+    if (!isWait(key)) this.latestFailures = [];
+    else if (this.phase === 'settling') this.refuseUnawaited(key);
+    return this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress: `
+      + 'finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
   }
 
-  private async recorded(kind: string, name: string, number: number): Promise<JournalEntry | undefined> {
+  private refuseUnawaited(wait: EntryKey): never {
+    return this.misuse(`the function has returned without the result of ${describe(wait)}: await it before returning`);
+  }
+
+  private async recorded(key: EntryKey): Promise<JournalEntry | undefined> {
     this.opening ??= this.request((journal) => journal.open()).then(({ journalId, entries }) => {
       this.journalId = journalId;
-      return new Map(entries.map((entry) => [keyOf(entry.kind, entry.name, entry.number), entry]));
+      return new Map(entries.map((entry) => [keyOf(entry), entry]));
     });
     const entries = await this.opening;
     this.throwIfStopped();
-    return entries.get(keyOf(kind, name, number));
+    return entries.get(keyOf(key));
   }
 
-  private async beginWait(key: WaitKey, limit: WaitLimit): Promise<JournalEntry> {
+  private async beginWait(key: EntryKey, limit: WaitLimit): Promise<JournalEntry> {
     this.throwIfStopped();
     const { entry, postponeMs = 0 } = await this.request((journal) => journal.wait(key, limit));
     this.throwIfStopped();
     return entry.state === 'waiting' ? this.suspend(`the job waits for ${JSON.stringify(key.name)}`, postponeMs) : entry;
   }
 
+  private async executeStep(step: Step): Promise<Result> {
+    this.throwIfStopped();
+    if (this.hasExecutedStep && this.job!.isStopping()) this.suspend('the worker is stopping', 0);
+    this.hasExecutedStep = true;
+    try {
+      return step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(step.name, await this.callStep(step));
+    } catch (error) {
+      return this.recordError(step, error);
+    }
+  }
+
   private async record(name: string, text: string): Promise<Result> {
-    return (await this.request((journal) => journal.record(name, { text }))).earlier ?? completed(text);
+    const { earlier, lastAttempt } = await this.request((journal) => journal.record(name, { text }));
+    this.restartAttempts(lastAttempt);
+    return earlier ?? completed(text);
+  }
+
+  /** Returns the entry of a step that has failed for good. Otherwise it stops the run. */
+  private async recordError({ name, retryLimit }: Step, cause: unknown): Promise<Result> {
+    const job = this.job!;
+    const reason = `step ${JSON.stringify(name)} has failed, and the attempt ends`;
+    if (this.reasons.has(cause) || this.stopped?.source === 'run') throw this.stopped!.error;
+    if (cause instanceof Postpone) this.suspend(`step ${JSON.stringify(name)} has postponed the job`, cause.delayMs);
+    const mayRetry = !(cause instanceof DeadLetter) && (await job.mayRetry(cause));
+    const mayBeFinal = !mayRetry || retryLimit !== undefined || this.message?.lastAttempt;
+    if (cause instanceof DeadLetter && job.isStopping()) this.suspend('the worker is stopping', 0);
+    if (this.signal?.aborted || job.isLeaseLost() || (mayBeFinal ? await job.isAboutToStop(cause) : job.isStopping())) {
+      this.stop({ source: 'step', error: new Suspended(reason), cause });
+    }
+    const response = await this.request((journal) => journal.record(name, { ...describeError(cause), mayRetry, retryLimit }));
+    if (response.retry) this.stop({ source: 'step', error: new Suspended(reason), cause, retry: { afterMs: response.retryAfterMs } });
+    this.restartAttempts(response.lastAttempt);
+    return response.earlier ?? { ...response.failure!, cause };
+  }
+
+  private restartAttempts(lastAttempt = false): void {
+    Object.assign(this.message!, { attempt: 1, lastAttempt });
+    this.job!.restartAttempts(lastAttempt);
   }
 
   private async executeInTransaction(step: Step, transactor: Transactor): Promise<Result> {
     const { name } = step;
-    const { journal } = this.job!;
+    const job = this.job!;
     const what = `step ${JSON.stringify(name)}`;
-    const find = async () => (await this.request(() => journal.open(name))).entries.at(0);
+    const find = async () => {
+      const { entries, lastAttempt } = await this.request((journal) => journal.open(name));
+      if (entries.length > 0) this.restartAttempts(lastAttempt);
+      return entries.at(0);
+    };
     let text: string | undefined;
-    let refusal: string | undefined;
-    try {
-      await transactor.run(async (transaction) => {
-        text = undefined; // the application's method may repeat the callback
-        const record = this.checked(`the transaction of ${what}`, () => journal.within?.(transaction));
-        const result = await this.callStep(step, transaction);
-        const isCanceled = await record?.(name, result).catch((error: unknown) => {
-          refusal = databaseMessage(error, ['QN400', 'QN413']);
-          throw error;
-        });
-        if (isCanceled) this.job!.cancel();
-        text = result;
-      });
-    } catch (error) {
-      if (this.stopped?.source === 'run') throw this.stopped.error;
-      // Another run may have been first, or only the answer to the commit was lost.
-      const entry = await find();
-      if (entry) return entry;
-      if (refusal) this.misuse(refusal);
-      throw error;
+    /** The error of one of Regent's own statements. */
+    let ownError: unknown;
+    const noteOwn = (error: unknown): never => {
+      throw (ownError = error);
+    };
+    const callback = async (transaction: unknown) => {
+      text = ownError = undefined; // the application's method may repeat the callback too
+      const finish = await this.checked(`the transaction of ${what}`, () => job.journal.within?.(transaction))?.(name).catch(noteOwn);
+      const result = await this.callStep(step, transaction);
+      if (await finish?.(result).catch(noteOwn)) job.cancel();
+      text = result;
+    };
+    for (let repeats = 0; ; repeats++) {
+      try {
+        await transactor.run(callback);
+        break;
+      } catch (error) {
+        if (this.stopped?.source === 'run') throw this.stopped.error;
+        if (isConflict(error) && repeats < MAX_REPEATS && (await sleep(Math.random() * Math.min(5 * 2 ** repeats, 250), this.signal))) continue;
+        // Another run may have been first, or the error may have come after the commit.
+        const entry = await find();
+        if (entry && text !== undefined) job.log('step has committed, but its transaction has thrown an error', name, error);
+        if (entry) return entry;
+        const refusal = databaseMessage(ownError, ['QN400', 'QN413']);
+        if (refusal) this.misuse(refusal);
+        if (databaseMessage(ownError, ['QN409', '55P03'])) this.stop({ source: 'run', error });
+        throw error;
+      }
     }
-    if (text !== undefined && !journal.within) return this.record(name, text);
+    if (text !== undefined && !job.journal.within) return this.record(name, text);
     // The application's method may have made only a savepoint, which no other session can see.
-    const result = text === undefined || transactor.isCustom ? await find() : completed(text);
-    return result ?? this.misuse(`${what} has not committed; transaction must await its callback and commit, outside any other transaction`);
+    const result = text === undefined || transactor.isCustom || this.message!.attempt > 1 ? await find() : completed(text);
+    return result ?? this.misuse(`${what} has not committed with its result; its function must not commit or roll back, `
+      + 'and transaction must await its callback and commit, outside any other transaction');
   }
 
   /** Calls the function of a step, and returns its result as JSON. */
@@ -296,6 +359,15 @@ export class StepRun {
     } finally {
       scope.hasEnded = true;
     }
+  }
+
+  /** Passes a recorded failure to the function. */
+  private raise(error: unknown, key: EntryKey, cause?: unknown): never {
+    const failure = { key, cause };
+    this.failures.set(error, failure);
+    this.latestFailures.push(failure);
+    expectRejections(error); // a helper may receive it before the function awaits that
+    throw error;
   }
 
   private suspend(reason: string, delayMs: number): never {
@@ -313,6 +385,7 @@ export class StepRun {
   /** The first reason counts, except that an error takes precedence over a wait. */
   private stop(stop: Stop): never {
     if (!this.stopped || this.stopped.source === 'wait') this.stopped = stop;
+    this.reasons.add(stop.error);
     expectRejections(stop.error);
     throw stop.error;
   }
@@ -320,12 +393,16 @@ export class StepRun {
   /** Stops the run with an error of the function, unless it has already stopped. */
   private fail(error: unknown): void {
     this.stopped ??= { source: 'function', error };
-    if (this.calls.length > 0) expectRejections(error);
+    if (this.promises.length > 0) expectRejections(error);
   }
 }
 
-function keyOf(kind: string, name: string, number = 0): string {
+function keyOf({ kind, name, number = 0 }: { kind: string; name: string; number?: number }): string {
   return `${kind} ${number} ${name}`;
+}
+
+function describe({ kind, name }: EntryKey): string {
+  return `${kind === 'signal_wait' ? 'the wait for the signal' : kind === 'child_wait' ? 'the wait for the children of' : kind} ${JSON.stringify(name)}`;
 }
 
 function completed(text: string): Result {

@@ -1,13 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { toNumber } from '../core/numbers.js';
+import { Postpone } from '../core/outcome.js';
 import { refusal } from '../core/schema.js';
 import { entryName } from '../operations/journal.js';
 import { timeText } from '../operations/timers.js';
 import { toTransactor, type TransactionOf, type TransactionSource } from '../sql/transactions.js';
+import type { StepRetry } from '../worker/lease.js';
 import type { WaitLimit } from './journal.js';
 import type { TaskMessage } from './message.js';
-import { requireKnown } from './options.js';
-import { SignalTimeout } from './step-errors.js';
+import { MAX_INTEGER, requireKnown, whole } from './options.js';
+import { describeError, SignalTimeout, StepFailed } from './step-errors.js';
 import { StepRun, type Step, type StepJob } from './step-run.js';
 import { encodeEntryValue, type Json } from './values.js';
 
@@ -20,6 +22,12 @@ export interface StepContext {
   readonly key: string;
 }
 
+/** The options of a step. */
+export interface StepOptions {
+  /** The retries of this step, in place of the task's retryLimit. With 0, its first error is final. */
+  retryLimit?: number;
+}
+
 /** The options of a wait for a signal or for children. */
 export interface StepWaitOptions {
   /** It counts from the first run that reaches the wait. By default there is no limit. */
@@ -28,18 +36,19 @@ export interface StepWaitOptions {
 
 /**
  * The calls that a job records in its journal. After a retry or a wait, its function runs again from the top, and they return
- * their stored results. A name identifies a call within its job. A call inside a step, two waits at once, or a repeated
+ * their stored results. A name identifies a call within its job. A call inside a step, a wait beside another call, or a repeated
  * name of a step or sleep makes a dead letter. The order in which concurrent steps end is not recorded, so do not use Promise.race on them.
  */
 export interface Steps {
   /**
    * Calls run unless the job has recorded its result, which has up to 1 MiB of JSON. Steps may run concurrently, and each runs
-   * at least once. An error is thrown as usual, and a retry repeats the step. Once the job has reached a wait, a replay throws StepFailed instead.
+   * at least once. Its error fails the attempt, whatever the function catches, and a retry repeats the step. It throws StepFailed once the
+   * step has failed for good: when its retries are used up, retryOn rejects the error, or that is a DeadLetter.
    */
-  step<R>(this: void, name: string, run: (context: StepContext) => R | PromiseLike<R>): Promise<Recorded<R>>;
+  step<R>(this: void, name: string, run: (context: StepContext) => R | PromiseLike<R>, options?: StepOptions & { transaction?: never }): Promise<Recorded<R>>;
   /** Calls run in a new transaction on Regent's database, and records its result there, so that its writes commit exactly once. */
   step<R, D extends TransactionSource>(
-    this: void, name: string, run: (transaction: TransactionOf<D>, context: StepContext) => R | PromiseLike<R>, options: { transaction: D },
+    this: void, name: string, run: (transaction: TransactionOf<D>, context: StepContext) => R | PromiseLike<R>, options: StepOptions & { transaction: D },
   ): Promise<Recorded<R>>;
   /** Postpones the job for some milliseconds, or until a time by the database's clock. Text must be RFC 3339, with a zone. */
   sleep(this: void, name: string, until: number | Date | string): Promise<void>;
@@ -67,6 +76,11 @@ export class StepDelivery {
 
   get run(): StepRun {
     return (this.latest ??= new StepRun());
+  }
+
+  /** How the job is retried if the journal has decided that after a step's error. */
+  get retry(): StepRetry | undefined {
+    return this.latest?.verdict?.retry;
   }
 
   call<T, R>(handler: StepHandler<T, R>, given: TaskMessage<T>): R | Promise<R> {
@@ -108,19 +122,34 @@ function sleepLimit(until: number | Date | string): WaitLimit {
   return waitLimit({ timeoutMs: toNumber('until', until, { finite: true }) });
 }
 
-function toStep(name: string, run: (...parameters: unknown[]) => unknown, options: { transaction?: unknown } = {}): Step {
+function toStep(name: string, run: (...parameters: unknown[]) => unknown, options: StepOptions & { transaction?: unknown } = {}): Step {
   entryName(name);
   if (typeof run !== 'function') throw new TypeError('run must be a function');
-  requireKnown('a step', options, ['transaction']);
-  if (!('transaction' in options)) return { name, call: (key) => run({ key }) };
-  return { name, transactor: toTransactor(options.transaction), call: (key, transaction) => run(transaction, { key }) };
+  requireKnown('a step', options, ['transaction', 'retryLimit']);
+  const retryLimit = whole('retryLimit', options.retryLimit, 0, MAX_INTEGER);
+  if (!('transaction' in options)) return { name, retryLimit, call: (key) => run({ key }) };
+  return { name, retryLimit, transactor: toTransactor(options.transaction), call: (key, transaction) => run(transaction, { key }) };
 }
 
 async function stepOutsideJob(...parameters: Parameters<typeof toStep>): Promise<unknown> {
   const step = toStep(...parameters);
   let text = 'null';
-  const call = async (transaction?: unknown) => void (text = encodeEntryValue(await step.call(randomUUID(), transaction), 'result'));
-  await (step.transactor ? step.transactor.run(call) : call());
+  let mistake: unknown;
+  const call = async (transaction?: unknown) => {
+    const value = await step.call(randomUUID(), transaction);
+    try {
+      text = encodeEntryValue(value, 'result');
+    } catch (error) {
+      throw (mistake = error);
+    }
+  };
+  try {
+    await (step.transactor ? step.transactor.run(call) : call());
+  } catch (cause) {
+    if (cause instanceof Postpone || mistake) throw cause;
+    const { error, errorType } = describeError(cause);
+    throw Object.assign(new StepFailed(step.name, error, errorType), { cause });
+  }
   return JSON.parse(text) as unknown;
 }
 
@@ -130,12 +159,14 @@ const METHODS = {
     return inRun(this, 'step', async (run) => run.step(run.checked('step', () => toStep(...parameters))));
   },
   sleep(this: Holder, name: string, until: number | Date | string): Promise<void> {
-    return inRun(this, 'sleep', async (run) => void (await run.wait('sleep', name, run.checked('sleep', () => sleepLimit(until)))));
+    return inRun(this, 'sleep', async (run) => run.wait('sleep', name, run.checked('sleep', () => sleepLimit(until)), () => {}));
   },
   waitForSignal(this: Holder, name: string, options?: StepWaitOptions): Promise<unknown> {
     return inRun(this, 'waitForSignal', async (run) =>
-      run.wait('signal_wait', name, run.checked('waitForSignal', () => waitLimit(options)), ({ state }) =>
-        state === 'timed_out' ? new SignalTimeout(`the signal ${JSON.stringify(name)} has not arrived in time`) : undefined));
+      run.wait('signal_wait', name, run.checked('waitForSignal', () => waitLimit(options)), ({ state, value }) => {
+        if (state === 'timed_out') throw new SignalTimeout(`the signal ${JSON.stringify(name)} has not arrived in time`);
+        return value ?? null;
+      }));
   },
 };
 
@@ -150,7 +181,7 @@ const DESCRIPTORS = Object.entries(METHODS).map(([name, method]): [string, Prope
   },
 }]);
 
-/** Adds the methods of Steps to a message; they are not enumerable. Without a delivery, a step simply runs. */
+/** Adds the methods of Steps to a message; they are not enumerable. Without a delivery, a step runs once, and its error is final. */
 export function withSteps<T>(message: TaskMessage<T>, delivery?: StepDelivery): StepMessage<T> {
   for (const [name, descriptor] of DESCRIPTORS) Object.defineProperty(message, name, descriptor);
   return Object.defineProperty(message, DELIVERY, { configurable: true, value: delivery }) as StepMessage<T>;

@@ -5,7 +5,7 @@ import type { Delivered, MessageHeaders } from '../core/types.js';
 import type { PeriodicSchedule } from '../gen/types.gen.js';
 import type { Registration } from '../supervisor/supervisor.js';
 import { requireFunction } from '../worker/consumer.js';
-import { HOOK_SUFFIX, hookHandler, type Failure } from '../worker/task-failure.js';
+import { HOOK_SUFFIXES, hookHandler, type Cancellation, type Failure } from '../worker/task-failure.js';
 import { taskCalls } from './calls.js';
 import { Enqueuer, type DebounceOptions } from './enqueue.js';
 import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
@@ -61,14 +61,19 @@ export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) =>
 export type StepTaskOptions<T, Input = T> = Omit<TaskOptions<T, Input>, 'steps' | 'onFailure'> & {
   steps: boolean;
   onFailure?: (failure: Failure<T>, message: StepMessage) => unknown;
+  /**
+   * Runs at least once for each canceled job that has a journal, after its handler has stopped. It can read that journal with
+   * Task.job, to release what the steps have reserved. It is the handler of a task whose name is this one's followed by .on_cancel.
+   */
+  onCancel?: (cancellation: Cancellation<T>, message: StepMessage) => unknown;
 };
 
 /** Any task, whatever its types. */
 export type AnyTask = Pick<Task<never, unknown>, 'name' | 'enqueue' | 'job'>;
 
 export interface TaskRegistration extends Registration {
-  /** The task that runs onFailure. */
-  hook?: AnyTask;
+  /** The tasks that run its hooks. */
+  hooks: { onFailure?: AnyTask; onCancel?: AnyTask };
   /** With these, a test runs a job without a worker. decode returns the payload that the handler receives. */
   decode(data: unknown, headers?: MessageHeaders): Promise<unknown>;
   source(this: void): JobSource;
@@ -90,19 +95,23 @@ export function defineTask<T, R, Input>(
   const parameters = requireFunction(handler).length;
   const settings = toTaskSettings(options as TaskOptions<T, Input>, parameters);
   const { definition, schedule, rolloutMs, retryOn } = settings;
-  const { schema, onFailure, graceMs, leaseMs, onError, steps = false } = options;
+  const { schema, graceMs, leaseMs, onError, steps = false } = options;
   validator(schema);
   // A job without a payload is stored with null.
   const revive = (data: T, headers?: MessageHeaders) => (data === null && (schedule || headers?.[NO_PAYLOAD]) ? (undefined as T) : data);
   const handle = taskCalls<T, R>((data, m) => handler(revive(data, m.headers), m), { schema, steps }, schedule ? { ...definition, schedules: [schedule] } : definition);
-  const calls = { ...handle, retryOn, failures: { rolloutMs, hasHook: onFailure !== undefined } };
-  // Without steps, the hook gets one argument, because it may be a function such as console.error.
-  const report = steps ? onFailure : onFailure && ((failure: Failure<T>) => (onFailure as (failure: Failure<T>) => unknown)(failure));
-  const hook = report && defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIX, { graceMs, leaseMs, onError, steps }, hookHandler<T>((failure, m) => report(failure, m as StepMessage), schema));
+  const hooks: TaskRegistration['hooks'] = {};
+  for (const option of ['onFailure', 'onCancel'] as const) {
+    const hook = (options as StepTaskOptions<T, Input>)[option] as ((failure: Failure<T>, message?: unknown) => unknown) | undefined;
+    // Without steps, the hook gets one argument, because it may be a function such as console.error.
+    const call = hook && hookHandler<T>(steps ? hook : (failure) => hook(failure), schema);
+    if (call) hooks[option] = defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIXES[option], { graceMs, leaseMs, onError, steps }, call);
+  }
+  const calls = { ...handle, retryOn, failures: { rolloutMs, hookQueues: Object.values(hooks).map((hook) => hook.name) } };
   const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));
   const source = (): JobSource => ({ store: enqueuer.store, decode });
   const scope = { caller, queue, source };
-  const registration: TaskRegistration = { queue, options: settings.worker, calls, hook, decode, source, handler, steps };
+  const registration: TaskRegistration = { queue, options: settings.worker, calls, hooks, decode, source, handler, steps };
   // Only its source tells a handler whose parameter has a default from one that has no parameter.
   const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
   const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, parameters, hasDefault });

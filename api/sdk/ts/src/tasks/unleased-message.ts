@@ -7,7 +7,7 @@ import { withSteps, type StepMessage } from './steps.js';
 
 /**
  * Returns a message for calling a handler directly. It has no lease, so it cannot be acknowledged, and by default it ignores progress.
- * Its steps simply run, and it cannot wait or spawn.
+ * Its steps run without retries, and it cannot wait or spawn.
  */
 export function message<T>(value: T, given: Partial<Omit<Delivered<T>, 'value'>> | Partial<Omit<TaskMessage<T>, 'value'>> = {}): StepMessage<T> {
   const fields: Partial<Omit<TaskMessage<T>, 'value'>> = given;

@@ -42,8 +42,7 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
   constructor(regent: Regent) {
     const stores = new Map<AnyTask, MemoryStore>();
     const storeOf = (task: AnyTask): MemoryStore => {
-      const { hook } = registrationOf(task);
-      if (!stores.has(task)) stores.set(task, new MemoryStore(task, regent['caller'], this.#jobs, hook && storeOf(hook)));
+      if (!stores.has(task)) stores.set(task, new MemoryStore(task, regent['caller'], this.#jobs, storeOf));
       return stores.get(task)!;
     };
     const refusal = { error: 'the client is captured, so only its tasks work; use redirect for a test with a server', code: 'captured' };

@@ -30,7 +30,7 @@ const MAX_LISTED = 10;
  * of messages that were handled successfully. It throws the handler's first error, unless there is an onError.
  */
 export function drain<T>(regent: Regent, queue: string, handle: ConsumeHandler<T>, options?: DrainOptions & SchemaOptions<T>): Promise<number>;
-/** Runs the jobs of a task in the same way. With onError, it retries them without the queue's back-off. rolloutMs and onFailure do not apply. */
+/** Runs the jobs of a task in the same way. With onError, it retries them without the queue's back-off. rolloutMs and the hooks do not apply. */
 export function drain(regent: Regent, task: AnyTask, options?: DrainOptions): Promise<number>;
 export async function drain<T>(
   regent: Regent,

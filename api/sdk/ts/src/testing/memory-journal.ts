@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RegentError } from '../core/errors.js';
 import type { AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, SpawnResponse } from '../gen/types.gen.js';
 import type { EncodedJob } from '../tasks/job-store.js';
-import type { ChildTask, Chunk, Journal, WaitKey, WaitLimit } from '../tasks/journal.js';
+import type { ChildTask, Chunk, EntryKey, Journal, StepError, WaitLimit } from '../tasks/journal.js';
 
 const MAX_ENTRIES = 10_000;
 const MAX_VALUE_BYTES = 1 << 20;
@@ -21,17 +21,19 @@ export interface ChildJob {
 
 /** What a journal needs of the store of its job. */
 export interface Parent<J> {
-  /** Reports whether its task has the option oneRunPer. */
-  conflates(): boolean;
-  /** Returns the new child, or the job whose duplicate it is. */
-  enqueue(task: ChildTask, job: EncodedJob): Promise<{ job: J; duplicate: boolean }>;
-  /** Is called when a new wait postpones the job. */
+  /** Returns the name of its task if that is ordered. */
+  orderedTask(): string | undefined;
+  enqueue(task: ChildTask, job: EncodedJob): Promise<J>;
+  isLastAttempt(): boolean;
+  /** Is called when a step has ended, and when a new wait postpones the job. */
   restartAttempts(): void;
 }
 
 interface Spawn<J> {
+  /** Keeps the ids of its items apart from all others. */
+  id: string;
   task: string;
-  children: { job: J; duplicate: boolean }[];
+  children: J[];
   /** How many children there are for each id or payload, and how often the current run has sent it. */
   stored: Map<string, number>;
   sent: Map<string, number>;
@@ -42,6 +44,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   private readonly id = randomUUID();
   private readonly entries = new Map<string, JournalEntry>();
   private readonly spawns = new Map<string, Spawn<J>>();
+  /** The number of errors of each step that is being retried. */
+  private readonly errors = new Map<string, number>();
+  /** The failures that a redrive forgets. */
+  private marked: JournalEntry[] = [];
   private bytes = 0;
   /** The wait for which the job is postponed. */
   awaiting?: JournalEntry;
@@ -51,13 +57,13 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   constructor(private readonly parent: Parent<J>) {}
 
   /** The children of all spawns. */
-  get spawned(): { job: J; duplicate: boolean }[] {
+  get spawned(): J[] {
     return [...this.spawns.values()].flatMap((spawn) => spawn.children);
   }
 
   /** The children for which the job is postponed. */
   get awaitedChildren(): J[] {
-    return this.awaiting?.kind === 'child_wait' ? this.spawns.get(this.awaiting.name)!.children.map(({ job }) => job) : [];
+    return this.awaiting?.kind === 'child_wait' ? this.spawns.get(this.awaiting.name)!.children : [];
   }
 
   /** Whether the job has a step, wait or spawn, after which it cannot expire. */
@@ -71,21 +77,34 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   }
 
   open(step?: string): Promise<OpenJournalResponse> {
+    this.marked = [];
     const ended = [...this.entries.values()].filter(({ kind, state }) => kind !== 'signal' && state !== 'waiting' && state !== 'started');
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
     return Promise.resolve({ journalId: this.id, entries: structuredClone(entries) });
   }
 
-  record(name: string, result: { text: string } | { error: string }): Promise<RecordResultResponse> {
-    const earlier = structuredClone(this.find('step', name));
-    if (!earlier && 'text' in result) this.add({ kind: 'step', name, state: 'completed' }, result.text);
-    else if (!earlier) this.add({ kind: 'step', name, state: 'failed', ...result });
-    return Promise.resolve({ earlier });
+  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse> {
+    let failure: JournalEntry | undefined;
+    if ('text' in result) {
+      this.add({ kind: 'step', name, state: 'completed' }, result.text);
+    } else {
+      const { error, errorType, mayRetry, retryLimit } = result;
+      const retries = this.errors.get(name) ?? 0;
+      this.errors.set(name, retries + 1);
+      if (mayRetry && retryLimit === undefined && !this.parent.isLastAttempt()) return Promise.resolve({ retry: true });
+      if (mayRetry && retries < (retryLimit ?? 0)) return Promise.resolve({ retry: true, retryAfterMs: 0 });
+      failure = this.add({ kind: 'step', name, state: 'failed', error, errorType });
+    }
+    this.errors.delete(name);
+    this.parent.restartAttempts();
+    return Promise.resolve({ failure, lastAttempt: this.parent.isLastAttempt() });
   }
 
-  async wait(key: WaitKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
-    await nextTurn(); // as in a worker, it outlasts the replay of concurrent steps
-    if (this.parent.conflates()) throw refuse(400, 'a job of a task with oneRunPer cannot wait, because a newer job would replace it');
+  async wait(key: EntryKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
+    await nextTurn(); // as in a worker, it outlasts a function that does not await it
+    if (key.kind === 'child_wait' && this.spawns.get(key.name)!.task === this.parent.orderedTask()) {
+      throw refuse(400, 'a job cannot wait for children of its own ordered task');
+    }
     if ((timeoutMs === undefined ? Date.parse(until ?? '') : Date.now() + timeoutMs) >= END_OF_TIME) {
       throw refuse(400, `the wait ${JSON.stringify(key.name)} must end before the year 2200`);
     }
@@ -99,21 +118,23 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return { entry: structuredClone(entry), postponeMs: Math.min(leftMs, MAX_POSTPONE_MS) };
   }
 
-  reopen({ kind, name, number }: WaitKey): Promise<unknown> {
-    return Promise.resolve(this.entries.delete(JSON.stringify([kind, name, number])));
+  reopen({ kind, name, number }: EntryKey): Promise<unknown> {
+    const entry = this.find(kind, name, number)!;
+    return Promise.resolve((entry.state !== 'completed' || hasFailedChildren(entry)) && this.marked.push(entry));
   }
 
   async spawn(task: ChildTask, { name, position, last, jobs }: Chunk): Promise<SpawnResponse> {
     const entry = this.find('spawn', name) ?? this.add({ kind: 'spawn', name, state: 'started' });
-    const spawn: Spawn<J> = this.spawns.get(name) ?? { task: task.queue, children: [], stored: new Map(), sent: new Map() };
+    const spawn: Spawn<J> = this.spawns.get(name) ?? { id: randomUUID(), task: task.queue, children: [], stored: new Map(), sent: new Map() };
     this.spawns.set(name, spawn);
     if (position === 0) spawn.sent.clear();
     for (const job of jobs) {
-      const item = job.members.transactionId === undefined ? job.text : `id ${job.members.transactionId}`;
-      const count = (spawn.sent.get(item) ?? 0) + 1;
+      const { transactionId } = job.members;
+      const item = transactionId === undefined ? job.text : `${spawn.id}:${transactionId}`;
+      const count = transactionId === undefined ? (spawn.sent.get(item) ?? 0) + 1 : 1;
       spawn.sent.set(item, count);
       if (count <= (spawn.stored.get(item) ?? 0)) continue;
-      spawn.children.push(await this.parent.enqueue(task, job));
+      spawn.children.push(await this.parent.enqueue(task, { ...job, members: { ...job.members, transactionId: transactionId && item } }));
       spawn.stored.set(item, count);
     }
     if (last) Object.assign(entry, { state: 'completed', endedAt: new Date().toISOString() });
@@ -139,6 +160,19 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return false;
   }
 
+  /** Forgets the marked failures, and returns the children of those that are waits. */
+  forgetMarked(): J[] {
+    const marked = this.marked.splice(0);
+    for (const entry of marked) this.entries.delete(keyOf(entry));
+    return marked.flatMap(({ kind, name }) => (kind === 'child_wait' ? this.spawns.get(name)!.children : []));
+  }
+
+  /** Reports whether the function has caught the failure of a child, and has gone on. */
+  hasPassed(child: J): boolean {
+    return [...this.entries.values()].some((entry) =>
+      hasFailedChildren(entry) && !this.marked.includes(entry) && this.spawns.get(entry.name)!.children.includes(child));
+  }
+
   /** Makes the next run find that the time of the current wait has passed. */
   skipWait(): void {
     this.skipped = this.awaiting;
@@ -156,11 +190,14 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   }
 
   /** Returns how a wait ends before its time. */
-  private resultOf({ kind, name }: JournalEntry): Pick<JournalEntry, 'state' | 'value'> | undefined {
-    if (kind === 'sleep') return undefined;
-    if (kind === 'signal_wait') return this.find('signal', name) && { state: 'completed', value: this.find('signal', name)!.value };
+  private resultOf({ kind, name, until }: JournalEntry): Pick<JournalEntry, 'state' | 'value' | 'error'> | undefined {
+    const isLate = (time?: string | null) => Date.parse(time ?? '') > Date.parse(until ?? '');
+    const signal = kind === 'signal_wait' ? this.find('signal', name) : undefined;
+    if (kind !== 'child_wait') return signal && !isLate(signal.createdAt) ? { state: 'completed', value: signal.value } : undefined;
+    const { task, children } = this.spawns.get(name)!;
     const { completed, failed, unfinished } = this.counts(name);
-    return unfinished > 0 ? undefined : { state: 'completed', value: { completed, failed } };
+    if (unfinished > 0 || children.some(({ status }) => isLate(status.finishedAt))) return undefined;
+    return { state: 'completed', value: { completed, failed, task }, error: this.outcomes(name).find(({ state }) => state !== 'completed')?.error };
   }
 
   private counts(name: string): { total: number; completed: number; failed: number; unfinished: number } {
@@ -170,7 +207,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   }
 
   private outcomes(name: string): Child[] {
-    return (this.spawns.get(name)?.children ?? []).map(({ job }, index) => {
+    return (this.spawns.get(name)?.children ?? []).map((job, index) => {
       const state = job.stateAt(Date.now());
       const { reference, status: { output = null, outputError, lastError } } = job;
       if (state === 'completed') return { index, reference, state, ...(outputError ? { outputLost: true, error: outputError } : { output }) };
@@ -180,7 +217,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   }
 
   private find(kind: string, name: string, number = 0): JournalEntry | undefined {
-    return this.entries.get(JSON.stringify([kind, name, number]));
+    return this.entries.get(keyOf({ kind, name, number }));
   }
 
   private add(fields: Pick<JournalEntry, 'kind' | 'name' | 'state'> & Partial<JournalEntry>, text?: string): JournalEntry {
@@ -188,10 +225,18 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     if (bytes > MAX_VALUE_BYTES) throw refuse(413, `the value of ${JSON.stringify(fields.name)} is larger than 1 MiB`);
     if (this.entries.size === MAX_ENTRIES || this.bytes + bytes > MAX_JOURNAL_BYTES) throw refuse(413, 'a job can have 10000 entries, with 16 MiB in all');
     const entry = { number: 0, createdAt: new Date().toISOString(), ...fields, ...(text !== undefined && { value: JSON.parse(text) as unknown }) };
-    this.entries.set(JSON.stringify([entry.kind, entry.name, entry.number]), entry);
+    this.entries.set(keyOf(entry), entry);
     this.bytes += bytes;
     return entry;
   }
+}
+
+function keyOf({ kind, name, number }: Pick<JournalEntry, 'kind' | 'name' | 'number'>): string {
+  return JSON.stringify([kind, name, number]);
+}
+
+function hasFailedChildren({ kind, value }: JournalEntry): boolean {
+  return kind === 'child_wait' && Boolean((value as { failed: number } | undefined)?.failed);
 }
 
 /** Returns the error with which the server would answer. */

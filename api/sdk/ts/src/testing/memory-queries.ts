@@ -29,10 +29,13 @@ function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task,
   if (!(task ?? state ?? error ?? partition ?? match)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
   const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
   const jobs = found.filter((job) => states.includes(stateOf(job)));
-  const changed = jobs.filter((job) => job.store.change(action, job)).length;
+  const passed = jobs.filter((job) => action === 'redrive' && job.parent?.journal.hasPassed(job));
+  // A redrive of a parent can include later jobs.
+  const changed = jobs.filter((job) => !passed.includes(job) && (!states.includes(stateOf(job)) || job.store.change(action, job))).length;
   const canceling = jobs.filter((job) => job.status.state === 'canceling').length;
   const kept = action === 'redrive' ? jobs.length - changed : 0;
-  return Response.json({ matched: jobs.length, changed, canceling, kept, reason: kept ? 'an unfinished job has its unique key' : undefined });
+  const reason = passed.length > 0 ? 'its parent has caught its failure' : 'an unfinished job has its unique key';
+  return Response.json({ matched: jobs.length, changed, canceling, kept, reason: kept ? reason : undefined });
 }
 
 function stateOf(job: MemoryJob): string {

@@ -11,10 +11,12 @@ import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-st
 import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
+import type { StepJob } from '../tasks/step-run.js';
 import { StepDelivery } from '../tasks/steps.js';
 import { registrationOf, type AnyTask, type TaskRegistration } from '../tasks/task.js';
 import { message } from '../tasks/unleased-message.js';
 import { encodeTaskValue } from '../tasks/values.js';
+import type { StepRetry } from '../worker/lease.js';
 import { CAPTURED_LEASE } from '../worker/own-ack.js';
 import { applicationHeaders, mayRetry } from '../worker/task-failure.js';
 import { withTimeout } from '../worker/timeout.js';
@@ -53,14 +55,20 @@ export class MemoryJob {
   /** It has ended before it was due, which leaves its id free. */
   wasTimer = false;
   status: Status = { state: 'scheduled', attempts: 0 };
-  /** The running job from which this one took its unique key. It holds the key too, and must end first. */
+  /** The attempts that count toward the retry limit. */
+  failures = 0;
+  /** The decision on the error of a step that has ended the current attempt. */
+  stepRetry?: StepRetry;
+  parent?: MemoryJob;
+  /** The job from which this one took its unique key. It holds the key too, and must end first. */
   predecessor?: MemoryJob;
   /** Aborts the signal of the current attempt. */
   controller?: AbortController;
   readonly journal: MemoryJournal<MemoryJob> = new MemoryJournal({
-    conflates: () => this.store.conflates,
+    orderedTask: () => (this.store.isOrdered ? this.store.task.name : undefined),
     enqueue: (task, job) => this.store.enqueueChild(this, task, job),
-    restartAttempts: () => void (this.status.attempts = 1),
+    isLastAttempt: () => this.store.isLastAttempt(this),
+    restartAttempts: () => void ([this.status.attempts, this.failures] = [1, 0]),
   });
 
   constructor(
@@ -119,6 +127,11 @@ export class MemoryJob {
     return this.isScheduled ? this.expiresAt > this.dueAt : this.isWaiting || this.controller !== undefined;
   }
 
+  /** The nearest predecessor that still has the key. */
+  get earlierHolder(): MemoryJob | undefined {
+    return this.predecessor?.holdsKey ? this.predecessor : this.predecessor?.earlierHolder;
+  }
+
   /** Applies the passing of time. */
   stateAt(time: number): Job['state'] {
     const { status } = this;
@@ -130,8 +143,10 @@ export class MemoryJob {
     return status.state;
   }
 
-  /** Makes a dead letter a new pending job. */
+  /** Makes a dead letter a new pending job, after the failed children of the wait that has ended it. */
   redrive(): void {
+    for (const child of this.journal.forgetMarked()) if (child.status.state === 'dead_letter' || child.status.expired) child.store.change('redrive', child);
+    this.failures = 0;
     this.enqueuedAt = this.placedAt = this.dueAt = Date.now();
     [this.status, this.sequence, this.expiresAt] = [{ state: 'pending', attempts: 0 }, sequence++, Infinity];
   }
@@ -140,7 +155,7 @@ export class MemoryJob {
     this.wasTimer = this.status.state === 'scheduled' && !this.isDue;
     Object.assign(this.status, status, { finishedAt: new Date().toISOString() });
     this.journal.awaiting = undefined;
-    if (status.state === 'canceled') for (const { job, duplicate } of this.journal.spawned) if (!duplicate) job.store.change('cancel', job);
+    if (status.state === 'canceled' && this.journal.hasBegun) this.store.addHook('onCancel', this);
   }
 }
 
@@ -157,13 +172,13 @@ export class MemoryStore implements JobStore {
     private readonly caller: Caller,
     /** The jobs of all tasks, in order. */
     private readonly all: MemoryJob[],
-    private readonly hook?: MemoryStore,
+    private readonly storeOf: (task: AnyTask) => MemoryStore,
   ) {
     this.registration = registrationOf(task);
   }
 
-  get conflates(): boolean {
-    return this.registration.options.conflation ?? false;
+  get isOrdered(): boolean {
+    return this.registration.calls.task?.ordered ?? false;
   }
 
   async store(jobs: EncodedJob[]): Promise<StoredJob[]> {
@@ -196,19 +211,35 @@ export class MemoryStore implements JobStore {
   }
 
   /** Stores a child of one of this task's jobs. */
-  async enqueueChild(parent: MemoryJob, { queue, store }: ChildTask, encoded: EncodedJob): Promise<{ job: MemoryJob; duplicate: boolean }> {
+  async enqueueChild(parent: MemoryJob, { queue, store }: ChildTask, encoded: EncodedJob): Promise<MemoryJob> {
     if (!(store instanceof MemoryStore)) throw refuse(400, `task ${JSON.stringify(queue)} belongs to a client that is not captured`);
     const { partition, transactionId, headers } = encoded.members;
     const priority = (partition ?? transactionId) === undefined ? parent.encoded.members.headers?.['regent-priority'] : undefined;
     const members = { ...encoded.members, headers: { ...(priority && { 'regent-priority': priority }), ...headers, 'regent-parent': parent.reference } };
-    const { reference, duplicate } = store.add({ ...encoded, members }, await store.decode(encoded));
-    return { job: await store.known(reference!), duplicate };
+    const key = uniqueKeyOf(encoded);
+    for (let ancestor: MemoryJob | undefined = parent; ancestor; ancestor = ancestor.parent) {
+      if (key && ancestor.store === store && ancestor.holdsKey && uniqueKeyOf(ancestor.encoded) === key) {
+        throw refuse(400, 'a child would never run, because an unfinished ancestor has its key');
+      }
+    }
+    return Object.assign(await store.known(store.add({ ...encoded, members }, await store.decode(encoded), true).reference!), { parent });
+  }
+
+  /** Stores the job of a hook, if the task has that. */
+  addHook(option: keyof TaskRegistration['hooks'], job: MemoryJob, details?: Record<string, string>): MemoryJob | undefined {
+    const task = this.registration.hooks[option];
+    if (!task) return undefined;
+    const { text, members } = job.encoded;
+    const headers = { ...applicationHeaders(members.headers), 'regent-failure-reference': job.reference, ...details };
+    const store = this.storeOf(task);
+    return store.byReference.get(store.add({ text, members: { headers }, options: {} }, JSON.parse(text)).reference!);
   }
 
   /** Cancels, retries or redrives a job, and reports whether that applies to it. */
   change(action: JobAction | 'redrive', job: MemoryJob): boolean {
     const [state, key] = [job.stateAt(Date.now()), uniqueKeyOf(job.encoded)];
-    if (action === 'retry' && state === 'retrying') {
+    if (action === 'cancel' && state !== 'completed') for (const child of job.journal.spawned) child.store.change(action, child);
+    if (action === 'retry' && state === 'retrying' && !job.journal.awaiting) {
       job.dueAt = Date.now();
     } else if (action === 'cancel' && job.isWaiting) {
       job.end({ state: 'canceled' });
@@ -233,7 +264,7 @@ export class MemoryStore implements JobStore {
     const { status } = job;
     const others = this.registration.options.conflation ? this.sameKey(job) : [];
     const later = others.filter((other) => other.sequence > job.sequence);
-    if (job.predecessor?.holdsKey || later.some((other) => other.isInLine)) return false;
+    if (job.earlierHolder || later.some((other) => other.isInLine)) return false;
     const finished = later.filter((other) => job.isDebounced && ['completed', 'dead_letter'].includes(other.status.state)).at(-1);
     if (finished) {
       job.end(finished.status);
@@ -262,14 +293,14 @@ export class MemoryStore implements JobStore {
 
   /** Reports whether another job of its key must end first, or will run instead. */
   isHeldBack(job: MemoryJob): boolean {
-    const { calls, options } = this.registration;
-    if (job.predecessor?.holdsKey) return true;
-    if (!calls.task?.ordered) return false;
+    const { options } = this.registration;
+    if (job.earlierHolder) return true;
+    if (!this.isOrdered) return false;
     return this.waitingWith(job).some((other) => (options.conflation ? other.sequence > job.sequence : other.status.startedAt && byPlace(other, job) < 0));
   }
 
-  /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. */
-  private add(encoded: EncodedJob, payload: unknown): StoredJob {
+  /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. A child waits for that key instead. */
+  private add(encoded: EncodedJob, payload: unknown, isChild = false): StoredJob {
     const { transactionId, debounceKey, partition, delayMs, deliverAt } = encoded.members;
     const key = uniqueKeyOf(encoded);
     const isTimer = (delayMs ?? deliverAt) !== undefined;
@@ -283,7 +314,7 @@ export class MemoryStore implements JobStore {
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const holder = this.holder(key, wanted);
     const mayFollow = holder?.controller && (holder.status.state === 'canceling' || wanted.isDebounced || this.conflates);
-    if (holder && !mayFollow) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
+    if (holder && !mayFollow && !isChild) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
     if (replaced) job.journal.takeSignals(replaced.journal);
@@ -297,7 +328,7 @@ export class MemoryStore implements JobStore {
   /** Returns the job that has a unique key. With oneRunPer, it gives that up if it may not run last. */
   private holder(key: string | undefined, wanted: MemoryJob): MemoryJob | undefined {
     const latest = key ? this.byUniqueKey.get(key) : undefined;
-    const holder = latest?.holdsKey ? latest : latest?.predecessor;
+    const holder = latest?.holdsKey ? latest : latest?.earlierHolder;
     if (!holder?.holdsKey) return undefined;
     const others = this.registration.options.conflation ? this.sameKey(wanted) : [];
     const mayReplace = (other: MemoryJob) => other.sequence > holder.sequence && (other.isScheduled || holder.isDebounced);
@@ -330,6 +361,7 @@ export class MemoryStore implements JobStore {
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
     for (let resumptions = 0; resumptions < MAX_RESUMPTIONS && !waiting.aborted; resumptions++) {
       const children = job.journal.awaitedChildren.filter((child) => child.isWaiting && child.canSkipAhead);
+      if (job.parent && job.earlierHolder) await this.finish(job.earlierHolder, waiting);
       for (const child of children) await child.store.finish(child, waiting);
       if (job.isBlocked && (resumptions > 0 || children.some((child) => child.isWaiting && child.canSkipAhead))) return;
       const { awaiting } = job.journal;
@@ -361,40 +393,46 @@ export class MemoryStore implements JobStore {
     // The handler gets a payload of its own, which it may change.
     const delivered = toTaskMessage(message(await this.decode(encoded), { ...fields, leaseId: CAPTURED_LEASE, signal: controller.signal }), queue, setProgress);
     let output: unknown;
-    // A cancellation has already aborted the signal.
-    const stepDelivery = new StepDelivery(steps ? { journal: job.journal, isStopping: () => false, throwIfLeaseLost() {}, cancel() {} } : undefined);
+    const stepDelivery = new StepDelivery(steps ? this.stepJob(job) : undefined);
     const call = async () => void (output = await stepDelivery.call(handler, delivered));
     const timed = Number(timeoutMs) > 0 ? () => withTimeout(Number(timeoutMs), controller, call) : call;
+    job.stepRetry = undefined;
     const delivery = { queue, group, messages: [delivered], attempt: delivered.attempt };
-    await chainHandler(this.caller.middleware.handlerMiddleware ?? [], delivery, timed, console.warn).catch((error: unknown) => {
+    try {
+      await chainHandler(this.caller.middleware.handlerMiddleware ?? [], delivery, timed, console.warn);
+      stepDelivery.throwIfStopped();
+    } catch (error) {
+      job.stepRetry = stepDelivery.retry;
       throw stepDelivery.errorAfter(error);
-    });
-    stepDelivery.throwIfStopped();
+    }
     return output;
   }
 
-  private isLastAttempt({ status }: MemoryJob): boolean {
-    return status.attempts! > (this.registration.calls.task?.retryLimit ?? DEFAULT_RETRY_LIMIT);
+  /** The journal restarts the attempts, and a cancellation has already aborted the signal. */
+  private stepJob({ journal }: MemoryJob): StepJob {
+    return {
+      journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {}, cancel() {},
+      mayRetry: (error) => mayRetry(this.registration.calls.retryOn, error, console.warn), log: console.warn,
+    };
+  }
+
+  isLastAttempt({ failures }: MemoryJob): boolean {
+    return failures >= (this.registration.calls.task?.retryLimit ?? DEFAULT_RETRY_LIMIT);
   }
 
   private async fail(job: MemoryJob, error: unknown): Promise<never> {
     const { calls } = this.registration;
     const lastError = errorText(error);
-    if (!(error instanceof DeadLetter) && !this.isLastAttempt(job) && (await mayRetry(calls.retryOn, error, console.warn))) {
+    if (!(error instanceof DeadLetter) && (job.stepRetry ?? (!this.isLastAttempt(job) && (await mayRetry(calls.retryOn, error, console.warn))))) {
+      if (job.stepRetry?.afterMs === undefined) job.failures++;
       Object.assign(job.status, { state: 'retrying', lastError });
       job.dueAt = Date.now() + (error instanceof RetryAfter ? error.delayMs : (calls.task?.retryBackoffMs ?? DEFAULT_BACKOFF_MS));
       throw error;
     }
     job.end({ state: 'dead_letter', lastError });
     job.controller = undefined;
-    if (this.hook) {
-      const headers = {
-        ...applicationHeaders(job.encoded.members.headers),
-        'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-reference': job.reference, 'regent-failure-dead-letter': randomUUID(),
-      };
-      const stored = this.hook.add({ text: job.encoded.text, members: { headers }, options: {} }, JSON.parse(job.encoded.text));
-      await this.hook.run(this.hook.byReference.get(stored.reference!)!);
-    }
+    const hook = this.addHook('onFailure', job, { 'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-dead-letter': randomUUID() });
+    await hook?.store.run(hook);
     throw error;
   }
 }

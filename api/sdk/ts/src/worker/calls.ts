@@ -22,7 +22,7 @@ export interface Calls<P = unknown> {
   /** If the code is a task's handler, the definition that the worker applies before its first pop. */
   task?: QueueDefinition;
   /** What the task's options say about jobs that fail. */
-  failures?: { rolloutMs: number; hasHook: boolean };
+  failures?: { rolloutMs: number; hookQueues: string[] };
   retryOn?: WorkerBase['retryOn'];
   /** Gets what a call needs. handle must not wait before it calls that code, or the checks before the call get old. */
   prepare?(worker: CallingWorker, span: Span): Promise<P>;

@@ -22,7 +22,7 @@ export async function failureAcks(worker: WorkerBase, span: Span, error: unknown
 }
 
 /** Reports the error of a call, and returns how the ack of its first message differs from a plain retry. */
-async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, error: unknown): Promise<Partial<AckItem>> {
+async function decide(worker: WorkerBase, { lease, start, end, attempt, stepRetry }: Span, error: unknown): Promise<Partial<AckItem>> {
   const m = lease.messages[start];
   // The server drops a canceled message. Any other is postponed for no time, which counts no attempt but keeps its token.
   if (lease.hasCanceled(start, end)) return lease.canceled?.[start] ? {} : { unstarted: true, retryAfterMs: 0 };
@@ -41,15 +41,20 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt }: Span, 
   const waitMs = worker.rolloutMs && (await refusalDelayMs(worker, m, error));
   // Unlike retryAfterMs, this returns its token.
   if (waitMs) return { unstarted: true, defaultRetryAfterMs: waitMs };
-  const isFinal = error instanceof DeadLetter || !(await mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)));
+  // The stack of a timeout would show only the worker.
+  const failed = { status: 'failed', error: errorText(error), stack: error instanceof HandlerTimeout ? undefined : stackText(error) };
+  if (stepRetry?.afterMs !== undefined && !(error instanceof DeadLetter)) {
+    const delay = error instanceof RetryAfter ? error : { delayMs: stepRetry.afterMs };
+    worker.report('handler failed', error, m, { attempt, retryInAboutMs: delay.delayMs });
+    return { ...failed, status: 'retry', ...delayMember(delay) };
+  }
+  const isFinal = error instanceof DeadLetter || !(stepRetry ?? await mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)));
   if (worker.isTask && (m.lastAttempt || isFinal) && (await stopExcuses(worker, lease, attempt, error))) {
     worker.report('job has failed during a stop, and will run again', error, m, { attempt });
     return { error: errorText(error) };
   }
   if (worker.isTask && (m.lastAttempt || isFinal)) worker.report('job has failed for good', error, m, { attempt }, 'error');
   else worker.report('handler failed', error, m, { attempt, retryInAboutMs: estimateDelayMs(worker, error, attempt) });
-  // The stack of a timeout would show only the worker.
-  const failed = { status: 'failed', error: errorText(error), stack: error instanceof HandlerTimeout ? undefined : stackText(error) };
   if (isFinal) return { ...failed, status: 'dlq' };
   if (error instanceof RetryAfter) return { ...failed, ...delayMember(error) };
   return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs, attempt) };

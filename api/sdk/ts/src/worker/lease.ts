@@ -19,6 +19,12 @@ export interface Span {
   attempt: number;
   /** The handler was not called, because the lease may have ended during the middleware or the validation. */
   unstarted?: boolean;
+  stepRetry?: StepRetry;
+}
+
+/** The server's decision to retry a step. With afterMs, the step has its own limit, and uses none of the task's retries. */
+export interface StepRetry {
+  afterMs?: number;
 }
 
 /**

@@ -8,8 +8,8 @@ import type { PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import { sendOptional } from './proxy.js';
 
-/** Makes the name of the task to which the server reports the dead letters of another. */
-export const HOOK_SUFFIX = '.on_failure';
+/** These make the names of the tasks to which the server reports the dead letters and the canceled jobs of another. */
+export const HOOK_SUFFIXES = { onFailure: '.on_failure', onCancel: '.on_cancel' };
 const REFUSAL_TIMEOUT_MS = 5000;
 /** The delay of a job that the worker does not understand, if the server cannot be asked. */
 const REFUSAL_RETRY_MS = 1000;
@@ -30,6 +30,9 @@ export interface Failure<T> {
   headers?: Record<string, string>;
 }
 
+/** A job with steps that has been canceled; see StepTaskOptions.onCancel. */
+export type Cancellation<T> = Omit<Failure<T>, 'error' | 'deadLetterId'>;
+
 /** The option retryOn as a function. */
 export type RetryOn = (error: unknown) => unknown;
 
@@ -49,7 +52,7 @@ export async function mayRetry(retryOn: RetryOn | undefined, error: unknown, rep
   }
 }
 
-/** Returns the handler of the task that runs onFailure. */
+/** Returns the handler of the task that runs onFailure or onCancel. */
 export function hookHandler<T>(onFailure: (failure: Failure<T>, message: Delivered<unknown>) => unknown, schema?: StandardSchema<T>) {
   return async (data: unknown, message: Delivered<unknown>): Promise<void> => {
     const { headers = {} } = message;
@@ -59,10 +62,10 @@ export function hookHandler<T>(onFailure: (failure: Failure<T>, message: Deliver
   };
 }
 
-/** Creates the queue of a task's hook. The task's worker must wait for that, or its first dead letters would be missed. */
-export async function createHookQueue(worker: WorkerBase): Promise<void> {
+/** Creates the queue of a task's hook. The task's worker must wait for that, or its first jobs would miss the hook. */
+export async function createHookQueue(worker: WorkerBase, queue: string): Promise<void> {
   const { caller, client, stopping } = worker;
-  const path = { queue: worker.queue + HOOK_SUFFIX };
+  const path = { queue };
   const create = async (signal: AbortSignal) => check(await caller.guarded(path, signal, () => ensureJobQueue({ client, path, body: {}, signal })));
   await worker.retry(stopping.signal, () => bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, create));
 }

@@ -83,7 +83,9 @@ export class Worker extends WorkerBase {
     setMaxListeners(0, finished.signal);
     const others = Promise.all([this.acker.run(finished.signal), this.renewer.run(finished.signal), watchCancellations(this, this.dispatcher, finished.signal)]);
     if (this.calls.task) await applyDefinition(this, this.calls.task, !!onDefined).catch((error) => this.stopping.signal.aborted || this.fail(error));
-    if (this.calls.failures?.hasHook && !this.stopping.signal.aborted) await createHookQueue(this).catch((error) => this.stopping.signal.aborted || this.fail(error));
+    for (const queue of this.calls.failures?.hookQueues ?? []) {
+      if (!this.stopping.signal.aborted) await createHookQueue(this, queue).catch((error) => this.stopping.signal.aborted || this.fail(error));
+    }
     onDefined?.();
     await this.fetcher.run();
     await this.dispatcher.close();
