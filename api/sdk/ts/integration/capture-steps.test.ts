@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
-import { ChildFailed, ChildTimeout, Regent, SignalTimeout, Transaction, type Failure, type StepMessage } from 'regent-client';
+import { ChildFailed, ChildTimeout, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepMessage } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { states, toArray } from './support.js';
 
@@ -31,24 +31,60 @@ await test('outside a job a step simply runs, and other calls point to capture',
   assert.match(db.rows[0], /^[0-9a-f-]{36}$/);
   const given = message(1);
   for (const call of [given.sleep('a', 1), given.waitForSignal('a'), task.spawn(given, 'a', 1), task.spawnMany(given, 'a', [])]) await assert.rejects(call, /use capture/);
+  await assert.rejects(given.step('a', () => Promise.reject(new RangeError('no'))), { name: 'StepFailed', step: 'a', errorType: 'RangeError' });
   given.step = () => Promise.resolve('mocked' as never);
   assert.deepEqual(await task(0, given), ['mocked', 'mocked']);
 });
 
-await test('a series of steps continues beside a wait', async () => {
+await test('a saga retries, undoes, can be rewound, and cleans up after a cancellation', async () => {
   const regent = client();
-  const ran: string[] = [];
-  const task = regent.task('a', STEPS, async (_: void, m) => {
-    const series = async () => {
-      for (const name of 'abcdef') await m.step(name, async () => ran.push(await setTimeout(1, name)));
-    };
-    return (await Promise.all([m.waitForSignal('answer'), series()]))[0];
+  const [ran, keys] = [[] as string[], new Set<string>()];
+  let isBroken = true;
+  const onCancel = async ({ reference }: Cancellation<void>): Promise<unknown> => ran.push(`release ${(await task.job(reference).journal())[0].name}`);
+  const task = regent.task('a', { steps: true, retryLimit: 1, onCancel }, async (_: void, m) => {
+    await m.step('hotel', ({ key }) => (keys.add(key), ran.push('hotel')));
+    await m.step('car', () => (ran.push('car'), assert.ok(!isBroken)), { retryLimit: 2 }).catch(async (error: unknown) => {
+      if (error instanceof StepFailed) await m.step('undo', () => (ran.push('undo'), assert.ok(m.lastAttempt)));
+      throw error;
+    });
+    await m.waitForSignal('paid');
   });
   using jobs = capture(regent);
+  const [job, unstarted] = await task.enqueueMany([undefined, undefined]);
+  await unstarted.cancel();
+  await assert.rejects(job.wait(), /StepFailed: step "car" .* a redrive needs fromStep/s);
+  isBroken = false;
+  assert.deepEqual((await job.redrive({ fromStep: 'car', dryRun: true })).forgotten.map(({ name }) => name), ['car', 'undo']);
+  await job.redrive({ fromStep: 'hotel' });
+  await jobs.run();
+  await job.cancel();
+  await jobs.run();
+  assert.deepEqual([ran, keys.size], [['hotel', 'car', 'car', 'car', 'undo', 'undo', 'hotel', 'car', 'release hotel'], 2]);
+});
+
+await test('a signal after the deadline does not count', async (t) => {
+  t.mock.timers.enable({ apis: ['Date' as never] });
+  const regent = client();
+  const task = regent.task('a', STEPS, (_: void, m) => m.waitForSignal('go', { timeoutMs: 1000 }));
+  using jobs = capture(regent);
   const job = await task.enqueue();
-  assert.deepEqual([await jobs.run(), ran], [0, [...'abcdef']]);
-  await job.sendSignal('answer', 7);
-  assert.equal(await job.wait(), 7);
+  await jobs.run();
+  t.mock.timers.tick(1001);
+  await job.sendSignal('go');
+  await assert.rejects(job.wait(), /SignalTimeout/);
+});
+
+await test('no parent adopts a job, and a bulk redrive leaves out a child whose failure was caught', async () => {
+  const regent = client();
+  let runs = 0;
+  const child = regent.task('child', { unique: true, retryLimit: 0 }, (n: number) => (assert.ok(n > 0), ++runs));
+  const task = regent.task('parent', STEPS, async (n: number, m) =>
+    (await child.spawnMany(m, 'a', [child.prepare(n, { id: 'x' }), child.prepare(n, { id: 'x' }), n])).results().catch(() => 'caught'));
+  using jobs = capture(regent);
+  await child.enqueue(1);
+  for (const [n, result] of [[1, [2, 3]], [1, [4, 5]], [0, 'caught']] as const) assert.deepEqual(await (await task.enqueue(n)).wait(), result);
+  const { changed, kept } = await child.jobs({ state: 'dead_letter' }).redrive();
+  assert.deepEqual([jobs.of(child).length, changed, kept], [7, 0, 2]);
 });
 
 await test('run replays from memory, runs children, and ends sleeps only with scheduled', async () => {
@@ -121,7 +157,7 @@ await test('wait runs a tree of children with retries, takes a concurrent signal
   assert.match(warnings.join(), /task "ask" cannot finish until the test sends the signal "go"/);
 });
 
-await test('failures reach the parent and its hook, and a redrive repeats only the failed wait', async () => {
+await test('failures reach the parent and its hook, and a redrive repeats only the failed child and wait', async () => {
   const regent = client();
   const ran: unknown[] = [];
   const child = regent.task('child', { retryLimit: 0 }, (n: number) => (ran.push(n) === 2 ? Promise.reject(new Error('broken')) : n));
@@ -131,9 +167,9 @@ await test('failures reach the parent and its hook, and a redrive repeats only t
   const job = await task.enqueue();
   await assert.rejects(jobs.run(), /broken/);
   await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof ChildFailed);
-  for (const each of [child, task]) await each.jobs({ state: 'dead_letter' }).redrive();
+  await task.jobs({ state: 'dead_letter' }).redrive();
   assert.equal(await jobs.run({ scheduled: true }), 3);
-  assert.deepEqual([(await job.status()).output, ran], [[1, 2], [1, 2, 'ChildFailed: 1 of 2 children of "a" failed', 2]]);
+  assert.deepEqual([(await job.status()).output, ran], [[1, 2], [1, 2, 'ChildFailed: 1 of 2 children of "a" failed; the first, of task "child": Error: broken', 2]]);
 });
 
 await test('retries count anew after each wait, and a job that has begun cannot expire', async (t) => {
@@ -149,7 +185,7 @@ await test('retries count anew after each wait, and a job that has begun cannot 
   await job.wait();
 });
 
-await test('an interrupted spawn makes one child of each item, and a cancellation reaches all but duplicates', async () => {
+await test('an interrupted spawn makes one child of each item, and a cancellation reaches them all', async () => {
   const regent = client();
   const child = regent.task('child', STEPS, (_: number, { waitForSignal }) => waitForSignal('go'));
   async function* items(m: StepMessage) {
@@ -162,9 +198,9 @@ await test('an interrupted spawn makes one child of each item, and a cancellatio
   await child.enqueue(0, { uniqueKey: 'taken' });
   const job = await task.enqueue();
   await jobs.run({ scheduled: true });
-  assert.deepEqual(jobs.of(child).map(({ payload }) => payload), [0, 1, 1, 1]);
+  assert.deepEqual(jobs.of(child).map(({ payload }) => payload), [0, 1, 1, 2, 1]);
   await job.cancel();
-  assert.deepEqual(await states(jobs.of(child).map(({ reference }) => child.job(reference))), ['retrying', 'canceled', 'canceled', 'canceled']);
+  assert.deepEqual(await states(jobs.of(child).map(({ reference }) => child.job(reference))), ['retrying', 'canceled', 'canceled', 'canceled', 'canceled']);
 });
 
 await test('a delayed job that is replaced keeps its signals, and outcomes does not wait', async () => {
@@ -194,12 +230,13 @@ await test('misuse and limits make a dead letter, as with a server', async () =>
   ];
   const task = regent.task('a', STEPS, (i: number, m) => misuses[i][1](m).catch(() => {}));
   const plain = regent.task('b', {}, (_: void, m) => (m as StepMessage).sleep('a', 1).catch(() => {}));
-  const replaced = regent.task('c', { steps: true, oneRunPer: () => 'k' }, (_: void, m) => m.sleep('a', 1));
+  const ordered = regent.task('c', { steps: true, orderBy: (n: number) => n }, async (n: number, m): Promise<void> => (await ordered.spawn(m, 'a', n + 1)).wait());
   const timed = regent.task('d', STEPS, (_: void, m) => m.waitForSignal('a', { timeoutMs: 0 }));
   using jobs = capture(regent);
   for (const [i, [text]] of misuses.entries()) await assert.rejects((await task.enqueue(i)).wait(), text);
   await assert.rejects((await plain.enqueue()).wait(), /dead letter: .* need a task with steps: true/);
-  await assert.rejects((await replaced.enqueue()).wait(), /cannot wait/);
+  await assert.rejects((await ordered.enqueue(0)).wait(), /cannot wait/);
+  await ordered.jobs({ state: 'pending' }).cancel();
   await timed.enqueue();
   await assert.rejects(jobs.run(), (error: Error) => error.cause instanceof SignalTimeout);
 });

@@ -146,7 +146,7 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     const child = regent.task(randomUUID(), { steps: true, unique: true }, async (n: number, { waitForSignal, transactionId, headers = {} }) =>
       (n === 1 ? waitForSignal('go') : [transactionId === 'mine', headers.a, headers.b, headers['regent-priority']]));
     const task = regent.task(randomUUID(), STEPS, async (_: void, message) => {
-      const children = await child.spawnMany(message, 'parts', [1, child.prepare(2, { id: 'mine', headers: { b: 'own' } }), 3, 1], { headers: { a: 'all' } });
+      const children = await child.spawnMany(message, 'parts', [1, child.prepare(2, { id: 'mine', headers: { b: 'own' } }), 3], { headers: { a: 'all' } });
       await children.wait({ timeoutMs: 100 }).catch((error: unknown) => {
         if (!(error instanceof ChildTimeout)) throw error;
         return message.step('release', async () => child.job((await toArray(children.outcomes()))[0].reference).sendSignal('go', 'late'));
@@ -154,10 +154,10 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
       return children.results();
     });
     await working(regent, async () =>
-      assert.deepEqual(await (await task.enqueue(undefined, { priority: 'high' })).wait(), ['late', [true, 'all', 'own', null], [false, 'all', null, 'high'], 'late']));
+      assert.deepEqual(await (await task.enqueue(undefined, { priority: 'high' })).wait(), ['late', [false, 'all', 'own', 'high'], [false, 'all', null, 'high']]));
   });
 
-  void test('a failed child fails its parent without a retry, and both can be redriven', async () => {
+  void test('a failed child fails its parent without a retry, and the parent\'s redrive repeats it', async () => {
     const regent = client();
     let isBroken = true;
     const [ran, seen]: unknown[][] = [[], []];
@@ -171,20 +171,36 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     });
     await working(regent, async () => {
       const job = await task.enqueue();
-      assert.equal(await deadLetter(job), 'ChildFailed: 1 of 3 children of "parts" failed');
+      assert.equal(await deadLetter(job), `ChildFailed: 1 of 3 children of "parts" failed; the first, of task "${child.name}": Error: broken`);
       isBroken = false;
-      for (const each of [child, task]) await each.jobs({ state: 'dead_letter' }).redrive();
+      await job.redrive();
       assert.deepEqual(await job.wait(), [0, 1, 2]);
     });
     assert.deepEqual([ran.sort(), seen], [[0, 1, 1, 2], [2, 1, [['completed', 0], ['dead_letter', 'Error: broken'], ['completed', 2]]]]);
   });
 
-  void test('a child whose id belongs to a completed job is not run again, and its parent gets that output', async () => {
+  void test('the id of a child identifies it only within its spawn', async () => {
     const regent = client();
     let runs = 0;
     const child = regent.task(randomUUID(), {}, () => ++runs);
     const task = regent.task(randomUUID(), STEPS, async (_: void, message) => (await child.spawn(message, 'one', undefined, { id: 'same' })).result());
-    await working(regent, async () => assert.deepEqual([await (await task.enqueue()).wait(), await (await task.enqueue()).wait()], [1, 1]));
+    await working(regent, async () => assert.deepEqual([await (await task.enqueue()).wait(), await (await task.enqueue()).wait()], [1, 2]));
+  });
+
+  void test('waits for children may overlap each other and spawns, and a failure is thrown when all have been served', async () => {
+    const regent = client();
+    const child = regent.task(randomUUID(), { retryLimit: 0 }, (n: number) => (n < 0 ? Promise.reject(new Error('broken')) : sleep(50, n)));
+    async function* crawl({ step }: StepMessage) {
+      for (const n of [8, 9]) yield await step(`page-${n}`, () => sleep(100, n));
+    }
+    const task = regent.task(randomUUID(), STEPS, (numbers: number[], m) => Promise.all([
+      ...numbers.map(async (n) => (await child.spawn(m, `part${n}`, n)).result()),
+      child.spawnMany(m, 'crawl', crawl(m)).then(({ results }) => results()),
+    ]).catch((error: unknown) => m.step('undo', () => error instanceof ChildFailed)));
+    await working(regent, async () => {
+      const jobs = await task.enqueueMany([[1, 2, 3], [-1, 2]]);
+      assert.deepEqual([await jobs[0].wait(), await jobs[1].wait()], [[1, 2, 3, [8, 9]], true]);
+    });
   });
 
   void test('a lost output fails results, but not wait', async () => {
@@ -232,18 +248,17 @@ await describe('children', { concurrency: 4, timeout: 300_000 }, () => {
     const misuses: [RegExp, (message: StepMessage) => Promise<unknown>][] = [
       [/the name "a" is used for more than one spawn/, async (m) => [await child.spawn(m, 'a', 1), await child.spawn(m, 'a', 1)]],
       [/step "a" cannot contain/, (m) => m.step('a', () => child.spawn(m, 'b', 1))],
-      [/two things at once/, async (m) => Promise.all([await child.spawn(m, 'a', 1), await child.spawn(m, 'b', 1)].map(({ result }) => result()))],
+      [/step "b" cannot begin while the wait for the children of "a"/, async (m) => Promise.all([(await child.spawn(m, 'a', 1)).result(), m.step('b', () => 1)])],
+      [/sleep "b" cannot begin while spawn "a"/, (m) => Promise.all([child.spawn(m, 'a', 1), m.sleep('b', 0)])],
       [/within is not an option of spawn/, (m) => child.spawn(m, 'a', 1, { within: {} } as never)],
       [/id is not an option of spawnMany/, (m) => child.spawnMany(m, 'a', [1], { id: 'x' } as never)],
       [/needs an array or another iterable/, (m) => child.spawnMany(m, 'a', 'text')],
     ];
     const task = regent.task(randomUUID(), STEPS, (i: number, message) => misuses[i][1](message).then(() => {}, () => {}));
     const bad = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, async (_: void, message) => void (await child.spawnMany(message, 'a', [1, NaN])));
-    const replaced = regent.task(randomUUID(), { steps: true, oneRunPer: (n: number) => n }, (_: number, message) => message.sleep('nap', 1000));
     await working(regent, async () => {
       for (const [i, job] of (await task.enqueueMany(misuses.keys())).entries()) assert.match(await deadLetter(job), misuses[i][0]);
       assert.match(await deadLetter(await bad.enqueue()), /spawn "a": items\[1\]: payload holds NaN/);
-      assert.match(await deadLetter(await replaced.enqueue(1)), /cannot wait/);
     });
   });
 });

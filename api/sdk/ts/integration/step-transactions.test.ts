@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { PrismaPg } from '@prisma/adapter-pg';
 import { defineContract, postgres15, postgresDriver } from '@prisma/orm-postgres/contract-builder';
 import prismaPostgres from '@prisma/orm-postgres/runtime';
@@ -19,12 +20,14 @@ import { DataSource } from 'typeorm';
 import { PrismaClient, type Prisma } from './generated/prisma/client.js';
 import { libraries } from './libraries.js';
 import { connectionString } from './library.js';
-import { deadLetter, waitsFor, working } from './support.js';
+import { deadLetter, gate, waitsFor, working } from './support.js';
 
 const client = () => new Regent(process.env.REGENT_URL ?? '');
 const STEPS = { steps: true, backoffMs: 0 };
 const pool = new pg.Pool({ connectionString });
 await pool.query('CREATE TABLE IF NOT EXISTS step_effects (job text)');
+const role = `steps_${randomUUID().slice(0, 8)}`;
+await pool.query(`CREATE ROLE ${role}`);
 const insert = ({ transactionId }: StepMessage) => `INSERT INTO step_effects VALUES ('${transactionId}')`;
 const effects = async (id: string) => (await pool.query('SELECT FROM step_effects WHERE job = $1', [id])).rowCount;
 
@@ -33,28 +36,31 @@ const [sql4, sql3] = [postgres(connectionString), postgres3(connectionString)];
 const knex = createKnex({ client: 'pg', connection: connectionString });
 const kysely = new Kysely<object>({ dialect: new PostgresDialect({ pool: new pg.Pool({ connectionString }) }) });
 const [drizzlePg, drizzleJs] = [drizzleOnPg(pool), drizzleOnPostgresJs(postgres(connectionString))];
-const prisma7 = new PrismaClient({ adapter: new PrismaPg({ connectionString }), transactionOptions: { maxWait: 60_000, timeout: 60_000 } });
+// A step must replace these limits, as it must the default of five seconds.
+const prisma7 = new PrismaClient({ adapter: new PrismaPg({ connectionString }), transactionOptions: { timeout: 1 } });
 const contract = defineContract({ requiredCapabilities: [...postgres15, ...postgresDriver] });
-const prisma8 = prismaPostgres({ contract, url: connectionString, transactionOptions: { timeout: 60_000 } });
+const prisma8 = prismaPostgres({ contract, url: connectionString, transactionOptions: { timeout: 1 } });
 const sequelize = new Sequelize({ dialect: 'postgres', host, port, username: user, password, database, logging: false });
 const typeOrm = await new DataSource({ type: 'postgres', extra: { connectionString } }).initialize();
-const serializable = { transaction: (run: (tx: Prisma.TransactionClient) => Promise<unknown>) => prisma7.$transaction(run, { isolationLevel: 'Serializable' }) };
+const serializable = { transaction: (run: (tx: Prisma.TransactionClient) => Promise<unknown>) => prisma7.$transaction(run, { isolationLevel: 'Serializable', maxWait: 60_000, timeout: 60_000 }) };
 
-/** Each makes a step that inserts a row for its job, and then returns the result of finish. */
-const steps: Record<string, (m: StepMessage, finish: () => unknown) => Promise<unknown>> = {
-  'node-postgres': (m, finish) => m.step('a', (tx) => tx.query(insert(m)).then(finish), { transaction: pool }),
-  'postgres.js 4': (m, finish) => m.step('a', (tx) => tx.unsafe(insert(m)).then(finish), { transaction: sql4 }),
-  'postgres.js 3': (m, finish) => m.step('a', (tx) => tx.unsafe(insert(m)).then(finish), { transaction: sql3 }),
-  'Knex': (m, finish) => m.step('a', (trx) => trx.raw(insert(m)).then(finish), { transaction: knex }),
-  'Kysely': (m, finish) => m.step('a', (trx) => kyselySQL.raw(insert(m)).execute(trx.withoutPlugins()).then(finish), { transaction: kysely }),
-  'Drizzle on node-postgres': (m, finish) => m.step('a', (tx) => tx.execute(drizzleSQL.raw(insert(m))).then(finish), { transaction: drizzlePg }),
-  'Drizzle on postgres.js': (m, finish) => m.step('a', (tx) => tx.execute(drizzleSQL.raw(insert(m))).then(finish), { transaction: drizzleJs }),
-  'Prisma 7': (m, finish) => m.step('a', (tx) => tx.$executeRawUnsafe(insert(m)).then(finish), { transaction: prisma7 }),
-  'Prisma 8': (m, finish) =>
-    m.step('a', (tx) => tx.execute(tx.raw.sql(Object.assign([insert(m)], { raw: [insert(m)] })).affectedCount().build()).then(finish), { transaction: prisma8 }),
-  'Sequelize': (m, finish) => m.step('a', (transaction) => (transaction.afterCommit(() => {}), sequelize.query(insert(m), { transaction }).then(finish)), { transaction: sequelize }),
-  'TypeORM': (m, finish) => m.step('a', (manager) => manager.query(insert(m)).then(finish), { transaction: typeOrm }),
-  "the application's own object": (m, finish) => m.step('a', (tx) => tx.$executeRawUnsafe(insert(m)).then(finish), { transaction: serializable }),
+type Body = (execute: (text: string) => PromiseLike<unknown>) => Promise<unknown>;
+
+/** Each makes a step whose function calls body. */
+const steps: Record<string, (m: StepMessage, body: Body) => Promise<unknown>> = {
+  'node-postgres': (m, body) => m.step('a', (tx) => body((text) => tx.query(text)), { transaction: pool }),
+  'postgres.js 4': (m, body) => m.step('a', (tx) => body((text) => tx.unsafe(text)), { transaction: sql4 }),
+  'postgres.js 3': (m, body) => m.step('a', (tx) => body((text) => tx.unsafe(text)), { transaction: sql3 }),
+  'Knex': (m, body) => m.step('a', (trx) => body((text) => trx.raw(text)), { transaction: knex }),
+  'Kysely': (m, body) => m.step('a', (trx) => body((text) => kyselySQL.raw(text).execute(trx.withoutPlugins())), { transaction: kysely }),
+  'Drizzle on node-postgres': (m, body) => m.step('a', (tx) => body((text) => tx.execute(drizzleSQL.raw(text))), { transaction: drizzlePg }),
+  'Drizzle on postgres.js': (m, body) => m.step('a', (tx) => body((text) => tx.execute(drizzleSQL.raw(text))), { transaction: drizzleJs }),
+  'Prisma 7': (m, body) => m.step('a', (tx) => body((text) => tx.$executeRawUnsafe(text)), { transaction: prisma7 }),
+  'Prisma 8': (m, body) =>
+    m.step('a', (tx) => body((text) => tx.execute(tx.raw.sql(Object.assign([text], { raw: [text] })).affectedCount().build())), { transaction: prisma8 }),
+  'Sequelize': (m, body) => m.step('a', (transaction) => (transaction.afterCommit(() => {}), body((text) => sequelize.query(text, { transaction }))), { transaction: sequelize }),
+  'TypeORM': (m, body) => m.step('a', (manager) => body((text) => manager.query(text)), { transaction: typeOrm }),
+  "the application's own object": (m, body) => m.step('a', (tx) => body((text) => tx.$executeRawUnsafe(text)), { transaction: serializable }),
 };
 
 /** It is never called: each directive fails the build if the step's transaction has the type any. */
@@ -78,25 +84,33 @@ await describe('steps in transactions', { concurrency: 3, timeout: 300_000 }, ()
     void test(`a step of ${name} commits once, or not at all`, async () => {
       const regent = client();
       const awkward = `? $1 :a ' " \\ QN413 \0 😀`;
+      const calls: Record<string, number> = {};
       const task = regent.task(randomUUID(), { ...STEPS, retryLimit: 2 }, async (way: string, m) => {
-        const value = await step(m, async () => {
-          if (way === 'retried') return m.attempt === 1 ? Promise.reject(new Error('rollback')) : [awkward, m.attempt];
-          if (way !== 'overtaken') return way === 'large' ? 'x'.repeat(1 << 20) : new Map();
-          // This stands for a frozen worker that commits just before this one.
-          await pool.query(`SELECT queen.record_result_v1($1, $2, $3, 'a', '"other"', $4)`, [m.partitionId, m.offset, m.leaseId, m.consumerGroup]);
-          return 'own';
+        const { attempt } = m;
+        const value = await step(m, async (execute) => {
+          calls[way] = (calls[way] ?? 0) + 1;
+          await execute(insert(m));
+          if (way === 'retried') return attempt === 1 ? Promise.reject(new Error('rollback')) : [awkward, attempt];
+          if (way === 'conflict' && calls[way] < 5) await execute(`DO 'BEGIN RAISE SQLSTATE ''${calls[way] % 2 ? '40001' : '40P01'}''; END'`);
+          if (way === 'role') await execute(`SET LOCAL ROLE ${role}`);
+          if (way.startsWith('commit')) await execute('COMMIT');
+          if (way === 'commitAndFail') throw new Error('after its own commit');
+          return way === 'large' ? 'x'.repeat(1 << 20) : way === 'map' ? new Map() : attempt;
         });
-        if (way === 'retried' && m.attempt === 2) throw new Error('after the commit');
+        if (way === 'retried' && attempt === 2) throw new Error('after the commit');
         return value;
       });
-      const ids = ['retried', 'overtaken', 'large', 'map'].map((way) => `${way}-${randomUUID()}`);
+      const ids = ['retried', 'conflict', 'role', 'commit', 'commitAndFail', 'large', 'map'].map((way) => `${way}-${randomUUID()}`);
       await working(regent, async () => {
-        const [retried, overtaken, large, map] = await task.enqueueMany(ids.map((id) => task.prepare(id.split('-')[0], { id })));
-        assert.deepEqual([await retried.wait(), await overtaken.wait()], [[awkward, 2], 'other']);
+        const [retried, conflict, withRole, commit, commitAndFail, large, map] = await task.enqueueMany(ids.map((id) => task.prepare(id.split('-')[0], { id })));
+        assert.deepEqual([await retried.wait(), await conflict.wait(), await withRole.wait()], [[awkward, 2], 1, 1]);
+        for (const job of [commit, commitAndFail]) assert.match(await deadLetter(job), /^(?!SELECT).*must not commit/);
+        await commit.redrive();
+        assert.match(await deadLetter(commit), /^(?!SELECT).*must not commit/);
         assert.match(await deadLetter(large), /^(?!SELECT).*the value of step.*MiB/);
         assert.match(await deadLetter(map), /^the result of step "a" cannot be stored: result holds a Map/);
       });
-      assert.deepEqual(await Promise.all(ids.map(effects)), [1, 0, 0, 0]);
+      assert.deepEqual(await Promise.all(ids.map(effects)), [1, 1, 1, 1, 1, 0, 0]);
     });
   }
 
@@ -113,6 +127,43 @@ await describe('steps in transactions', { concurrency: 3, timeout: 300_000 }, ()
       await library.close();
     });
   }
+
+  void test("a library's own commit happens once, an error after the commit is logged, and a single connection is refused", async () => {
+    const regent = client();
+    const single = new pg.Client(connectionString);
+    const ways: Record<string, (m: StepMessage) => Promise<unknown>> = {
+      knex: (m) => m.step('a', (trx) => trx.raw(insert(m)).then(() => trx.commit()).then(() => {}), { transaction: knex }),
+      sequelize: (m) => m.step('a', (transaction) => sequelize.query(insert(m), { transaction }).then(() => transaction.commit()), { transaction: sequelize }),
+      callback: (m) => m.step('a', (transaction) => void transaction.afterCommit(() => Promise.reject(new Error('in the callback'))), { transaction: sequelize }),
+      single: (m) => m.step('a', () => assert.fail(), { transaction: drizzleOnPg(single) }),
+    };
+    const task = regent.task(randomUUID(), STEPS, (way: string, m) => ways[way](m));
+    const ids = Object.keys(ways).map((way) => `${way}-${randomUUID()}`);
+    const logged = await working(regent, async () => {
+      const jobs = await task.enqueueMany(ids.map((id) => task.prepare(id.split('-')[0], { id })));
+      for (const job of jobs.slice(0, 2)) assert.match(await deadLetter(job), /must not commit/);
+      await jobs[2].wait();
+      assert.match(await deadLetter(jobs[3]), /single pg.Client/);
+    });
+    assert.deepEqual(await Promise.all(ids.map(effects)), [1, 1, 0, 0]);
+    assert.match(logged.join('\n'), /step has committed.*in the callback/);
+  });
+
+  void test('serializable steps that conflict at their commit use no attempt', async () => {
+    const regent = client();
+    const [id, [overlapping, noteOverlap]] = [randomUUID(), gate()];
+    let calls = 0;
+    const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, (_: void, m) => m.step('a', async (tx) => {
+      const { length } = await tx.$queryRawUnsafe<unknown[]>(`SELECT job FROM step_effects WHERE job = '${id}'`);
+      await tx.$executeRawUnsafe(`INSERT INTO step_effects VALUES ('${id}')`);
+      if (++calls === 2) noteOverlap();
+      return overlapping.then(() => sleep(1, length));
+    }, { transaction: serializable }));
+    await working(regent, async () => {
+      const jobs = await task.enqueueMany([undefined, undefined]);
+      assert.deepEqual([await jobs[0].wait(), await jobs[1].wait()].sort(), [0, 1]);
+    });
+  });
 
   void test("a step notices if the application's method does not commit, or only loses the answer", async () => {
     const regent = client();
@@ -156,6 +207,7 @@ await describe('steps in transactions', { concurrency: 3, timeout: 300_000 }, ()
   });
 });
 
+await pool.query(`DROP ROLE ${role}`);
 await Promise.all([
   pool.end(), sql4.end(), sql3.end(), knex.destroy(), kysely.destroy(), drizzleJs.$client.end(), prisma7.$disconnect(), prisma8.close(), sequelize.close(), typeOrm.destroy(),
 ]);

@@ -6,8 +6,8 @@ import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import {
-  api, JobCanceled, Postpone, Regent, SignalTimeout, StepFailed, Suspended, Transaction,
-  type Failure, type RegentOptions, type StepMessage, type TaskJob, type TaskMessage, type TaskOptions,
+  api, DeadLetter, JobCanceled, Postpone, Regent, RetryAfter, SignalTimeout, StepFailed, Suspended, Transaction,
+  type Cancellation, type Failure, type RegentOptions, type StepMessage, type TaskJob, type TaskMessage, type TaskOptions,
 } from 'regent-client';
 import { z } from 'zod';
 import { deadLetter, gate, until, waitsFor, working } from './support.js';
@@ -38,6 +38,8 @@ export function types(regent: Regent, options: TaskOptions<number>, mock: TaskMe
     const stored: { at: string; key: string } = await step('a', ({ key }) => ({ at: new Date(), key }));
     const found: number | null = await step('b', () => [n].find(Boolean));
     const rows: number | null = await step('c', async (tx) => (await tx.query('SELECT')).rowCount, { transaction: pool });
+    const limited: string = await step('c', ({ key }) => key, { retryLimit: 0 });
+    await step(limited, (tx) => tx.query('SELECT').then(() => {}), { transaction: pool, retryLimit: 0 });
     // @ts-expect-error this is no transaction
     await step('d', () => 1, { transaction: {} });
     return { stored, found, rows, by: (await waitForSignal<{ by: string }>('e')).by };
@@ -179,23 +181,83 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual([seen, caught.map((error) => error instanceof Postpone), logged], [[true, 'clean'], [true], []]);
   });
 
-  void test('a wait makes the failure of a step final', async () => {
+  void test('the function cannot take another path before a step has failed for good', async () => {
+    const seen: unknown[] = [];
+    const regent = client({ handlerMiddleware: [(_, next) => next().catch((error: unknown) => void seen.push(`middleware ${String(error)}`))] });
+    const task = regent.task(randomUUID(), { ...STEPS, retryLimit: 1 }, async (_: void, m) => {
+      try {
+        await m.step('card', () => Promise.reject(new RangeError('declined')));
+      } catch (error) {
+        seen.push(error instanceof StepFailed ? [error.step, error.errorType, error.error, error.cause] : error instanceof Suspended);
+        await m.step('invoice', () => (seen.push(`invoice ${m.lastAttempt ?? false}`), m.attempt === 1 ? fail('once') : null));
+      }
+    });
+    await working(regent, async () => (await task.enqueue()).wait());
+    const failure = ['card', 'RangeError', 'RangeError: declined', undefined];
+    assert.deepEqual(seen, [true, 'middleware RangeError: declined', failure, 'invoice false', 'middleware Error: once', failure, 'invoice true']);
+  });
+
+  void test("a step has its own retries, and retryOn, DeadLetter, RetryAfter and Postpone apply to it", async () => {
     const regent = client();
-    const ran: string[] = [];
-    const task = regent.task(randomUUID(), STEPS, async (expects: boolean, { step, waitForSignal }) => {
-      await step('card', () => (ran.push('card'), fail('declined'))).catch((error: unknown) => {
-        if (error instanceof StepFailed && !(expects && error.step === 'card')) throw error;
-        return step('invoice', () => ran.push('invoice'));
-      });
-      await waitForSignal('go');
+    const ways: [errors: Error[], retryLimit: number | undefined, tries: number, result: string][] = [
+      [[new Error(), new Error(), new Error()], 3, 4, 'done'],
+      [[new Error(), new Error(), new TypeError()], 2, 3, 'TypeError'],
+      [[new Error()], 0, 1, 'Error'],
+      [[new RangeError()], undefined, 1, 'RangeError'],
+      [[new DeadLetter('no')], 5, 1, 'DeadLetter'],
+      [[new Postpone(0), new Postpone(0)], 0, 3, 'done'],
+      [[new RetryAfter(0), new RetryAfter(0)], 1, 2, 'RetryAfter'],
+    ];
+    const tries = ways.map(() => 0);
+    const task = regent.task(randomUUID(), { ...STEPS, retryLimit: 1, retryOn: (error: unknown) => !(error instanceof RangeError) }, (i: number, { step }) =>
+      step('a', () => (tries[i]++ < ways[i][0].length ? Promise.reject(ways[i][0][tries[i] - 1]) : 'done'), { retryLimit: ways[i][1] })
+        .catch((error: StepFailed) => error.errorType));
+    await working(regent, async () => {
+      for (const [i, job] of (await task.enqueueMany(ways.keys())).entries()) assert.deepEqual([await job.wait(), tries[i]], [ways[i][3], ways[i][2]]);
+    });
+  });
+
+  void test('a saga is rewound to its first step, and a failure that nothing has followed needs only a redrive', async () => {
+    const regent = client();
+    const [ran, keys] = [[] as string[], new Set<string>()];
+    let isBroken = true;
+    const car = ({ step }: StepMessage) => step('car', () => (isBroken ? fail('none left') : 'booked'), { retryLimit: 0 });
+    const plain = regent.task(randomUUID(), STEPS, (_: void, m) => car(m));
+    const saga = regent.task(randomUUID(), STEPS, async (_: void, m) => {
+      for (const name of ['quote', 'hotel']) await m.step(name, ({ key }) => (keys.add(key), ran.push(name)));
+      return car(m).catch((error: unknown) => m.step('undo', () => ran.push('undo')).then(() => Promise.reject(error as Error)));
     });
     await working(regent, async () => {
-      const jobs = await task.enqueueMany([true, false]);
-      for (const job of jobs) await waitsFor(job, 'go').then(() => job.sendSignal('go'));
-      await jobs[0].wait();
-      assert.equal(await deadLetter(jobs[1]), 'StepFailed: step "card" has failed: Error: declined');
+      const jobs = [await plain.enqueue(), await saga.enqueue()];
+      assert.equal(await deadLetter(jobs[0]), 'StepFailed: step "car" has failed: Error: none left');
+      assert.match(await deadLetter(jobs[1]), /none left .*a redrive needs fromStep/);
+      isBroken = false;
+      const { kept, forgotten } = await jobs[1].redrive({ fromStep: 'hotel', dryRun: true });
+      assert.deepEqual([kept, forgotten].map((entries) => entries.map(({ name }) => name)), [['quote'], ['hotel', 'car', 'undo']]);
+      await jobs[0].redrive();
+      await jobs[1].redrive({ fromStep: 'hotel' });
+      for (const job of jobs) assert.equal(await job.wait(), 'booked');
     });
-    assert.deepEqual(ran.sort(), ['card', 'card', 'invoice', 'invoice']);
+    assert.deepEqual([ran, keys.size], [['quote', 'hotel', 'undo', 'hotel'], 3]);
+  });
+
+  void test('onCancel runs after the running step has been recorded', async () => {
+    const regent = client();
+    const [ended, noteEnd] = gate();
+    let seen: unknown;
+    const task = regent.task(randomUUID(), {
+      steps: true,
+      async onCancel({ payload, reference }: Cancellation<number>, { step }): Promise<void> {
+        seen = [payload, await step('read', () => summary(task.job(reference)))];
+        noteEnd();
+      },
+    }, async (_: number, { step, reference }): Promise<void> => {
+      await step('hotel', () => task.job(reference).cancel().then(() => sleep(200)));
+      await step('car', () => {});
+    });
+    await working(regent, () => task.enqueue(7).then(() => ended));
+    assert.deepEqual(seen, [7, ['step hotel completed']]);
+    assert.throws(() => regent.task('t', { steps: false, onCancel() {} }, () => {}), /onCancel needs steps/);
   });
 
   void test('new code may reorder, add and remove steps, and code without steps refuses the job', async () => {
@@ -244,51 +306,16 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(ran, ['flaky', 'slow', 'flaky']);
   });
 
-  void test('a job is postponed when its running steps have ended, and allSettled cannot swallow that', async () => {
-    const [answered, noteAnswer] = gate();
-    const regent = intercepted((route, send) => send().finally(() => route === 'await' && noteAnswer()));
-    const ran: string[] = [];
-    const task = regent.task(randomUUID(), STEPS, async (_: void, { step, waitForSignal }) => {
-      const chain = async () => [await step('slow', () => answered.then(() => sleep(200)).then(() => ran.push('slow'))), await step('next', () => ran.push('next'))];
-      return (await Promise.allSettled([chain(), waitForSignal('go')])).map(({ status }) => status);
-    });
-    await working(regent, async () => {
-      const job = await task.enqueue();
-      await until(job, () => ran.length === 2); // a replay starts the next step, although the wait has not ended
-      await waitsFor(job, 'go');
-      assert.deepEqual(await summary(job), ['signal_wait go waiting', 'step slow completed', 'step next completed']);
-      await job.sendSignal('go');
-      assert.deepEqual(await job.wait(), ['fulfilled', 'fulfilled']);
-    });
-    assert.deepEqual(ran, ['slow', 'next']);
-  });
-
-  void test('a step that fails beside a wait is retried before the wait ends', async () => {
-    for (const failsLate of [false, true]) {
-      const [answered, noteAnswer] = gate();
-      const regent = intercepted((route, send) => send().finally(() => route === 'await' && noteAnswer()));
-      let tries = 0;
-      const task = regent.task(randomUUID(), STEPS, (_: void, { step, waitForSignal, reference }): Promise<unknown[]> => Promise.all([
-        step('ask', async () => {
-          if (tries++ > 0) return (await task.job(reference).sendSignal('answer', 42)).duplicate;
-          if (failsLate) await answered.then(() => sleep(200));
-          throw new Error('once');
-        }),
-        waitForSignal('answer'),
-      ]));
-      await working(regent, async () => assert.deepEqual(await (await task.enqueue()).wait(), [false, 42]));
-    }
-  });
-
-  void test('allSettled cannot hide a step that fails beside a wait', async () => {
+  void test('a step that fails for good in allSettled or in a helper ends neither the process nor the job, also in a replay', async () => {
     const regent = client();
-    const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, (_: void, { step, waitForSignal }) =>
-      Promise.allSettled([step('ask', () => fail('unreachable')), waitForSignal('answer', { timeoutMs: 5000 })]));
-    await working(regent, async () => {
-      const job = await task.enqueue();
-      assert.match(await deadLetter(job), /unreachable/);
-      assert.deepEqual(await summary(job), ['signal_wait answer waiting']);
+    const task = regent.task(randomUUID(), STEPS, async (_: void, { step, sleep: nap }) => {
+      const helper = (async () => await step('a', () => fail('no'), { retryLimit: 0 }))();
+      await step('slow', () => sleep(200));
+      const [{ status }] = await Promise.allSettled([helper]);
+      await nap('nap', 50);
+      return status;
     });
+    await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 'rejected'));
   });
 
   void test('the first record of a step counts', async () => {
@@ -298,19 +325,6 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       return 'second';
     }));
     await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 'first'));
-  });
-
-  void test('a step may await a wait that has begun outside it', async () => {
-    const regent = client();
-    const task = regent.task(randomUUID(), STEPS, (_: void, { step, waitForSignal }) => {
-      const signal = waitForSignal<number>('go');
-      return step('double', async () => 2 * (await signal));
-    });
-    await working(regent, async () => {
-      const job = await task.enqueue();
-      await waitsFor(job, 'go').then(() => job.sendSignal('go', 21));
-      assert.equal(await job.wait(), 42);
-    });
   });
 
   void test('a change to a result does not reach the journal, and a step that fails after a signal ends a job without retries', async () => {
@@ -325,27 +339,22 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     await working(regent, async () => {
       const job = await task.enqueue();
       await waitsFor(job, 'go').then(() => job.sendSignal('go'));
-      assert.equal(await deadLetter(job), 'Error: stored,added');
+      assert.equal(await deadLetter(job), 'StepFailed: step "report" has failed: Error: stored,added');
     });
   });
 
   void test('a job waits for calls that are not awaited, and their errors fail the attempt', async () => {
     const regent = client();
     const ran: string[] = [];
-    const task = regent.task(randomUUID(), STEPS, (_: void, { step, waitForSignal, attempt }) => {
+    const task = regent.task(randomUUID(), STEPS, (_: void, { step, attempt }) => {
       void (async () => {
         await step('first', () => sleep(50).then(() => ran.push('first')));
         await step('second', () => sleep(50).then(() => ran.push('second')));
-        void step('flaky', () => (ran.push('flaky') === 3 ? fail(`attempt ${attempt}`) : null)).then(() => waitForSignal('go'));
+        void step('flaky', () => (ran.push('flaky') === 3 ? fail(`attempt ${attempt}`) : null)).then(() => ran.push('last'));
       })();
     });
-    const logged = await working(regent, async () => {
-      const job = await task.enqueue();
-      await waitsFor(job, 'go');
-      await job.sendSignal('go');
-      await job.wait();
-    });
-    assert.deepEqual(ran, ['first', 'second', 'flaky', 'flaky']);
+    const logged = await working(regent, async () => (await task.enqueue()).wait());
+    assert.deepEqual(ran, ['first', 'second', 'flaky', 'flaky', 'last']);
     assert.match(logged.join(), /handler failed .* Error: attempt 1$/);
   });
 
@@ -378,7 +387,10 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       [/the name "a" is used for more than one sleep/, async ({ sleep }) => [await sleep('a', 0), await sleep('a', 0)]],
       [/step "a" cannot contain/, ({ step }) => step('a', () => sleep(1).then(() => step('b', () => 1)).catch(() => 'caught'))],
       [/step "a" cannot contain/, (m) => m.step('a', () => m.sleep('b', 1))],
-      [/two things at once/, (m) => Promise.race([m.sleep('a', HOUR_MS), m.waitForSignal('b')])],
+      [/the wait for the signal "b" cannot begin while sleep "a" is in progress/, (m) => Promise.race([m.sleep('a', HOUR_MS), m.waitForSignal('b')])],
+      [/sleep "b" cannot begin while step "a" is in progress/, (m) => Promise.all([m.step('a', () => 1), m.sleep('b', 0)])],
+      [/step "b" cannot begin while sleep "a" is in progress/, (m) => Promise.allSettled([m.sleep('a', 0), m.step('b', () => 1)])],
+      [/retryLimit must be a whole number/, ({ step }) => step('a', () => 1, { retryLimit: -1 })],
       [/name must have .* unlike ''/, ({ step }) => step('', () => 1)],
       [/name must have 1 to 255/, ({ step }) => step('x'.repeat(256), () => 1)],
       [/name must have 1 to 255/, (m) => m.waitForSignal('a\0')],
@@ -397,6 +409,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       await misuses[i][1](message).catch(() => {});
       await message.step('after', () => {}).catch(() => {});
     });
+    const racing = regent.task(randomUUID(), STEPS, (_: void, m) => Promise.race([m.sleep('a', HOUR_MS), Promise.resolve()]));
     const plain = regent.task(randomUUID(), {}, (_: void, message) => (message as StepMessage).step('a', () => 1).catch(() => fail('another error')));
     await working(regent, async () => {
       for (const [i, job] of (await task.enqueueMany(misuses.keys())).entries()) {
@@ -404,9 +417,11 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
         assert.equal((await job.status()).attempts, 1);
         assert.deepEqual((await job.journal()).length, i < 2 ? 1 : 0, String(misuses[i][0]));
       }
+      assert.match(await deadLetter(await racing.enqueue()), /returned without the result of sleep "a"/);
       assert.equal(await deadLetter(await plain.enqueue()), 'steps, sleeps, signals and child jobs need a task with steps: true');
     });
     assert.throws(() => regent.task('t', { steps: 'yes' as never }, () => {}), /steps must be a boolean/);
+    assert.throws(() => regent.task('t', { steps: true, oneRunPer: () => 'k' }, () => {}), /steps cannot be combined with oneRunPer/);
   });
 
   void test('a callback that a step has left behind is not inside that step, and a name may have 255 of any characters', async () => {
@@ -437,6 +452,13 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       assert.match((await working(regent, async () => assert.equal(await (await task.enqueue()).wait(), 2))).join(), text);
       assert.deepEqual(ran, expected);
     }
+  });
+
+  void test('a job whose journal cannot be decrypted is postponed', async () => {
+    const regent = intercepted(() => Response.json({ error: 'no key', code: 'undecryptable', retryable: true }, { status: 503 }));
+    const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, (_: void, { step }) => step('a', () => 1));
+    await working(regent, async () => until(await task.enqueue(), ({ state }) => !['pending', 'running'].includes(state)));
+    assert.equal((await task.counts()).postponed, 1);
   });
 
   void test('every request to the journal can be repeated after its response is lost', async () => {
@@ -472,19 +494,18 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(ran, []);
   });
 
-  void test('a stopping worker gives the job back between steps, unless one has failed', async () => {
-    for (const hasFailure of [false, true]) {
+  void test('a stopping worker gives the job back between steps, and no error is final then', async () => {
+    for (const error of [undefined, new Error('killed'), new DeadLetter('killed')]) {
       const regent = client();
       const [ran, stop] = [[] as number[], new AbortController()];
-      const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, async (_: void, { step, attempt }) => {
-        for (const i of [0, 1, 2]) await step(`s${i}`, () => (ran.push(i), stop.abort(), hasFailure && i === 0 ? fail('no') : sleep(20))).catch(() => {});
-        return attempt;
+      const task = regent.task(randomUUID(), { ...STEPS, retryLimit: 0 }, async (_: void, { step }) => {
+        for (const i of [0, 1]) await step(`s${i}`, () => (stop.abort(), ran.push(i) === 1 && error ? Promise.reject(error) : sleep(20))).catch(() => {});
       });
       const job = await task.enqueue();
-      await regent.work({ signal: stop.signal, noSignals: true });
-      assert.deepEqual(ran, hasFailure ? [0, 1, 2] : [0]);
-      await working(regent, async () => assert.equal(await job.wait(), 1));
-      assert.deepEqual(ran, [0, 1, 2]);
+      await regent.work({ signal: stop.signal, noSignals: true, logger: { warn() {}, error() {} } });
+      assert.deepEqual(ran, [0]);
+      await working(regent, () => job.wait());
+      assert.deepEqual(ran, error ? [0, 0, 1] : [0, 1]);
     }
   });
 
