@@ -40,7 +40,7 @@ await test('a saga retries, undoes, can be rewound, and cleans up after a cancel
   const regent = client();
   const [ran, keys] = [[] as string[], new Set<string>()];
   let isBroken = true;
-  const onCancel = async ({ reference }: Cancellation<void>): Promise<unknown> => ran.push(`release ${(await task.job(reference).journal())[0].name}`);
+  const onCancel = async ({ job }: Cancellation<void>) => ran.push(`release ${(await job.journal())[0].name}`);
   const task = regent.task('a', { steps: true, retryLimit: 1, onCancel }, async (_: void, m) => {
     await m.step('hotel', ({ key }) => (keys.add(key), ran.push('hotel')));
     await m.step('car', () => (ran.push('car'), assert.ok(!isBroken)), { retryLimit: 2 }).catch(async (error: unknown) => {
@@ -85,6 +85,7 @@ await test('no parent adopts a job, and a bulk redrive leaves out a child whose 
   for (const [n, result] of [[1, [2, 3]], [1, [4, 5]], [0, 'caught']] as const) assert.deepEqual(await (await task.enqueue(n)).wait(), result);
   const { changed, kept } = await child.jobs({ state: 'dead_letter' }).redrive();
   assert.deepEqual([jobs.of(child).length, changed, kept], [7, 0, 2]);
+  assert.equal((await child.jobs({ state: 'dead_letter' }).redrive({ includeCaught: true })).changed, 1); // the other has the same key
 });
 
 await test('run replays from memory, runs children, and ends sleeps only with scheduled', async () => {
@@ -200,7 +201,7 @@ await test('an interrupted spawn makes one child of each item, and a cancellatio
   await jobs.run({ scheduled: true });
   assert.deepEqual(jobs.of(child).map(({ payload }) => payload), [0, 1, 1, 2, 1]);
   await job.cancel();
-  assert.deepEqual(await states(jobs.of(child).map(({ reference }) => child.job(reference))), ['retrying', 'canceled', 'canceled', 'canceled', 'canceled']);
+  assert.deepEqual(await states(jobs.of(child).map(({ reference }) => child.job(reference))), ['postponed', 'canceled', 'canceled', 'canceled', 'canceled']);
 });
 
 await test('a delayed job that is replaced keeps its signals, and outcomes does not wait', async () => {

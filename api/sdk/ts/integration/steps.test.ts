@@ -247,8 +247,8 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     let seen: unknown;
     const task = regent.task(randomUUID(), {
       steps: true,
-      async onCancel({ payload, reference }: Cancellation<number>, { step }): Promise<void> {
-        seen = [payload, await step('read', () => summary(task.job(reference)))];
+      async onCancel({ payload, job }: Cancellation<number>, { step }) {
+        seen = [payload, await step('read', () => summary(job))];
         noteEnd();
       },
     }, async (_: number, { step, reference }): Promise<void> => {
@@ -276,7 +276,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     await task.jobs({ state: 'dead_letter' }).redrive();
     const patient = client();
     patient.task(name, {}, () => void ran.push('patient'));
-    await working(patient, () => until(job, ({ state, lastError }) => state === 'retrying' && /has recorded steps/.test(lastError ?? '')));
+    await working(patient, () => until(job, ({ state, lastError }) => state === 'postponed' && /has recorded steps/.test(lastError ?? '')));
     await job.retry();
     await working(second, () => job.wait());
     assert.deepEqual(ran, ['a', 'b', 'gone', 'new', 'z']);

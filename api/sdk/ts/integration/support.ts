@@ -49,7 +49,7 @@ export async function waitsFor(job: TaskJob<unknown>, name: string): Promise<voi
   for (; ; await sleep(20)) {
     const isBegun = (await job.journal()).some((entry) => entry.name === name && entry.state === 'waiting');
     const { state, lastError } = await job.status();
-    if (isBegun && state === 'retrying') return;
+    if (isBegun && state === 'postponed') return;
     if (['dead_letter', 'completed', 'canceled'].includes(state)) throw new Error(`the job is ${state}, and does not wait for ${name}: ${lastError}`);
   }
 }

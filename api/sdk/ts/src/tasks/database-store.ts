@@ -1,7 +1,7 @@
 import type { Caller, Checks } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
-import { enqueueJobs } from '../gen/sdk.gen.js';
-import type { EnqueueRequest, Job, JournalEntry, QueueDefinition } from '../gen/types.gen.js';
+import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
+import type { EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { callJob } from '../operations/jobs.js';
 import { readJournal, sendSignal } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
@@ -71,6 +71,11 @@ export class DatabaseStore implements JobStore {
 
   journal(reference: string): Promise<JournalEntry[]> {
     return readJournal(this.caller, reference);
+  }
+
+  redrive(reference: string, body: RedriveJobRequest): Promise<RedriveJobResponse> {
+    // A repetition could rewind a job that has already run again.
+    return this.caller[body.dryRun ? 'read' : 'write']((client) => redriveJob({ client, path: { reference }, body }));
   }
 
   ensureQueue(forPush = false): Promise<boolean> {

@@ -1,5 +1,5 @@
 import type { MessageHeaders, Priority } from '../core/types.js';
-import type { Job, JournalEntry, NewJob } from '../gen/types.gen.js';
+import type { Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 
 /** The options of Task.enqueue. */
@@ -55,4 +55,5 @@ export interface JobStore {
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;
+  redrive(reference: string, request: RedriveJobRequest): Promise<RedriveJobResponse>;
 }

@@ -1,7 +1,7 @@
 import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
-import type { Job, JournalEntry } from '../gen/types.gen.js';
+import type { Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
@@ -126,6 +126,15 @@ export class TaskJob<R> {
   /** Ends the back-off after a failed attempt. */
   retry(): Promise<JobStatus<R>> {
     return this.call('retry');
+  }
+
+  /**
+   * Runs a dead letter again; any other job is refused with the status 409. A job with steps forgets the failure that has ended it. With
+   * fromStep, it also forgets that entry and all later ones, whose steps get new keys. dryRun only lists the entries.
+   */
+  async redrive(options: RedriveJobRequest = {}): Promise<RedriveJobResponse> {
+    requireKnown('redrive', options, ['fromStep', 'dryRun']);
+    return this.#store.redrive(this.reference, options);
   }
 
   /**

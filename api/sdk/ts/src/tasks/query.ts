@@ -89,14 +89,15 @@ export class TaskJobs<T, R> implements AsyncIterable<ListedTaskJob<T, R>> {
     return this.change(retryJobs);
   }
 
-  /** Runs the dead letters again. */
-  redrive(): Promise<JobChanges> {
-    return this.change(redriveJobs);
+  /** Runs the dead letters again. Without includeCaught, it keeps the children whose parents have continued without them. */
+  async redrive(options: { includeCaught?: boolean } = {}): Promise<JobChanges> {
+    requireKnown('redrive', options, ['includeCaught']);
+    return this.change(redriveJobs, options);
   }
 
-  private async change(route: typeof cancelJobs): Promise<JobChanges> {
+  private async change(route: typeof cancelJobs, options?: object): Promise<JobChanges> {
     const totals: JobChanges = { matched: 0, changed: 0, canceling: 0, kept: 0 };
-    const send = (after?: string) => this.#scope.caller.read<JobStep>((client) => route({ client, body: { ...this.#selection, strict: true, after } }));
+    const send = (after?: string) => this.#scope.caller.read<JobStep>((client) => route({ client, body: { ...this.#selection, ...options, strict: true, after } }));
     for await (const step of responses(send)) {
       for (const name of ['matched', 'changed', 'canceling', 'kept'] as const) totals[name] += step[name];
       if (step.reason) totals.reason ??= step.reason;

@@ -238,8 +238,8 @@ export class StepRun {
     this.uses.set(keyOf({ kind, name }), key.number + 1);
     if (!isWait(key)) this.latestFailures = [];
     else if (this.phase === 'settling') this.refuseUnawaited(key);
-    return this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress: `
-      + 'finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
+    return this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
+      + 'a wait must be alone: finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
   }
 
   private refuseUnawaited(wait: EntryKey): never {

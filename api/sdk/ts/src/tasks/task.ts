@@ -5,7 +5,7 @@ import type { Delivered, MessageHeaders } from '../core/types.js';
 import type { PeriodicSchedule } from '../gen/types.gen.js';
 import type { Registration } from '../supervisor/supervisor.js';
 import { requireFunction } from '../worker/consumer.js';
-import { HOOK_SUFFIXES, hookHandler, type Cancellation, type Failure } from '../worker/task-failure.js';
+import { hookHandler, type Failure } from '../worker/task-failure.js';
 import { taskCalls } from './calls.js';
 import { Enqueuer, type DebounceOptions } from './enqueue.js';
 import { enqueueMany, isPrepared, prepare, type EnqueueManyOptions, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
@@ -57,13 +57,19 @@ export interface TaskQueries<T, R, Input = T> {
 /** A task whose jobs have the output that R becomes as JSON. A direct call still returns R. */
 export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) => Promise<R>) & Task<T, Json<R>, Input>;
 
+/** A job with steps that has been canceled; see StepTaskOptions.onCancel. */
+export interface Cancellation<T> extends Omit<Failure<T>, 'error' | 'deadLetterId'> {
+  /** Its journal shows the steps that have run. */
+  job: TaskJob<unknown>;
+}
+
 /** The options of a task whose handler receives a StepMessage. With steps, onFailure also receives that of its own job, which has its own journal. */
 export type StepTaskOptions<T, Input = T> = Omit<TaskOptions<T, Input>, 'steps' | 'onFailure'> & {
   steps: boolean;
   onFailure?: (failure: Failure<T>, message: StepMessage) => unknown;
   /**
-   * Runs at least once for each canceled job that has a journal, after its handler has stopped. It can read that journal with
-   * Task.job, to release what the steps have reserved. It is the handler of a task whose name is this one's followed by .on_cancel.
+   * Runs at least once for each canceled job that has a journal, after its handler has stopped. It can read that journal, to
+   * release what the steps have reserved. It is the handler of a task whose name is this one's followed by .on_cancel.
    */
   onCancel?: (cancellation: Cancellation<T>, message: StepMessage) => unknown;
 };
@@ -100,12 +106,14 @@ export function defineTask<T, R, Input>(
   // A job without a payload is stored with null.
   const revive = (data: T, headers?: MessageHeaders) => (data === null && (schedule || headers?.[NO_PAYLOAD]) ? (undefined as T) : data);
   const handle = taskCalls<T, R>((data, m) => handler(revive(data, m.headers), m), { schema, steps }, schedule ? { ...definition, schedules: [schedule] } : definition);
+  const { onFailure, onCancel } = options as StepTaskOptions<T, Input>;
+  const defineHook = (suffix: string, hook: (failure: Failure<T>, message: StepMessage) => unknown) =>
+    defineTask<unknown, void, unknown>(caller, queue + suffix, { graceMs, leaseMs, onError, steps }, hookHandler<T>((failure, m) => hook(failure, m as StepMessage), schema));
   const hooks: TaskRegistration['hooks'] = {};
-  for (const option of ['onFailure', 'onCancel'] as const) {
-    const hook = (options as StepTaskOptions<T, Input>)[option] as ((failure: Failure<T>, message?: unknown) => unknown) | undefined;
-    // Without steps, the hook gets one argument, because it may be a function such as console.error.
-    const call = hook && hookHandler<T>(steps ? hook : (failure) => hook(failure), schema);
-    if (call) hooks[option] = defineTask<unknown, void, unknown>(caller, queue + HOOK_SUFFIXES[option], { graceMs, leaseMs, onError, steps }, call);
+  // Without steps, the hook gets one argument, because it may be a function such as console.error.
+  if (onFailure) hooks.onFailure = defineHook('.on_failure', steps ? onFailure : (failure) => (onFailure as (failure: Failure<T>) => unknown)(failure));
+  if (onCancel) {
+    hooks.onCancel = defineHook('.on_cancel', ({ payload, data, reference, headers }, m) => onCancel({ payload, data, reference, headers, job: enqueuer.job(reference) }, m));
   }
   const calls = { ...handle, retryOn, failures: { rolloutMs, hookQueues: Object.values(hooks).map((hook) => hook.name) } };
   const decode = async (data: T, headers?: MessageHeaders) => (schema ? parse(schema, data, (issues) => new TypeError(issues)) : revive(data, headers));

@@ -1,7 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RegentError } from '../core/errors.js';
-import type { AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, SpawnResponse } from '../gen/types.gen.js';
+import type {
+  AwaitResponse, Child, ChildPage, Job, JournalEntry, OpenJournalResponse, RecordResultResponse, RedriveJobResponse, SpawnResponse,
+} from '../gen/types.gen.js';
 import type { EncodedJob } from '../tasks/job-store.js';
 import type { ChildTask, Chunk, EntryKey, Journal, StepError, WaitLimit } from '../tasks/journal.js';
 
@@ -41,7 +43,7 @@ interface Spawn<J> {
 
 /** The journal of a captured job. It follows the stored functions in 099_journal. Times are those of Date.now, which a test can mock. */
 export class MemoryJournal<J extends ChildJob> implements Journal {
-  private readonly id = randomUUID();
+  private id = randomUUID();
   private readonly entries = new Map<string, JournalEntry>();
   private readonly spawns = new Map<string, Spawn<J>>();
   /** The number of errors of each step that is being retried. */
@@ -120,7 +122,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   reopen({ kind, name, number }: EntryKey): Promise<unknown> {
     const entry = this.find(kind, name, number)!;
-    return Promise.resolve((entry.state !== 'completed' || hasFailedChildren(entry)) && this.marked.push(entry));
+    return Promise.resolve((entry.state !== 'completed' || (entry.value as { failed: number }).failed > 0) && this.marked.push(entry));
   }
 
   async spawn(task: ChildTask, { name, position, last, jobs }: Chunk): Promise<SpawnResponse> {
@@ -160,17 +162,33 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return false;
   }
 
-  /** Forgets the marked failures, and returns the children of those that are waits. */
-  forgetMarked(): J[] {
-    const marked = this.marked.splice(0);
-    for (const entry of marked) this.entries.delete(keyOf(entry));
-    return marked.flatMap(({ kind, name }) => (kind === 'child_wait' ? this.spawns.get(name)!.children : []));
+  /** Returns the entries that a redrive keeps, and those that it forgets. */
+  divide(fromStep?: string): RedriveJobResponse {
+    const entries = [...this.entries.values()];
+    const from = fromStep === undefined ? Infinity : entries.findIndex(({ kind, name }) => kind !== 'signal' && name === fromStep);
+    if (from < 0) throw refuse(400, `the job has no step, wait or spawn ${JSON.stringify(fromStep)}`);
+    const forgotten = entries.filter((entry, i) => i >= from || this.marked.includes(entry) || (entry.kind === 'signal' && entry.name === fromStep));
+    return { kept: entries.filter((entry) => !forgotten.includes(entry)), forgotten };
   }
 
-  /** Reports whether the function has caught the failure of a child, and has gone on. */
+  /** Forgets those entries. It returns the children of the forgotten spawns, and the others for which the job will wait again. */
+  forget(fromStep?: string): { dropped: J[]; awaited: J[] } {
+    const { forgotten } = this.divide(fromStep);
+    const childrenOf = (wanted: string) => forgotten.flatMap(({ kind, name }) => (kind === wanted && this.spawns.get(name)?.children) || []);
+    const dropped = childrenOf('spawn');
+    for (const entry of forgotten) {
+      this.entries.delete(keyOf(entry));
+      if (entry.kind === 'spawn') this.spawns.delete(entry.name);
+    }
+    this.errors.clear();
+    if (fromStep !== undefined) this.id = randomUUID();
+    return { dropped, awaited: childrenOf('child_wait') };
+  }
+
+  /** Reports whether the function has waited for a child, and has continued. */
   hasPassed(child: J): boolean {
-    return [...this.entries.values()].some((entry) =>
-      hasFailedChildren(entry) && !this.marked.includes(entry) && this.spawns.get(entry.name)!.children.includes(child));
+    const wait = [...this.entries.values()].filter(({ kind, name }) => kind === 'child_wait' && this.spawns.get(name)!.children.includes(child)).at(-1);
+    return wait !== undefined && wait.state !== 'waiting' && !this.marked.includes(wait);
   }
 
   /** Makes the next run find that the time of the current wait has passed. */
@@ -233,10 +251,6 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
 function keyOf({ kind, name, number }: Pick<JournalEntry, 'kind' | 'name' | 'number'>): string {
   return JSON.stringify([kind, name, number]);
-}
-
-function hasFailedChildren({ kind, value }: JournalEntry): boolean {
-  return kind === 'child_wait' && Boolean((value as { failed: number } | undefined)?.failed);
 }
 
 /** Returns the error with which the server would answer. */

@@ -1,5 +1,5 @@
 // Answers the requests of queries from the captured jobs, as the stored functions in 096_job_search do.
-import type { JobQuery, StoredJob } from '../gen/types.gen.js';
+import type { JobQuery, JobStepRequest, StoredJob } from '../gen/types.gen.js';
 import type { MemoryJob } from './memory-store.js';
 
 const CHANGED_STATES = {
@@ -22,19 +22,19 @@ export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<
   return Response.json({ counts });
 }
 
-function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match }: JobQuery): Response {
+function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match, includeCaught }: JobStepRequest): Response {
   const refuse = (text: string) => Response.json({ error: text, code: 'QN400' }, { status: 400 });
   const wrong = state?.split(',').find((each) => !CHANGED_STATES[action].includes(each));
   if (wrong) return refuse(`state must be ${CHANGED_STATES[action].join(' or ')}, not ${JSON.stringify(wrong)}`);
   if (!(task ?? state ?? error ?? partition ?? match)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
   const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
   const jobs = found.filter((job) => states.includes(stateOf(job)));
-  const passed = jobs.filter((job) => action === 'redrive' && job.parent?.journal.hasPassed(job));
+  const passed = jobs.filter((job) => action === 'redrive' && !includeCaught && job.isCaught);
   // A redrive of a parent can include later jobs.
   const changed = jobs.filter((job) => !passed.includes(job) && (!states.includes(stateOf(job)) || job.store.change(action, job))).length;
   const canceling = jobs.filter((job) => job.status.state === 'canceling').length;
   const kept = action === 'redrive' ? jobs.length - changed : 0;
-  const reason = passed.length > 0 ? 'its parent has caught its failure' : 'an unfinished job has its unique key';
+  const reason = passed.length > 0 ? 'its parent has continued without it' : 'an unfinished job has its unique key';
   return Response.json({ matched: jobs.length, changed, canceling, kept, reason: kept ? reason : undefined });
 }
 

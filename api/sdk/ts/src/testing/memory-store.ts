@@ -5,7 +5,7 @@ import { DeadLetter, errorText } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
 import { warnOnce } from '../core/warnings.js';
-import type { Job, JournalEntry } from '../gen/types.gen.js';
+import type { Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { reference } from '../operations/jobs.js';
 import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
 import type { ChildTask } from '../tasks/journal.js';
@@ -132,6 +132,12 @@ export class MemoryJob {
     return this.predecessor?.holdsKey ? this.predecessor : this.predecessor?.earlierHolder;
   }
 
+  /** An ancestor has continued after its failure. */
+  get isCaught(): boolean {
+    const { parent } = this;
+    return parent !== undefined && (parent.journal.hasPassed(this) || (parent.status.state === 'dead_letter' && parent.isCaught));
+  }
+
   /** Applies the passing of time. */
   stateAt(time: number): Job['state'] {
     const { status } = this;
@@ -143,9 +149,11 @@ export class MemoryJob {
     return status.state;
   }
 
-  /** Makes a dead letter a new pending job, after the failed children of the wait that has ended it. */
-  redrive(): void {
-    for (const child of this.journal.forgetMarked()) if (child.status.state === 'dead_letter' || child.status.expired) child.store.change('redrive', child);
+  /** Makes a dead letter a new pending job, after the failed children of the waits that it forgets. */
+  redrive(fromStep?: string): void {
+    const { awaited, dropped } = this.journal.forget(fromStep);
+    for (const child of dropped) child.store.change('cancel', child);
+    for (const child of awaited) if (child.status.state === 'dead_letter' || child.status.expired) child.store.change('redrive', child);
     this.failures = 0;
     this.enqueuedAt = this.placedAt = this.dueAt = Date.now();
     [this.status, this.sequence, this.expiresAt] = [{ state: 'pending', attempts: 0 }, sequence++, Infinity];
@@ -210,6 +218,14 @@ export class MemoryStore implements JobStore {
     return (await this.known(reference)).journal.list();
   }
 
+  async redrive(reference: string, { fromStep, dryRun }: RedriveJobRequest): Promise<RedriveJobResponse> {
+    const job = await this.known(reference);
+    if (job.status.state !== 'dead_letter') throw refuse(409, `the job is ${job.status.state}, and only a dead letter can be redriven`);
+    const entries = structuredClone(job.journal.divide(fromStep));
+    if (!dryRun && !this.change('redrive', job, fromStep)) throw refuse(409, 'an unfinished job has its unique key');
+    return entries;
+  }
+
   /** Stores a child of one of this task's jobs. */
   async enqueueChild(parent: MemoryJob, { queue, store }: ChildTask, encoded: EncodedJob): Promise<MemoryJob> {
     if (!(store instanceof MemoryStore)) throw refuse(400, `task ${JSON.stringify(queue)} belongs to a client that is not captured`);
@@ -236,7 +252,7 @@ export class MemoryStore implements JobStore {
   }
 
   /** Cancels, retries or redrives a job, and reports whether that applies to it. */
-  change(action: JobAction | 'redrive', job: MemoryJob): boolean {
+  change(action: JobAction | 'redrive', job: MemoryJob, fromStep?: string): boolean {
     const [state, key] = [job.stateAt(Date.now()), uniqueKeyOf(job.encoded)];
     if (action === 'cancel' && state !== 'completed') for (const child of job.journal.spawned) child.store.change(action, child);
     if (action === 'retry' && state === 'retrying' && !job.journal.awaiting) {
@@ -247,7 +263,7 @@ export class MemoryStore implements JobStore {
       job.status.state = 'canceling';
       job.controller.abort(new JobCanceled());
     } else if (action === 'redrive' && !this.holder(key, job)) {
-      job.redrive();
+      job.redrive(fromStep);
       if (key) this.byUniqueKey.set(key, job);
     } else {
       return false;

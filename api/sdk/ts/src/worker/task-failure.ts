@@ -8,8 +8,6 @@ import type { PoppedMessage } from '../gen/types.gen.js';
 import type { WorkerBase } from './base.js';
 import { sendOptional } from './proxy.js';
 
-/** These make the names of the tasks to which the server reports the dead letters and the canceled jobs of another. */
-export const HOOK_SUFFIXES = { onFailure: '.on_failure', onCancel: '.on_cancel' };
 const REFUSAL_TIMEOUT_MS = 5000;
 /** The delay of a job that the worker does not understand, if the server cannot be asked. */
 const REFUSAL_RETRY_MS = 1000;
@@ -29,9 +27,6 @@ export interface Failure<T> {
   /** Those of the job, except for Regent's own. */
   headers?: Record<string, string>;
 }
-
-/** A job with steps that has been canceled; see StepTaskOptions.onCancel. */
-export type Cancellation<T> = Omit<Failure<T>, 'error' | 'deadLetterId'>;
 
 /** The option retryOn as a function. */
 export type RetryOn = (error: unknown) => unknown;
