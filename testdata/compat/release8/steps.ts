@@ -12,7 +12,7 @@ const SLEEPS_MS: Partial<Record<string, number>> = { asleep: DAY_MS, napping: 30
 let finishing = false;
 let runs: string[] = [];
 
-class NoInsurer extends Error {}
+class NoInsurer extends DeadLetter {}
 
 function record(step: string, { key }: StepContext): void {
   runs.push(`${step}:${key}`);
