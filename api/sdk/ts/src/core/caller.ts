@@ -17,7 +17,7 @@ export interface RegentOptions extends MiddlewareOptions {
   fetch?: typeof fetch;
 }
 
-type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>;
+export type Call<D> = (client: Client) => Promise<{ data?: D; error?: unknown; response?: Response }>;
 
 /** What a client has found out about its server. A test that gives it another server replaces the object. */
 export class Checks {

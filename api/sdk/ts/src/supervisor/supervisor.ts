@@ -14,7 +14,7 @@ import { IdleTasks } from '../worker/idle.js';
 import { log } from '../worker/log.js';
 import { ProxyOutage } from '../worker/proxy.js';
 import { Slots } from '../worker/slots.js';
-import { HOOK_SUFFIX } from '../worker/task-failure.js';
+import { withoutHookSuffix } from '../worker/task-failure.js';
 import { Worker as Loop } from '../worker/worker.js';
 import { report, showAlive } from './report.js';
 import { exitSoon, watchSignals } from './signals.js';
@@ -189,8 +189,7 @@ export class Supervisor {
     const graceMs = options.graceMs ?? this.options.graceMs;
     const onError = options.onError ?? this.options.onError;
     const loop = new Loop(this.caller, queue, { ...options, logger, graceMs, onError, signal: this.stopping.signal }, calls);
-    const owner = (name: string) => (name.endsWith(HOOK_SUFFIX) ? name.slice(0, -HOOK_SUFFIX.length) : name);
-    loop.awaitsAdoption = this.consumers.some((other) => owner(other.queue) !== owner(queue));
+    loop.awaitsAdoption = this.consumers.some((other) => withoutHookSuffix(other.queue) !== withoutHookSuffix(queue));
     if (this.slots && calls.task) loop.join(this.slots);
     if (calls.task) (loop.idleTasks = this.idleTasks)?.join(loop);
     // A loop that has failed waits for its handlers before it throws. The others stop meanwhile.

@@ -1,4 +1,6 @@
-import type { Caller } from '../core/caller.js';
+import type { Call, Caller } from '../core/caller.js';
+import { RegentError } from '../core/errors.js';
+import { transient } from '../core/retry.js';
 import { awaitEntry, listChildren, openJournal, recordResult, reopenEntry, spawnJobs } from '../gen/sdk.gen.js';
 import type {
   AwaitRequest, AwaitResponse, ChildPage, OpenJournalResponse, PoppedMessage, RecordResultResponse, ReopenRequest, SpawnRequest, SpawnResponse,
@@ -73,12 +75,12 @@ export class DatabaseJournal implements Journal {
   }
 
   open(step?: string): Promise<OpenJournalResponse> {
-    return this.caller.read((client) => openJournal({ client, body: { ...this.lease, step } }));
+    return this.send((client) => openJournal({ client, body: { ...this.lease, step } }));
   }
 
   record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse> {
     const body = { ...this.lease, name, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
-    return this.caller.read((client) => recordResult({ client, body }));
+    return this.send((client) => recordResult({ client, body }));
   }
 
   within(handle: unknown): StepRecorder {
@@ -88,22 +90,32 @@ export class DatabaseJournal implements Journal {
 
   wait(key: EntryKey, limit: WaitLimit): Promise<AwaitResponse> {
     const body = { ...this.lease, ...key, ...limit } as AwaitRequest;
-    return this.caller.read((client) => awaitEntry({ client, body }));
+    return this.send((client) => awaitEntry({ client, body }));
   }
 
   reopen(key: EntryKey): Promise<unknown> {
     const body = { ...this.lease, ...key } as ReopenRequest;
-    return this.caller.read((client) => reopenEntry({ client, body }));
+    return this.send((client) => reopenEntry({ client, body }));
   }
 
   async spawn({ queue, database }: ChildTask, { jobs, ...chunk }: Chunk): Promise<SpawnResponse> {
     await database.ensureQueue();
     const children = jobs.map(({ text, members }) => ({ ...members, payload: JSON.parse(text) as unknown }));
     const body: SpawnRequest = { ...this.lease, ...chunk, queue, jobs: children };
-    return this.caller.read((client) => spawnJobs({ client, body }));
+    return this.send((client) => spawnJobs({ client, body }));
   }
 
   children(name: string, after?: string): Promise<ChildPage> {
-    return this.caller.read((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } }));
+    return this.send((client) => listChildren({ client, path: { reference: this.reference }, query: { name, after } }));
   }
+
+  /** Is Caller.read, except that a missing key is not worth waiting for in a worker's slot. */
+  private send<D>(call: Call<D>): Promise<D> {
+    return this.caller.retry(() => this.caller.once(call), (error) => transient(error) && !isUndecryptable(error));
+  }
+}
+
+/** Reports whether the server lacks the key of a value in the journal. */
+export function isUndecryptable(error: unknown): error is RegentError {
+  return error instanceof RegentError && error.code === 'undecryptable';
 }

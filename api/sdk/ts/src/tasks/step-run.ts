@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Watched } from '../core/chain.js';
-import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf, RegentError } from '../core/errors.js';
+import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf } from '../core/errors.js';
 import { Postpone } from '../core/outcome.js';
 import { hasStatus, sleep } from '../core/retry.js';
 import type { Delivered } from '../core/types.js';
@@ -13,7 +13,7 @@ import { databaseMessage, isConflict, type Transactor } from '../sql/transaction
 import type { StepRetry } from '../worker/lease.js';
 import { forbidOwnAck } from '../worker/own-ack.js';
 import { CallsInProgress, isWait, type Call } from './calls-in-progress.js';
-import type { EntryKey, Journal, WaitLimit } from './journal.js';
+import { isUndecryptable, type EntryKey, type Journal, type WaitLimit } from './journal.js';
 import { describeError, StepFailed, Suspended } from './step-errors.js';
 import { expectRejections } from './stray-rejections.js';
 import { encodeEntryValue } from './values.js';
@@ -184,7 +184,7 @@ export class StepRun {
       if ((response as { canceled?: boolean } | undefined)?.canceled) this.job!.cancel();
       return response;
     } catch (cause) {
-      if (cause instanceof RegentError && cause.code === 'undecryptable') return this.suspend(cause.message, UNDECRYPTABLE_MS);
+      if (isUndecryptable(cause)) return this.suspend(cause.message, UNDECRYPTABLE_MS);
       if (hasStatus(cause, 400, 413) && !isProxyRefusal(cause)) return this.misuse(messageOf(cause));
       return this.stop({ source: 'run', error: hasStatus(cause, 409) ? new LeaseLost(messageOf(cause), { cause }) : cause });
     }

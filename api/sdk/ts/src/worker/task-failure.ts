@@ -31,6 +31,11 @@ export interface Failure<T> {
 /** The option retryOn as a function. */
 export type RetryOn = (error: unknown) => unknown;
 
+/** Returns the name of the task to which a hook belongs, or else the name itself. */
+export function withoutHookSuffix(name: string): string {
+  return name.replace(/\.on_(failure|cancel)$/, '');
+}
+
 /** Returns the headers that a failed job passes on to its hook. */
 export function applicationHeaders(headers: Record<string, string> = {}): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !name.startsWith('regent-')));
