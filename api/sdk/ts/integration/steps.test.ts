@@ -502,7 +502,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
         for (const i of [0, 1]) await step(`s${i}`, () => (stop.abort(), ran.push(i) === 1 && error ? Promise.reject(error) : sleep(20))).catch(() => {});
       });
       const job = await task.enqueue();
-      await regent.work({ signal: stop.signal, noSignals: true, logger: { warn() {}, error() {} } });
+      await regent.work({ signal: stop.signal, noSignals: true, logger: { warn() {} } });
       assert.deepEqual(ran, [0]);
       await working(regent, () => job.wait());
       assert.deepEqual(ran, error ? [0, 0, 1] : [0, 1]);

@@ -329,7 +329,7 @@ export class MemoryStore implements JobStore {
     const replaced = namesakes.find((other) => other.isScheduled);
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const holder = this.holder(key, wanted);
-    const mayFollow = holder?.controller && (holder.status.state === 'canceling' || wanted.isDebounced || this.conflates);
+    const mayFollow = holder?.controller && (holder.status.state === 'canceling' || wanted.isDebounced || this.registration.options.conflation);
     if (holder && !mayFollow && !isChild) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
