@@ -22,7 +22,7 @@ import (
 // maxJournalValue limits the value of a step or signal, as queen._value_entry does.
 const maxJournalValue = 1 << 20
 
-var errUnreadableJournal = wire.NewError(http.StatusServiceUnavailable, "",
+var errUnreadableJournal = wire.NewError(http.StatusServiceUnavailable, "undecryptable",
 	"a value of the job's journal or children is encrypted with a key that this server lacks; see REGENT_ENCRYPTION_KEYS")
 
 var exampleStep = wire.JournalEntry{Kind: "step", Name: "charge", State: "completed", Value: json.RawMessage(`{"receipt":4711}`),
