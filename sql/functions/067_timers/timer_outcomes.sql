@@ -71,6 +71,9 @@ BEGIN
         greatest(r.deliver_at, clock_timestamp()) + queen._canceled_timer_retention(r.tenant_id, r.queue)
     FROM unnest(queen._timer_times(r)) t (at)
     ON CONFLICT DO NOTHING;
+    IF r.key_role = 'awaits' THEN
+        PERFORM queen._wake_first_waiter(r);
+    END IF;
     PERFORM queen._follow_ended_timer(queen._job_hash(r.tenant_id, r.queue, r.partition, r.transaction_id), NULL);
     PERFORM queen._record_task_event(q.id, 'canceled', 1) FROM queen._named_queue(r.tenant_id, r.queue) q;
 END $$;

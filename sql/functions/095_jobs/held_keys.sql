@@ -240,11 +240,22 @@ BEGIN
     SET key_role = NULL, unique_key = NULL, repeated_job = NULL, fire_at = CASE WHEN t.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
     WHERE x.tenant_id = t.tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key
     RETURNING CASE WHEN x.fire_at <= p_now THEN x.ctid END INTO v_id;
-    UPDATE queen.log_timers x SET fire_at = least(x.fire_at, greatest(x.deliver_at, queen._next_look(p_now, p_now)))
+    PERFORM queen._wake_first_waiter(t);
+    RETURN v_id;
+END $$;
+
+/*
+ * Lets the first job that waits for the key of a timer look at it soon, because that timer has ceased to wait.
+ *
+ * Locks:     the waiter, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._wake_first_waiter(t queen.log_timers) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.log_timers x SET fire_at = least(x.fire_at, greatest(x.deliver_at, clock_timestamp() + interval '100 ms'))
     WHERE x.ctid = (
         SELECT y.ctid FROM queen.log_timers y
         WHERE y.tenant_id = t.tenant_id AND y.queue = t.queue
           AND y.timer_key = (SELECT w.timer_key FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key) w)
         FOR UPDATE SKIP LOCKED);
-    RETURN v_id;
 END $$;

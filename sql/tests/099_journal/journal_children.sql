@@ -111,8 +111,8 @@ DECLARE
     v_got text;
 BEGIN
     PERFORM queen.define_job_queue_v1('sole', '{}'), pg_temp.enqueue('sole', 0, jsonb_build_array(k)), pg_temp.take('sole');
-    PERFORM pg_temp.is(pg_temp.spawn('one parent', 'sole', '{1,2,3}', k), 3, 'first'), pg_temp.await('one parent', 'child_wait', 'parts');
     PERFORM pg_temp.is(pg_temp.spawn('another parent', 'sole', '{4}', k), 1, 'second'), pg_temp.await('another parent', 'child_wait', 'parts');
+    PERFORM pg_temp.is(pg_temp.spawn('one parent', 'sole', '{1,2,3}', k), 3, 'first'), pg_temp.await('one parent', 'child_wait', 'parts');
     PERFORM pg_temp.pass('1 second'), pg_temp.is(pg_temp.take('sole'), '', 'the key is held');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'sole' AND t.fire_at < now() + interval '50 s'), 1, 'only one looks often');
     PERFORM pg_temp.cancel_job(v_second), pg_temp.run_checks(), pg_temp.end_job('sole', 0);

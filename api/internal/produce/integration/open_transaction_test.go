@@ -155,10 +155,11 @@ func TestReferencesTellTheJobsOfOneIDApart(t *testing.T) {
 	ts.Exec(`SELECT queen.cancel_job_v1(reference) FROM queen.enqueue_v2('q', '1', '{"transactionId": "x"}')`)
 	defer ts.LockPartition("q", "Default-2400")()
 	pushed := ts.Push(apitest.Items(itemWithID("x")))[0].Reference
+	const isPending = `SELECT count(*) FROM queen.get_job_v2($1) WHERE state = 'pending' AND "offset" = 0`
+	require.Equal(t, 1, ts.QueryInt(isPending, pushed))
+	ts.Exec(`SELECT queen.cancel_job_v1($1)`, pushed)
 	defer ts.LockPartition("q", "Default-2401")()
 	var committed struct{ Results []struct{ Reference string } }
 	ts.Post("/api/v1/transaction", `{"operations":[{"type":"push","items":[`+itemWithID("x")+`]}]}`).Decode(t, &committed)
-	for _, reference := range []string{pushed, committed.Results[0].Reference} {
-		require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.get_job_v2($1) WHERE state = 'pending' AND "offset" = 0`, reference))
-	}
+	require.Equal(t, 1, ts.QueryInt(isPending, committed.Results[0].Reference))
 }
