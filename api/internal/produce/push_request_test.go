@@ -26,7 +26,7 @@ func queueAll(r *PushRequest) {
 	for _, g := range r.groups {
 		g.results = make([]result, len(g.items))
 		for i := range g.results {
-			g.results[i] = result{uuid.New(), pushQueued, wire.AtOffset(1_000_000 + int64(i)), nil}
+			g.results[i] = result{uuid.New(), pushQueued, wire.AtOffset(1_000_000 + int64(i)), nil, nil}
 		}
 	}
 }

@@ -1,38 +1,6 @@
 -- A push or a timer for a task is a job like any other. If a rule of the task changes it, these functions turn it into the
 -- options of an enqueue, and store it with _store_jobs. Every other message takes the usual path of a push.
 
--- Returns the rules for the pushes and timers of a queue, or no row if it has no definition. A task that shares another
--- program's log has no row either, because its rules would drop or refuse that program's messages. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._message_rules(p_tenant_id uuid, p_queues text[]) RETURNS TABLE (queue text, rules jsonb)
-LANGUAGE sql STABLE AS $$
-    SELECT d.queue, coalesce(d.definition -> 'jobs', '{}') FROM queen.queue_definitions d
-    WHERE d.tenant_id = p_tenant_id AND d.queue = ANY (p_queues) AND d.created_queue
-$$;
-
--- Reports whether rules change or refuse a message. The priority of a task with a key only ranks it among the tasks of a
--- worker. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._needs_rules(p_rules jsonb, p_partition text, p_headers text) RETURNS boolean
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_rules ?| '{unique,needsUniqueKey,expiresMs}' THEN true
-        WHEN p_rules ? 'needsPartition' THEN queen._is_default_or_spread(p_partition)
-        WHEN p_rules ? 'priority' THEN p_partition = 'Default' AND strpos(coalesce(p_headers, ''), '"regent-priority"') = 0
-        ELSE false END
-$$;
-
--- Returns the rules of a queue's task if they change or refuse a message, and otherwise NULL.
-CREATE OR REPLACE FUNCTION queen._rules_of_message(p_tenant_id uuid, p_queue text, p_partition text, p_headers text) RETURNS jsonb
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_rules jsonb;
-BEGIN
-    SELECT d.definition -> 'jobs' INTO v_rules FROM queen.queue_definitions d -- as _message_rules, which takes longer to start
-    WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue AND d.created_queue;
-    IF v_rules <> '{}' THEN
-        RETURN CASE WHEN queen._needs_rules(v_rules, p_partition, p_headers) THEN v_rules END;
-    END IF;
-    RETURN NULL;
-END $$;
-
 /*
  * Returns the options of enqueue_many_v2 for a message. p_accepted_at is set if the message has been accepted earlier, as
  * into a spool. Its expiry then counts from that time, and the rules that it cannot meet are left out.
@@ -100,7 +68,7 @@ END $$;
  *
  * Raises:    as _message_options and _parse_jobs.
  */
-CREATE OR REPLACE FUNCTION queen._message_jobs(
+CREATE OR REPLACE FUNCTION queen._jobs_of_messages(
     r_queue queen.queues,
     p_rules jsonb,
     p_payloads text[],
@@ -151,7 +119,7 @@ END $$;
  * Does the rest of push_v2 and push_many_v2 for messages that need the rules of their task.
  *
  * Locks:     as _store_jobs.
- * Raises:    as _message_jobs and _store_jobs.
+ * Raises:    as _jobs_of_messages and _store_jobs.
  */
 CREATE OR REPLACE FUNCTION queen._push_as_jobs(
     p_tenant_id uuid, p_queue text, p_rules jsonb, p_payloads text[], p_partitions text[], p_ids text[], p_keys text[], p_headers text[]
@@ -165,7 +133,7 @@ BEGIN
     END IF;
     RETURN QUERY
     SELECT j.item, CASE WHEN j.duplicate THEN 'duplicate' ELSE 'queued' END, m.message_id, j.transaction_id, m.at, m.partition
-    FROM queen._store_jobs(p_tenant_id, p_queue, queen._message_jobs(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
+    FROM queen._store_jobs(p_tenant_id, p_queue, queen._jobs_of_messages(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
         NULL, NULL, false) j
     CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m;
 END $$;

@@ -5,7 +5,7 @@
  * Returns an element for each group, or NULL if no message needs the rules of a task. The element has the group's jobs, or is
  * NULL if the group is pushed as it is. p_accepted_at has a time for each group, if the messages have been accepted earlier.
  *
- * Raises:    without p_accepted_at, as _message_jobs.
+ * Raises:    without p_accepted_at, as _jobs_of_messages.
  */
 CREATE OR REPLACE FUNCTION queen._ruled_groups(
     p_tenant_id uuid,
@@ -53,7 +53,7 @@ BEGIN
             r_group.queue := r_task.queue;
             r_group.has_order := r_queue.ordered OR p_partitions[g] <> 'Default';
             BEGIN
-                r_group.jobs := queen._message_jobs(r_queue, r_task.rules, p_payloads[v_from:v_to],
+                r_group.jobs := queen._jobs_of_messages(r_queue, r_task.rules, p_payloads[v_from:v_to],
                     array_fill(p_partitions[g], ARRAY[p_counts[g]]), p_ids[v_from:v_to], p_keys[v_from:v_to], p_headers[v_from:v_to],
                     p_own_options[v_from:v_to], p_accepted_at[g]);
             EXCEPTION WHEN SQLSTATE 'QN400' OR SQLSTATE 'QN413' OR data_exception THEN

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -102,7 +103,8 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 		for _, body := range bodies {
 			n++
 			queue, from := fmt.Sprint("task", n), len(record.String())
-			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", `{"retryLimit":0,"jobs":{"unique":true}}`)
+			isMessage := regexp.MustCompile(`/(push|timers|transaction|cycle)$`).MatchString(route) // which a unique task would refuse
+			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", fmt.Sprintf(`{"retryLimit":0,"jobs":{"unique":%t}}`, !isMessage))
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+".on_failure/definition", `{}`)
 			reference := ts.PushOne(queue, "Default", `"visible"`).Reference
 			held := ts.Take(queue, "").Messages[0]
