@@ -97,7 +97,7 @@ func (f stepFixture) signalDuringBackoff(t *testing.T) {
 	startWorker(t, f.c, quiet, task)
 	jobs := must(task.EnqueueMany(t.Context(), f.c, slices.Values([]int{0, 1, 2})))
 	for _, job := range jobs {
-		awaitState(t, job, rest.JobRetrying)
+		awaitState(t, job, regent.JobPostponed)
 		must(job.SendSignal(t.Context(), "go", nil))
 	}
 	must(wait(t, jobs[2]))

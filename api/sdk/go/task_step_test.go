@@ -106,7 +106,7 @@ func awaitEntry[R any](t *testing.T, job *regent.Job[R], name string) {
 	require.Eventually(t, func() bool {
 		return slices.ContainsFunc(must(job.Journal(t.Context())), func(e rest.JournalEntry) bool { return e.Name == name && e.State == "waiting" })
 	}, 2*time.Minute, 20*time.Millisecond)
-	awaitState(t, job, rest.JobRetrying)
+	awaitState(t, job, regent.JobPostponed)
 }
 
 // course lists the entries of a job's journal.

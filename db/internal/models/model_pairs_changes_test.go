@@ -208,7 +208,7 @@ func (s *scene) addEarlierJobs(task *sceneTask) {
 	expiring := func() map[string]any { return map[string]any{"expiresMs": 1_800_000} }
 	s.finishAttempt(task, s.enqueue(task, "completed", expiring()), "completed", nil)
 	s.finishAttempt(task, s.enqueue(task, "failed", nil), "dlq", nil)
-	s.finishAttempt(task, s.enqueue(task, "retrying", expiring()), "failed", new(int32(86_400_000)))
+	s.finishAttempt(task, s.enqueue(task, "retrying", nil), "failed", new(int32(86_400_000)))
 	s.finishAttempt(task, s.enqueue(task, "postponed", nil), "unstarted", new(int32(86_400_000)))
 	s.finishAttempt(task, s.enqueue(task, "running", nil), "", nil)
 	s.enqueue(task, "pending", map[string]any{"partition": "backlog"})

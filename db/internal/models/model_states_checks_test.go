@@ -148,10 +148,9 @@ func (r *statesRun) checkJobsView() {
 	var differences []string
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `
 		WITH viewed AS MATERIALIZED (
-			-- The lists have the id of a redriven job's new message.
-			SELECT jsonb_build_array(reference, CASE WHEN m.id LIKE 'dlq:%' THEN m.id ELSE j.id END, replace(state, 'postponed', 'retrying'),
+			SELECT jsonb_build_array(reference, j.id, replace(state, 'postponed', 'retrying'),
 				attempts, last_error, run_at, started_at, finished_at, worker, output, state = 'postponed') AS job
-			FROM queen.jobs j, LATERAL (SELECT (queen._parse_reference(reference)).transaction_id) m (id) WHERE task = 'q'
+			FROM queen.jobs j WHERE task = 'q'
 		), listed AS MATERIALIZED (
 			SELECT jsonb_build_array(l ->> 'reference', l ->> 'transactionId', s, j.attempts, j.last_error, j.run_at, j.started_at,
 				j.finished_at, j.worker, CASE WHEN s = 'completed' THEN j.output END,

@@ -54,11 +54,13 @@ func (r *statesRun) claim(group, mode string) bool {
 	require.NoError(r.t, err)
 	r.note("%s of %s pops in mode %s", worker, group, mode)
 	for _, p := range r.readLetters() {
-		r.note("  %s has crashed too often", p)
-		require.True(r.t, p.ending == nil && p.lease != nil && !r.isLeased(p), "%s became a dead letter without an expired lease", p)
+		r.note("  %s has crashed too often, or would start too late", p)
+		isLate := r.hasPassed(p.expires) && p.starts > 0
+		require.True(r.t, p.ending == nil && (p.lease != nil || isLate) && !r.isLeased(p), "%s became a dead letter without an expired lease", p)
 		e := r.end(p, "dead_letter", r.isConflated(p))
-		e.lastError = "maxDeliveries"
+		e.lastError = map[bool]string{false: "maxDeliveries"}[isLate]
 	}
+	r.readLateJobs(group)
 	var l *heldLease
 	all := r.messages()
 	for _, row := range rows {
@@ -84,6 +86,7 @@ func (r *statesRun) claim(group, mode string) bool {
 func (r *statesRun) receive(p *progress, l *heldLease, attempt int) {
 	r.note("  receive %s, attempt %d, lease %s", p, attempt, l.id)
 	require.True(r.t, r.isUnfinished(p) && !r.isLeased(p), "%s was delivered: %+v", p, *p)
+	require.False(r.t, r.hasPassed(p.expires), "%s was delivered after its expiry", p)
 	if p.lease != nil {
 		p.lastError = "" // the expiry of its lease may have replaced it
 	}
@@ -150,6 +153,27 @@ func (r *statesRun) readLetters() (added []*progress) {
 		require.True(r.t, r.isCanceled(gone.progress), "the dead letter of %s has disappeared", gone.progress)
 	}
 	return added
+}
+
+// readLateJobs learns which started jobs a pop has ended at their expiry without leaving a dead letter.
+func (r *statesRun) readLateJobs(group string) {
+	for _, m := range r.messages() {
+		p := m.in(group)
+		if p.starts == 0 || p.ending != nil || p.deleted || r.isLeased(p) || r.isCanceled(p) || !r.hasPassed(p.expires) {
+			continue
+		}
+		var state string
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT state FROM queen._states($1, $2, $3, $3, clock_timestamp())`,
+			p.partitionID, group, p.offset).Scan(&state))
+		if state == "canceled" {
+			require.False(r.t, p.failed, "%s has failed, but was canceled at its expiry", p)
+			r.events++
+			p.expiredAt = r.events
+		} else if state == "discarded" {
+			require.False(r.t, r.keepsLetters, "%s has ended without a dead letter", p)
+			r.end(p, "dead_letter", r.isConflated(p)).lastError = ""
+		}
+	}
 }
 
 func (r *statesRun) isCommittedCanceled(p *progress) bool {

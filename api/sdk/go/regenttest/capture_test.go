@@ -124,7 +124,7 @@ func TestCapturedFailures(t *testing.T) {
 	enqueued := must(task.EnqueueMany(ctx, c, slices.Values([]string{"busy", "later", "own ack", "other"})))
 	jobs.RunWith(t, regenttest.RunOptions{Scheduled: true, OnError: func(err error) { events = append(events, err.Error()) }}, task)
 	require.Equal(t, []string{"busy", "busy", "panic: broken", "hook busy: busy", "hook other: panic: broken"}, events)
-	for i, want := range []rest.JobState{rest.JobDeadLetter, rest.JobRetrying, rest.JobCompleted, rest.JobDeadLetter} {
+	for i, want := range []rest.JobState{rest.JobDeadLetter, regent.JobPostponed, rest.JobCompleted, rest.JobDeadLetter} {
 		require.Equal(t, want, must(enqueued[i].Status(ctx)).State)
 	}
 

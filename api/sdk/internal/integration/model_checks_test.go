@@ -159,7 +159,7 @@ func (h *history) held(c *call) moment {
 	return min(c.first("ack", "commit").at, h.sought(c.messages[0]), h.expired(c))
 }
 
-// checkDeadLetters: a dead letter has asked for it, used up its retries, or was the suspect when a process died.
+// checkDeadLetters: a dead letter has asked for it, used up its retries, or ran alone when a process died.
 func checkDeadLetters(h *history, report reporter) {
 	for n, text := range h.deadLetters {
 		calls := h.callsOf(n)
@@ -168,7 +168,7 @@ func checkDeadLetters(h *history, report reporter) {
 			calls = filter(h.calls, func(c *call) bool { return h.holdsUp(c, n, false) && c.messages[0] <= n })
 		}
 		failures := len(filter(calls, h.mayHaveFailed))
-		crashed := h.MaxDeliveries > 0 && slices.ContainsFunc(h.processes, func(p *process) bool { return h.diedAlone(p, n) || h.diedAfterTurn(p, n) })
+		crashed := h.MaxDeliveries > 0 && slices.ContainsFunc(h.processes, func(p *process) bool { return h.diedAlone(p, n) })
 		silent := h.MaxDeliveries > 0 && slices.ContainsFunc(h.expiries, func(e expiry) bool {
 			return e.has(n) && !(h.died(e.process) && e.exited < e.at) && h.keptSilent(e)
 		})
@@ -201,23 +201,15 @@ func (h *history) diedAlone(p *process, n int) bool {
 	return blamed
 }
 
-// diedAfterTurn reports whether a process died while a message may have been its suspect beside other calls. That needs
-// an earlier expiry of the message, and half a lease time in which the process can have had suspects.
-func (h *history) diedAfterTurn(p *process, n int) bool {
-	expiries := filter(h.expiries, func(e expiry) bool { return e.has(n) })
-	return h.died(p) && len(expiries) >= max(h.MaxDeliveries, 2) &&
-		slices.MaxFunc(expiries, func(a, b expiry) int { return cmp.Compare(a.at, b.at) }).process == p &&
-		slices.ContainsFunc(h.expiries, func(e expiry) bool { return max(e.at, p.spawned)+leaseTime/2 <= p.exited })
-}
-
-// checkCrashCount: a message crashes at most max(maxDeliveries, 3) processes while it has its lease and they are not stopping.
+// checkCrashCount: a message crashes at most max(maxDeliveries, 3) processes while it has its lease and they are not stopping,
+// and one more if a run was shared.
 func checkCrashCount(h *history, report reporter) {
 	crashes := map[int]int{}
 	for _, c := range filter(h.calls, func(c *call) bool {
 		return c.first("crash").at < h.expired(c) && !h.mayHaveTimedOut(c, never) && !h.mayHaveStopped(c)
 	}) {
 		n := c.first("crash").message
-		if crashes[n]++; crashes[n] > max(h.MaxDeliveries, 3) {
+		if crashes[n]++; crashes[n] > max(h.MaxDeliveries, 3)+1 {
 			report("%v is crash %d of message %d, with maxDeliveries %d", c, crashes[n], n, h.MaxDeliveries)
 		}
 	}

@@ -64,7 +64,7 @@ class Queries(Case):
         [done] = job.jobs(state="completed")
         self.assertEqual(done.wait(), "OK")
         [waiting] = job.jobs(state="postponed")
-        self.assertEqual((next(waiting.watch()).state, waiting.status().state), ("postponed", "retrying"))
+        self.assertEqual((next(waiting.watch()).state, waiting.status().state), ("postponed", "postponed"))
 
         self.assertEqual(job.jobs().retry().matched, 1, "the postponed job has not failed")
         self.assertEqual(job.jobs(state="postponed").cancel(), JobChanges(1, 1))

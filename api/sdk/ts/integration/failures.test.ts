@@ -17,7 +17,7 @@ async function retrying<R>(job: TaskJob<R>): Promise<JobStatus<R>> {
   for (; ; await sleep(20)) {
     const status = await job.status();
     assert.notEqual(status.state, 'dead_letter');
-    if (status.state === 'retrying') return status;
+    if (['retrying', 'postponed'].includes(status.state)) return status;
   }
 }
 

@@ -52,7 +52,7 @@ for (const isCaptured of [false, true]) {
       assert.deepEqual([failed.task, failed.key, failed.attempts, more], [name, 'fail', 1, []]);
       assert.equal(await (await all(task.jobs({ key: 'ok' })))[0].wait(), 'OK');
       const [waiting] = await all(task.jobs({ state: 'postponed' }));
-      assert.deepEqual([(await waiting.watch().next()).value?.state, (await waiting.status()).state], ['postponed', 'retrying']);
+      assert.deepEqual([(await waiting.watch().next()).value?.state, (await waiting.status()).state], ['postponed', 'postponed']);
 
       assert.equal((await task.jobs().retry()).matched, 1, 'the postponed job has not failed');
       assert.deepEqual(await task.jobs({ state: 'postponed' }).cancel(), { matched: 1, changed: 1, canceling: 0, kept: 0 });
