@@ -12,7 +12,7 @@ import (
 const deadLetterStepSize = 500
 
 func redriveDialog(r *request) (ui.Dialog, error) {
-	return deadLetterDialog(r, "Redrive", "dlq redrive", recipientsField(r))
+	return deadLetterDialog(r, "Redrive", "dlq redrive", ui.Join(recipientsField(r), caughtField()))
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
@@ -47,14 +47,16 @@ func deadLetterDialog(r *request, verb, cliVerb string, extra ui.Node) (ui.Dialo
 
 func redriveStep(r *request) (outcome, error) {
 	return deadLetterStep(r, "Redrive", func(body wire.DeadLetterBatchRequest) (stepResult, error) {
-		body.Recipients = recipients(r)
+		body.Recipients, body.IncludeCaught = recipients(r), includesCaught(r)
 		step, err := post[wire.RedriveResponse](r, "dlq/redrive", body)
 		result := stepResult{next: step.Next, counts: []resultCount{
 			{"Moved", int64(step.Moved)}, {"Duplicate", int64(step.Duplicate)}, {"Failed", int64(step.Failed)},
-			{"Busy", int64(step.Busy)}, {"Gone", int64(step.Gone)},
+			{"Left out", int64(step.Caught)}, {"Busy", int64(step.Busy)}, {"Gone", int64(step.Gone)},
 		}}
 		if len(step.Kept) > 0 {
 			result.reason = cmp.Or(step.Kept[0].Error, step.Kept[0].Result)
+		} else if step.Caught > 0 {
+			result.reason = "they are child jobs whose parents have continued without them"
 		}
 		return result, err
 	})

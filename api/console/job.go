@@ -132,6 +132,7 @@ func jobButtons(r *request, j wire.Job, address url.Values) ui.Node {
 	return ui.Inline(signalButton(r, j),
 		ui.If(j.State == "retrying" && j.RunAt != nil && !isSuspended(j), r.button(ui.Neutral, "Retry now", "retry-job", address)),
 		ui.If(j.DeadLetterID != nil, r.button(ui.Neutral, "Redrive", "replay", params("id", orZero(j.DeadLetterID), "queue", j.Queue))),
+		rewindButton(r, j),
 		ui.If(isUnfinished(j) && j.State != "canceling", r.button(ui.Danger, "Cancel job", "cancel-job", address)))
 }
 
@@ -258,6 +259,9 @@ func cancelJob(r *request) (outcome, error) {
 }
 
 func retryJob(r *request) (outcome, error) {
+	if j, err := findJob(r); err == nil && isSuspended(j) {
+		return outcome{}, wire.NewError(http.StatusConflict, "", "Nothing was changed, because the job is in a sleep or a wait.")
+	}
 	j, err := changeJob(r, "retry")
 	if err == nil && j.State != "retrying" && j.State != "running" {
 		err = tooLate(j)

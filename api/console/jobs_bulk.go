@@ -163,7 +163,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 			ui.If(partial, ui.Join(ui.Hidden("partial", "true"),
 				ui.Notice(ui.Warning, "There was no time to examine all jobs. Every match is affected, even if it is not counted here."))),
 			ui.Notice(v.tone, v.effect+" Jobs that arrive later are left alone."),
-			bulkFields(preview.Matched, "job", "0")),
+			ui.If(v.name == "redrive", caughtField()), bulkFields(preview.Matched, "job", "0")),
 	}, nil
 }
 
@@ -195,6 +195,7 @@ func (v jobVerb) step(r *request) (outcome, error) {
 		run: func(size *int32, after string) (stepResult, error) {
 			body := jobStepRequest(query)
 			body.Before, body.Limit, body.After = r.query.Get("before"), size, after
+			body.IncludeCaught = includesCaught(r)
 			step, err := post[wire.JobStep](r, "jobs/"+v.name, body)
 			return stepResult{counts: v.counts(step), next: step.Next, reason: step.Reason}, err
 		}}.step(r)

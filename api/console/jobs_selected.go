@@ -34,12 +34,12 @@ func (v jobVerb) selectedJobs(r *request) (jobs []wire.Job, err error) {
 		if !hasGroup {
 			group = queueMode
 		}
-		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), params("consumerGroup", group))
+		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), params("consumerGroup", group, "explain", fmt.Sprint(v.name == "retry")))
 		if err != nil {
 			return nil, err
 		}
 		j.ConsumerGroup = &group
-		if slices.Contains(v.states, j.State) {
+		if slices.Contains(v.states, j.State) && !isSuspended(j) {
 			jobs = append(jobs, j)
 		}
 	}

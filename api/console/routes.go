@@ -95,6 +95,7 @@ func actions() map[string]action {
 		"cancel-job":          {needs: readWrite, dialog: cancelJobDialog, apply: cancelJob},
 		"retry-job":           {needs: readWrite, dialog: retryJobDialog, apply: retryJob},
 		"signal-job":          {needs: readWrite, required: []string{"reference", "name"}, dialog: signalJobDialog, apply: signalJob},
+		"rewind-job":          {needs: readWrite, required: []string{"reference"}, dialog: rewindJobDialog, apply: rewindJob},
 		"retry-jobs":          {needs: readWrite, dialog: retryJobs.dialog, apply: retryJobs.step},
 		"cancel-jobs":         {needs: readWrite, confirm: confirmJobs, dialog: cancelJobs.dialog, apply: cancelJobs.step},
 		"redrive-jobs":        {needs: readWrite, dialog: redriveJobs.dialog, apply: redriveJobs.step},

@@ -143,7 +143,8 @@ func decryptJob(cipher encryption.Cipher, job *wire.StoredJob) {
 		return
 	}
 	job.PayloadText, job.PayloadError = text, ""
-	if !strings.HasSuffix(job.Queue, ".on_failure") { // a hook's job has the payload of the failed one
+	// A hook's job has the payload of the one that has failed or was canceled.
+	if !strings.HasSuffix(job.Queue, ".on_failure") && !strings.HasSuffix(job.Queue, ".on_cancel") {
 		job.Task = cmp.Or(djangoTask(text), job.Task)
 	}
 }

@@ -22,10 +22,11 @@ type redriveFlags struct {
 	target target.Flags
 	format term.Format
 	letterFlags
-	recipients  client.Recipients
-	dryRun, yes bool
-	rate, step  int
-	began       time.Time // end of the first step
+	recipients    client.Recipients
+	dryRun, yes   bool
+	includeCaught bool
+	rate, step    int
+	began         time.Time // end of the first step
 }
 
 func newDLQRedriveCmd() *cobra.Command {
@@ -39,9 +40,10 @@ messages that failed before it started. Only the group that failed receives each
 one, unless you give --all-groups.
 
 It prints one result per dead letter: moved, gone (already moved or deleted), or
-failed, duplicate or busy, in which case the dead letter is kept. One whose
-unique key an unfinished job holds is a duplicate. Progress is written to standard
-error. After an interruption, run it again to move the rest.
+failed, duplicate, caught or busy, in which case the dead letter is kept. One whose
+unique key an unfinished job holds is a duplicate, and a child job whose parent has
+continued without it is caught. Progress is written to standard error. After an
+interruption, run it again to move the rest.
 
 To select dead letters by task or payload, use regent job redrive.
 
@@ -49,10 +51,10 @@ Requires --yes. Exits with code 1 if any dead letter was kept and 4 if none
 matched.
 
 --dry-run lists what would be moved, but cannot predict duplicates. With --url
-it also cannot detect lost or damaged payloads, a missing encryption key or a
-group that cannot receive the message, and reports them as movable. With --dsn
-they are reported as failed, as is plaintext for an encrypted queue, which only
-a server can encrypt.`,
+it also cannot detect caught children, lost or damaged payloads, a missing
+encryption key or a group that cannot receive the message, and reports them as
+movable. With --dsn, plaintext for an encrypted queue is reported as failed,
+because only a server can encrypt it.`,
 		Example: `  regent dlq redrive orders --group billing --error 'timeout' --dry-run
   regent dlq redrive orders --group billing --error 'timeout' --rate 50 --yes
   regent dlq redrive --all --since '2h ago' --yes -o ndjson`,
@@ -66,6 +68,7 @@ a server can encrypt.`,
 	f.addFilterFlags(cmd)
 	fl.IntVar(&f.rate, "rate", 0, "maximum dead letters per second (0: unlimited)")
 	addRecipientFlags(cmd, &f.recipients)
+	fl.BoolVar(&f.includeCaught, "include-caught", false, includeCaughtUsage)
 	fl.BoolVar(&f.dryRun, "dry-run", false, "show what would be moved and change nothing")
 	fl.BoolVar(&f.yes, "yes", false, "confirm the redrive")
 	return cmd
@@ -98,7 +101,7 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	lines := f.format.Resolve(cmd.OutOrStdout(), "json") == "ndjson"
 	var sum tally
 	var all []client.ReplayResult
-	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, Recipients: f.recipients}
+	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, IncludeCaught: f.includeCaught, Recipients: f.recipients}
 	err = c.Redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
 		sum.add(done).of = of
 		term.Progress(cmd.Context(), "%s", sum.soFar())
@@ -172,7 +175,9 @@ type tally struct {
 }
 
 // results returns the result names in display order.
-func results() []string { return []string{"moved", "movable", "gone", "duplicate", "failed", "busy"} }
+func results() []string {
+	return []string{"moved", "movable", "gone", "duplicate", "failed", "caught", "busy"}
+}
 
 func (t *tally) add(done []client.ReplayResult) *tally {
 	if t.counts == nil {
@@ -200,7 +205,7 @@ func (t *tally) String() string {
 
 // err fails when any dead letter was kept.
 func (t *tally) err() error {
-	kept := t.counts["duplicate"] + t.counts["failed"] + t.counts["busy"]
+	kept := t.counts["duplicate"] + t.counts["failed"] + t.counts["caught"] + t.counts["busy"]
 	if kept == 0 {
 		return nil
 	}

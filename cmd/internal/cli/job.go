@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -39,6 +40,7 @@ has it. It exits with 4 if the job is unknown or had already finished.
 		jobCmd(client.JobRetry, &cobra.Command{
 			Short: "End the back-off of one job, or of all that match",
 			Long: `Retry makes a failed job ready now. It exits with 4 unless the job is retrying.
+It leaves a job with steps unchanged while that sleeps or waits.
 
 ` + bulkHelp,
 			Example: `  regent job retry --all --error 'connection refused' --yes`,
@@ -70,9 +72,9 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		job, err := c.Job(cmd.Context(), action, reference, *group)
+		job, err := applyToJob(cmd.Context(), c, action, reference, *group)
 		if other := selector.djangoReference(); err == nil && job.State == "unknown" && other != "" {
-			job, err = c.Job(cmd.Context(), action, other, *group)
+			job, err = applyToJob(cmd.Context(), c, action, other, *group)
 		}
 		if err != nil {
 			return fmt.Errorf("job %s: %w", action, err)
@@ -80,19 +82,35 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		if err := format.Print(cmd, job, func() term.Table { return jobTable(job) }); err != nil {
 			return err
 		}
-		return withoutEffect(action, job.State)
+		return withoutEffect(action, job)
 	})
 }
 
+// applyToJob returns the status of a job after an action. It does not retry a job that would only wait again.
+func applyToJob(ctx context.Context, c client.Client, action client.JobAction, reference, group string) (wire.Job, error) {
+	if action == client.JobRetry {
+		if job, err := c.Job(ctx, client.JobStatus, reference, group); err != nil || isSuspended(job) {
+			return job, err
+		}
+	}
+	return c.Job(ctx, action, reference, group)
+}
+
+func isSuspended(job wire.Job) bool {
+	return job.Details != nil && job.Details.Awaiting != nil && job.Details.Postponed
+}
+
 // withoutEffect returns an error if the state of a job shows that an action did not apply to it.
-func withoutEffect(action client.JobAction, state string) error {
-	switch {
+func withoutEffect(action client.JobAction, job wire.Job) error {
+	switch state := job.State; {
 	case state == "unknown":
 		return term.NothingToDo("the job was not found; retention may have deleted it")
 	case action == client.JobCancel && state != "canceled" && state != "canceling":
 		return term.NothingToDo("the job had already finished")
 	case action == client.JobRetry && state == "dead_letter":
-		return term.NothingToDo("the job is a dead letter; regent dlq redrive delivers it again")
+		return term.NothingToDo("the job is a dead letter; regent job redrive delivers it again")
+	case action == client.JobRetry && isSuspended(job):
+		return term.NothingToDo("the job is unchanged, because it waits for %s", awaitedText(*job.Details.Awaiting))
 	case action == client.JobRetry && state != "retrying":
 		return term.NothingToDo("the job is %s, so it has no back-off", state)
 	}

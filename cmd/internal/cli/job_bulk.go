@@ -28,6 +28,7 @@ type jobBulk struct {
 	jobFilterFlags
 	action           client.JobAction
 	all, dryRun, yes bool
+	includeCaught    bool
 	after            string // continues a rerun
 }
 
@@ -41,24 +42,11 @@ func (b *jobBulk) addFlags(cmd *cobra.Command) {
 
 // isRequested reports whether a flag is set that only a bulk action has.
 func (b *jobBulk) isRequested() bool {
-	return b.all || b.dryRun || b.yes || b.ExcludePostponed || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
+	return b.dryRun || b.yes || b.hasFilter()
 }
 
-func newJobRedriveCmd() *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "redrive",
-		Short: "Run the matching dead letters again",
-		Long: `Redrive delivers dead letters again, each to the group that failed. It exits with 1
-if one is kept, for example because an unfinished job has its unique key.
-
-` + bulkHelp,
-		Example: `  regent job redrive --task send_email --error timeout --since '2h ago'`,
-		Args:    cobra.NoArgs,
-	}
-	bulk := jobBulk{action: client.JobRedrive}
-	bulk.addFlags(cmd)
-	bulk.addPlace(cmd)
-	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error { return bulk.run(cmd, c, format) })
+func (b *jobBulk) hasFilter() bool {
+	return b.all || b.ExcludePostponed || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
 }
 
 func newJobRerunCmd() *cobra.Command {
@@ -93,7 +81,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	if (cmp.Or(b.Task, b.Queue) == "") != b.all {
 		return errors.New("give --task or --queue, or --all for every queue")
 	}
-	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after}
+	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after, IncludeCaught: b.includeCaught}
 	if b.after != "" { // the user has confirmed the first part
 		done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " found" })
 		return b.report(cmd, format, wire.JobStep{}, done, err)
@@ -196,7 +184,7 @@ func (b *jobBulk) summary(done wire.JobStep) string {
 	verb, others := "canceled", "had finished"
 	switch b.action {
 	case client.JobRetry:
-		verb, others = "made ready", "were due already"
+		verb, others = "made ready", "were due already, or are in a sleep or a wait"
 	case client.JobRedrive:
 		verb, others = "redriven", "had no dead letter of their own"
 	case client.JobRerun:

@@ -47,13 +47,14 @@ type ReplayOptions struct {
 
 // RedriveOptions say how dead letters are moved.
 type RedriveOptions struct {
-	Step   int
-	DryRun bool
+	Step          int
+	DryRun        bool
+	IncludeCaught bool // also the child jobs whose parents have continued without them
 	Recipients
 }
 
 // ReplayResult is the result for one dead letter: moved, movable (dry run), gone, or duplicate,
-// failed or busy, which keep it. Unknown fields are omitted.
+// failed, caught or busy, which keep it. Unknown fields are omitted.
 type ReplayResult struct {
 	DlqID         string    `json:"dlqId"`
 	Result        string    `json:"result"`

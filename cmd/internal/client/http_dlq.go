@@ -121,6 +121,7 @@ func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions
 	}
 	request := letterBatch(f, o.Step)
 	request.OnlyGroup, request.AllGroups, request.Details = &o.OnlyGroup, &o.AllGroups, new(true)
+	request.IncludeCaught = &o.IncludeCaught
 	for ctx.Err() == nil {
 		var step struct {
 			Results []ReplayResult

@@ -22,6 +22,8 @@ type JournalClient interface {
 	Children(ctx context.Context, r ChildrenRequest) (wire.ChildPage, error)
 	// Signal sends a signal to a job. The value is JSON text.
 	Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error)
+	// RedriveOne redrives or rewinds a job that is a dead letter.
+	RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (wire.RedriveJobResponse, error)
 }
 
 // ChildrenRequest selects a page of the children of a spawn.
@@ -106,5 +108,27 @@ func (c *SQL) Signal(ctx context.Context, reference, name string, value json.Raw
 		response.Duplicate, err = c.Queries.SignalJob(ctx, db.SignalJobParams{Reference: reference, Name: name, Value: value})
 		return err
 	})
+	return response, err
+}
+
+// RedriveOne implements Client.
+func (c *HTTP) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
+	body, err := c.control(ctx, RetryUnsent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+		return c.RedriveJob(ctx, reference, rest.RedriveJobRequest{FromStep: r.FromStep, DryRun: &r.DryRun})
+	})
+	if err == nil {
+		err = Decode(body, &response)
+	}
+	return response, err
+}
+
+// RedriveOne implements Client.
+func (c *SQL) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
+	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
+		return c.Queries.RedriveJob(ctx, db.RedriveJobParams{Reference: reference, FromStep: r.FromStep, DryRun: r.DryRun})
+	})
+	if err == nil {
+		err = Decode(text, &response)
+	}
 	return response, err
 }

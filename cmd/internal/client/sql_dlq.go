@@ -143,7 +143,7 @@ func (c *SQL) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayRes
 }
 
 // Redrive runs one transaction per step. Dead letters that a step found locked are replayed
-// individually, waiting for the lock.
+// individually, waiting for the lock, and so on request are the caught children.
 func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
 	arg := db.RedriveMatchingStepParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition), Error: Optional(f.Reason),
 		TransactionID: Optional(f.TransactionID), Signature: Optional(f.Signature),
@@ -160,7 +160,7 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions,
 		if len(rows) == 0 {
 			return nil
 		}
-		done, err := c.replayBusy(ctx, rows, o.Recipients)
+		done, err := c.replayKept(ctx, rows, o)
 		if err := errors.Join(err, each(done, 0)); err != nil {
 			return err
 		}
@@ -169,15 +169,18 @@ func (c *SQL) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions,
 	}
 }
 
-func (c *SQL) replayBusy(ctx context.Context, rows []db.ReplayRow, to Recipients) ([]ReplayResult, error) {
+func (c *SQL) replayKept(ctx context.Context, rows []db.ReplayRow, options RedriveOptions) ([]ReplayResult, error) {
 	done := make([]ReplayResult, 0, len(rows))
 	for _, r := range rows {
 		o, err := fromRow[ReplayResult](r)
 		if err != nil {
 			return done, err
 		}
-		if o.Result == "busy" {
-			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{Recipients: to})
+		switch isIncluded := o.Result == "caught" && options.IncludeCaught; {
+		case isIncluded && options.DryRun:
+			o.Result, o.Error = "movable", ""
+		case isIncluded || o.Result == "busy":
+			alone, err := c.Replay(ctx, o.DlqID, ReplayOptions{Recipients: options.Recipients})
 			if err != nil {
 				return done, err
 			}

@@ -26,7 +26,8 @@ BEGIN
     ) w (kind, name, remedy)
     WHERE r_queue.encryption_enabled;
     PERFORM queen._note_encryption(r_queue);
-    PERFORM queen._set_hook_encryption(r_queue.tenant_id, r_queue.name || '.on_failure', r_queue.encryption_enabled);
+    PERFORM queen._set_hook_encryption(r_queue.tenant_id, r_queue.name || h.suffix, r_queue.encryption_enabled)
+    FROM unnest(ARRAY['.on_cancel', '.on_failure']) h (suffix);
 END $$;
 
 -- Reports whether a JSON value contains a string that is not empty.
@@ -36,7 +37,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
 $$;
 
 /*
- * Turns the encryption of a failure hook's queue on or off, if there is such a hook.
+ * Turns the encryption of a hook's queue on or off, if there is such a hook.
  *
  * Locks:     that queue's row FOR NO KEY UPDATE.
  */
@@ -55,7 +56,7 @@ BEGIN
 END $$;
 
 /*
- * Encrypts a queue that has just become the failure hook of an encrypted task.
+ * Encrypts a queue that has just become a hook of an encrypted task.
  *
  * Locks:     the task's queue FOR SHARE, because a concurrent change of its option cannot see the hook yet.
  */
@@ -68,13 +69,13 @@ BEGIN
     END IF;
 END $$;
 
--- Returns the name of the task whose failure hook would have the given queue, or NULL.
+-- Returns the name of the task whose hook would have the given queue, or NULL.
 CREATE OR REPLACE FUNCTION queen._task_of_hook(p_queue text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT substring(p_queue FROM '^(.*)[.]on_failure$')
+    SELECT substring(p_queue FROM '^(.*)[.]on_(?:failure|cancel)$')
 $$;
 
--- Returns the column value that keeps the failure hook of an encrypted task encrypted. Raises QN400 if p_options turns that off.
+-- Returns the column value that keeps a hook of an encrypted task encrypted. Raises QN400 if p_options turns that off.
 CREATE OR REPLACE FUNCTION queen._hook_encryption(r_queue queen.queues, p_options jsonb) RETURNS jsonb
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -82,7 +83,7 @@ BEGIN
         AND (SELECT t.encryption_enabled FROM queen._named_queue(r_queue.tenant_id, queen._task_of_hook(r_queue.name)) t)) IS NOT TRUE THEN
         RETURN '{}';
     ELSIF p_options -> 'encryptionEnabled' = 'false' THEN
-        PERFORM queen._raise('QN400', format('encryptionEnabled of a failure hook follows its task; change it for queue %s',
+        PERFORM queen._raise('QN400', format('encryptionEnabled of a hook follows its task; change it for queue %s',
             to_json(queen._task_of_hook(r_queue.name))), 'encryptionEnabled');
     END IF;
     RETURN '{"encryption_enabled": true}';

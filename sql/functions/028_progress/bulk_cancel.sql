@@ -40,6 +40,8 @@ BEGIN
             OFFSET 0) k));
     GET DIAGNOSTICS v_finished = ROW_COUNT;
     r.changed := (SELECT sum(u.jobs) FROM unnest(p_runs) u) - v_finished;
+    PERFORM queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets) FROM unnest(p_runs) u
+    WHERE (SELECT queen._has_hook(q, '.on_cancel') FROM queen.queues q WHERE q.id = r_first.queue_id);
     r.canceling := queen._finish_canceled(p_runs);
     RETURN r;
 END $$;

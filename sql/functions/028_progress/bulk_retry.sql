@@ -21,6 +21,7 @@ END $$;
 
 /*
  * Does what _end_backoff does for runs that have the same group, up to the first partition that it would have to wait for.
+ * It leaves out the jobs that sleep or wait, because they would only wait again.
  *
  * Locks:     as _lock_runs, then the open messages.
  * Isolation: READ COMMITTED.
@@ -37,6 +38,12 @@ BEGIN
     r.runs := queen._lock_runs(p_runs);
     p_runs := p_runs[:r.runs];
     v_now := clock_timestamp();
+    IF (SELECT q.has_journals FROM queen.queues q WHERE q.id = p_runs[1].queue_id) THEN
+        FOR i IN 1..r.runs LOOP
+            p_runs[i].offsets := p_runs[i].offsets - queen._suspended_offsets(p_runs[i], v_now);
+        END LOOP;
+        p_runs := ARRAY(SELECT u FROM unnest(p_runs) u WHERE NOT isempty(u.offsets));
+    END IF;
     WITH messages AS (
         UPDATE queen.log_open_messages m SET due_at = v_now
         WHERE m.ctid = ANY (ARRAY(
@@ -66,4 +73,15 @@ BEGIN
     SELECT coalesce(sum(e.open + e.next), 0), array_agg(e.partition_id) INTO r.changed, v_ids FROM ended e;
     PERFORM queen._record_lease_changes(v_ids, array_fill(v_group, ARRAY[cardinality(v_ids)])) WHERE v_ids IS NOT NULL;
     RETURN r;
+END $$;
+
+-- Returns the offsets of a run whose jobs are postponed for a sleep or a wait.
+CREATE OR REPLACE FUNCTION queen._suspended_offsets(r queen._job_run, p_now timestamptz) RETURNS int8multirange
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT coalesce(range_agg(queen._just(o.at)), '{}')
+        FROM queen._each_offset(queen._postponed_offsets(r.partition_id, r.consumer_group, r.offsets, p_now)) o
+        CROSS JOIN LATERAL queen._journal_of(r.partition_id, o.at) k
+        WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.state = 'waiting' LIMIT 1));
 END $$;

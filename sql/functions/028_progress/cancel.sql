@@ -26,6 +26,7 @@ DECLARE
     v_passed boolean;
 BEGIN
     PERFORM queen._alert_watchers(r.partition_id, r."offset", r."offset");
+    PERFORM queen._request_cancel_hooks(r.queue_id, r.partition_id, r.consumer_group, queen._offsets(r."offset", r."offset"));
     FOR c IN
         SELECT * FROM queen.log_consumers x
         WHERE x.partition_id = r.partition_id AND queen._matches_group(x.consumer_group, nullif(r.consumer_group, ''))

@@ -25,7 +25,7 @@ END $$;
 -- tasks without belonging to them. This function and the next are inlined.
 CREATE OR REPLACE FUNCTION queen._is_hook(p_queue text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT right(p_queue, 11) = '.on_failure'
+    SELECT right(p_queue, 11) = '.on_failure' OR right(p_queue, 10) = '.on_cancel'
 $$;
 
 CREATE OR REPLACE FUNCTION queen._skips_hook(f queen._job_filter, p_queue text) RETURNS boolean

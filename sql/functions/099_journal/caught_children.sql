@@ -1,4 +1,5 @@
--- A child's failure is caught if its parent has waited for it and has continued without it. A bulk redrive leaves such a child out.
+-- A child's failure is caught if its parent has waited for it and has continued without it, or has been canceled. A bulk redrive
+-- leaves such a child out.
 
 /*
  * Reports whether the failure of a dead letter is caught, or that of an ancestor which has failed with it.
@@ -15,6 +16,7 @@ BEGIN
                 SELECT w.state <> 'waiting' AND NOT w.reopened FROM queen.job_journal w
                 WHERE w.partition_id = p.partition_id AND w."offset" = p."offset" AND w.kind = 'child_wait' AND w.name = p.name
                 ORDER BY w.number DESC LIMIT 1) THEN true
+            WHEN (queen._latest_status(p.partition_id, p."offset")).state IN ('canceling', 'canceled') THEN true
             ELSE p_depth < 100 AND EXISTS (
                 SELECT FROM queen._journal_messages(p.partition_id, p."offset") m CROSS JOIN LATERAL (
                     SELECT x.caught FROM queen.log_dlq x WHERE x.partition_id = m.partition_id AND x."offset" = m.at OFFSET 0) d
@@ -47,7 +49,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._caught_error(d queen.log_dlq) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN strpos(d.headers, 'regent-parent') > 0 THEN CASE WHEN d.caught OR queen._is_caught(d.partition_id, d."offset") THEN
-        'its parent has continued without it; to run it anyway, redrive it alone or include caught children' END END
+        'its parent has continued without it; to run it anyway, redrive it alone or use includeCaught (--include-caught)' END END
 $$;
 
 -- Returns replays in which those of caught children have the result caught.

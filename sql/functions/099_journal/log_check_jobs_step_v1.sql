@@ -31,7 +31,8 @@ BEGIN
     RETURN NEXT r;
 END $$;
 COMMENT ON FUNCTION queen.log_check_jobs_step_v1(integer) IS
-'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, and cancels those of canceled jobs.';
+'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, cancels or redrives them with '
+'their parent, and enqueues the hooks of canceled jobs.';
 
 -- Returns when the first check is due, or NULL.
 CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz
@@ -60,7 +61,7 @@ BEGIN
         (SELECT DISTINCT ON (d.partition_id, d."offset", d.name, d.item) d.*
          FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
         UNION ALL
-        (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
+        (SELECT DISTINCT ON (d.partition_id, d."offset", d.name) d.*
          FROM (SELECT * FROM queen.job_checks x WHERE x.item = 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
     LOOP
         CONTINUE WHEN v_count > 0 AND clock_timestamp() > v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END;
@@ -97,12 +98,14 @@ BEGIN
             SELECT x.ctid FROM queen.job_checks x
             WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item BETWEEN k.item AND k.item)
             FOR UPDATE SKIP LOCKED))
-        RETURNING d.since, d.cancels
+        RETURNING d.since, d.cancels, d.redrives
     )
-    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false) INTO k.since, k.cancels FROM taken t;
+    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives) INTO k.since, k.cancels, k.redrives
+    FROM taken t;
     k.redriven := false;
     k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
-    k := CASE WHEN k.item > 0 THEN queen._check_child(k) WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
+    k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)
+        WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
     IF k.due_at IS NOT NULL THEN
         INSERT INTO queen.job_checks SELECT k.*;
     END IF;

@@ -160,5 +160,5 @@ BEGIN
     -- This one is for the parent's cancellation. It is due at once, because one may have committed that could not see it.
     INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
     SELECT s.partition_id, s."offset", j.partition_id, j."offset"
-    WHERE NOT EXISTS (SELECT FROM queen._watchers(j.partition_id, j."offset", j."offset") w WHERE w.item = 0);
+    WHERE NOT EXISTS (SELECT FROM queen._watchers(j.partition_id, j."offset", j."offset") w WHERE w.name = '');
 END $$;

@@ -116,7 +116,7 @@ BEGIN
                 WHERE x.partition_id = u.id AND x."offset" >= u.first AND x."offset" < u.below AND NOT queen._job_goes_on(u.id, x."offset")
                 FOR UPDATE SKIP LOCKED) l
             LIMIT p_max))
-        RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND d.state <> 'waiting' AND NOT d.reopened AS has_waited
+        RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND NOT d.reopened AS has_waited
     )
     SELECT count(*) AS entries, array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
         array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,

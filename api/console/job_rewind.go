@@ -1,0 +1,83 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
+)
+
+// maxRewindRows is the number of kept entries that a preview lists, and also that of the forgotten ones.
+const maxRewindRows = 20
+
+func rewindButton(r *request, j wire.Job) ui.Node {
+	return ui.If(j.DeadLetterID != nil && orZero(j.Details).HasJournal, r.button(ui.Neutral, "Rewind", "rewind-job", params("reference", j.Reference)))
+}
+
+// postRewind rewinds the job in the URL to the step in the URL. Without a step, it only redrives the job.
+func postRewind(r *request, dryRun bool) (wire.RedriveJobResponse, error) {
+	body := wire.RedriveJobRequest{DryRun: dryRun}
+	if r.query.Has("step") {
+		body.FromStep = new(r.query.Get("step"))
+	}
+	return post[wire.RedriveJobResponse](r, apiPath("jobs/%s/redrive", r.query.Get("reference")), body)
+}
+
+// rewindJobDialog asks for the step, and previews the rewind once it has one.
+func rewindJobDialog(r *request) (ui.Dialog, error) {
+	preview, err := postRewind(r, true)
+	if step := r.query.Get("step"); step != "" {
+		return ui.Dialog{Title: "Rewind to “" + step + "”", Submit: "Rewind", Danger: true,
+			Command: command("job redrive", []string{r.query.Get("reference")}, "--from-step", step),
+			Body: ui.Join(rewindTable(preview), ui.Notice(ui.Danger, "The job runs again, and repeats the forgotten steps with new step keys. "+
+				"The unfinished children of a forgotten spawn are canceled."))}, err
+	}
+	entries := slices.Concat(preview.Kept, preview.Forgotten)
+	slices.SortStableFunc(entries, func(a, b wire.JournalEntry) int { return a.CreatedAt.Compare(b.CreatedAt) })
+	var choices []ui.Choice
+	listed := map[string]bool{}
+	for _, e := range entries {
+		if e.Kind != "signal" && !listed[e.Name] {
+			choices, listed[e.Name] = append(choices, ui.Choice{Value: e.Name, Label: e.Name}), true
+		}
+	}
+	if len(choices) == 0 {
+		return ui.Dialog{Title: "Rewind the job", Body: ui.Paragraph("The job has no step, wait or spawn, so a redrive starts it from the beginning.")}, err
+	}
+	return ui.Dialog{Title: "Rewind the job", Submit: "Preview", Preview: true, Body: ui.Field{Name: "step", Label: "Repeat from", Choices: choices,
+		Hint: "The job forgets this entry and all later ones. If it has undone steps, choose the first of those."}}, err
+}
+
+// rewindTable lists the entries on both sides of the chosen step.
+func rewindTable(preview wire.RedriveJobResponse) ui.Node {
+	table := ui.NewTable("Entries of the journal", ui.Col("Kind"), ui.Col("Name"), ui.Col("Effect"))
+	add := func(entries []wire.JournalEntry, effect ui.Node) {
+		for _, e := range entries {
+			table.Add(fmt.Sprint(e.Kind, " ", e.Number, " ", e.Name), ui.Text(cmp.Or(entryKinds[e.Kind], e.Kind)), ui.Name(e.Name), effect)
+		}
+	}
+	kept, forgotten := len(preview.Kept), len(preview.Forgotten)
+	add(preview.Kept[max(kept-maxRewindRows, 0):], ui.Badge(ui.Neutral, "Kept"))
+	add(preview.Forgotten[:min(forgotten, maxRewindRows)], ui.Badge(ui.Warning, "Forgotten"))
+	return ui.Join(table.Or(nil), ui.If(max(kept, forgotten) > maxRewindRows,
+		ui.Paragraph(fmt.Sprintf("In all, %d are kept and %d forgotten. The command lists all of them with --dry-run.", kept, forgotten))))
+}
+
+func rewindJob(r *request) (outcome, error) {
+	if err := r.require("step"); err != nil {
+		return outcome{}, err
+	}
+	_, err := postRewind(r, false)
+	return outcome{summary: "Rewound the job to “" + r.query.Get("step") + "”."}, err
+}
+
+// caughtField lets a bulk redrive include the children that it would leave out.
+func caughtField() ui.Node {
+	return ui.Field{Name: "caught", Label: "Child jobs whose parents have continued without them",
+		Choices: []ui.Choice{{Label: "Leave them out"}, {Value: "include", Label: "Redrive them too"}},
+		Hint:    "Their parents may have undone the work. To include them, the command needs --include-caught."}
+}
+
+func includesCaught(r *request) bool { return r.PostForm.Get("caught") == "include" }
