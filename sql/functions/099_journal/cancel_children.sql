@@ -1,7 +1,7 @@
 -- How the cancellation of a job reaches its children.
 
 /*
- * Cancels some children of a job, and reports whether it has found any.
+ * Cancels some children of a job, or only of the spawn k.name, and reports whether it has found any.
  *
  * Most children are messages that have not started. It cancels those in bulk, and records their end at once. Any other gets a
  * check of its own, which also follows a timer or a redrive, and passes the cancellation on through a dead letter.
@@ -14,11 +14,11 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_children queen.job_children[] := ARRAY(
         (SELECT c FROM queen.job_children c
-         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.follows AND c.state = 'unfinished')
+         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.follows AND c.state = 'unfinished' AND k.name IN ('', c.name))
         UNION ALL
         (SELECT c FROM queen.job_children c
          WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.state NOT IN ('unfinished', 'completed')
-           AND (c.follows AND c.state = 'dead_letter') IS TRUE)
+           AND (c.follows AND c.state = 'dead_letter' AND k.name IN ('', c.name)) IS TRUE)
         LIMIT 1000);
     v_name text := v_children[1].name;
     v_items integer[] := ARRAY(SELECT c.item FROM unnest(v_children) c WHERE c.name = v_name);

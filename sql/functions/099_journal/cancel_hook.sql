@@ -61,7 +61,9 @@ BEGIN
     ELSIF v_hook IS NULL THEN
         INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state, value)
         SELECT k.partition_id, k."offset", clock_timestamp(), 0, 0, 0, false, false, 'hook', k.name, 'completed',
-            to_json(queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(), j.reference, s.payloads[f.i], s.headers[f.i], '{}'))
+            to_json(queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
+                queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id), queen._id_at(j.partition_id, 0, j."offset"), j."offset", NULL),
+                s.payloads[f.i], s.headers[f.i], '{}'))
         FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i);
     ELSIF (queen._job_status(r_queue.tenant_id, v_hook, NULL)).state IN ('completed', 'canceled', 'unknown') THEN
         RETURN NULL;

@@ -51,7 +51,7 @@ BEGIN
             PERFORM queen._raise('QN409', coalesce(r.error, 'the dead letter has just been redriven or deleted'),
                 CASE WHEN r.result = 'failed' THEN 'payload' ELSE 'reference' END);
         ELSIF p_from_step IS NOT NULL THEN
-            PERFORM queen._rewind(v_tenant, j, v_forgotten);
+            PERFORM queen._rewind(j, v_forgotten);
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -61,6 +61,9 @@ BEGIN
     ELSE
         SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant);
     END IF;
+    -- An earlier cancellation of the parent's dead letter may have passed it.
+    UPDATE queen.job_children x SET follows = true
+    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item AND NOT c.follows AND r.result = 'moved';
     RETURN r.result <> 'duplicate';
 END $$;
 

@@ -75,14 +75,14 @@ END $$;
  *
  * Locks:     as _forget_entries and _forget_spawn.
  */
-CREATE OR REPLACE FUNCTION queen._rewind(p_tenant_id uuid, j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._rewind(j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
 BEGIN
     UPDATE queen.log_redrives x SET rewound = true WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset";
     PERFORM queen._forget_entries(p_entries);
-    PERFORM queen._forget_spawn(p_tenant_id, e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
+    PERFORM queen._forget_spawn(e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
     -- A forgotten step can be in the generator of a spawn that is kept. That must read its items again.
     UPDATE queen.job_journal s SET state = 'started', ended_at = NULL
     WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.kind = 'spawn' AND EXISTS (
@@ -92,14 +92,20 @@ END $$;
 /*
  * Cancels the unfinished children of a spawn, and deletes its rows, so that the job can start it afresh.
  *
- * Locks:     the caller holds the advisory lock of the checks. As cancel_job_v1, then the rows.
+ * Locks:     the caller holds the advisory lock of the checks. As _cancel_children and _run_check, then the rows.
  * Bounds:    the children.
  */
-CREATE OR REPLACE FUNCTION queen._forget_spawn(p_tenant_id uuid, e queen.job_journal) RETURNS void
+CREATE OR REPLACE FUNCTION queen._forget_spawn(e queen.job_journal) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_spawn queen.job_checks;
 BEGIN
-    PERFORM queen.cancel_job_v1(c.reference, NULL, p_tenant_id) FROM queen.job_children c
-    WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name AND c.follows AND c.state IN ('unfinished', 'dead_letter');
+    SELECT e.partition_id, e."offset", e.name INTO r_spawn.partition_id, r_spawn."offset", r_spawn.name;
+    LOOP
+        EXIT WHEN NOT queen._cancel_children(r_spawn);
+    END LOOP;
+    PERFORM queen._run_check(k) FROM queen.job_checks k
+    WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0 AND k.cancels) IS TRUE;
     PERFORM queen._record_caught(e.partition_id, e."offset", e.name);
     WITH children AS (
         DELETE FROM queen.job_children c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name RETURNING c.key

@@ -51,9 +51,11 @@ BEGIN
         UPDATE queen.job_checks SET due_at = now();
         PERFORM pg_temp.run_checks(), pg_temp.retain(q);
         PERFORM pg_temp.is(pg_temp.journal(v_ref), CASE r.state WHEN 'waiting' THEN 'hotel go' ELSE 'hotel' END, q);
-        PERFORM queen.redrive_dead_letters_step_v1(q || '.on_cancel'), pg_temp.is(pg_temp.run_all(q || '.on_cancel'), '0', q);
+        PERFORM queen.redrive_dead_letters_step_v1(q || '.on_cancel');
+        PERFORM pg_temp.is(pg_temp.run_all(q || '.on_cancel'), '0', q);
         UPDATE queen.job_checks SET due_at = now();
-        PERFORM pg_temp.run_checks(), pg_temp.retain(q), pg_temp.is((SELECT j.state FROM queen.get_job_v2(v_ref) j), 'unknown', q);
+        PERFORM pg_temp.run_checks(), pg_temp.retain(q);
+        PERFORM pg_temp.is((SELECT j.state FROM queen.get_job_v2(v_ref) j), 'unknown', q);
         PERFORM pg_temp.is((SELECT count(*) FROM queen.job_checks), 0::bigint, q || ' checks');
     END LOOP;
 END $$;

@@ -110,7 +110,8 @@ BEGIN
     PERFORM pg_temp.take('fan'), pg_temp.is(pg_temp.entries(pg_temp.open('fan')), '', 'the spawn is not replayed');
     PERFORM pg_temp.is(pg_temp.spawn('fan', 'leaf', '{1,2,3}'), 0, 'the children are recognized'), pg_temp.end_job('fan', 0, 'dlq');
     v_old := pg_temp.child(v_ref, 2);
-    PERFORM pg_temp.rewind(v_ref, 'parts'), pg_temp.run_checks(), pg_temp.is((SELECT j.state FROM queen.get_job_v2(v_old) j), 'canceled', 'old child');
+    PERFORM pg_temp.rewind(v_ref, 'parts'), pg_temp.run_checks();
+    PERFORM pg_temp.is((SELECT j.state FROM queen.get_job_v2(v_old) j), 'canceled', 'old child');
     PERFORM pg_temp.is(queen.redrive_jobs_step_v1('{"task": "leaf"}') ->> 'kept', '1', 'the old dead letter');
     PERFORM pg_temp.take('fan'), pg_temp.is(pg_temp.spawn('fan', 'leaf', '{1,2,3}'), 3, 'new children'), pg_temp.run_all('leaf'), pg_temp.run_checks();
     PERFORM pg_temp.is(pg_temp.await('fan', 'child_wait', 'parts'), 'completed {"completed" : 3, "failed" : 0}', 'counts');
