@@ -134,10 +134,10 @@ func (r *statesRun) findID(j *enqueued, earlier []*enqueued) (inCall, stored int
 	})
 }
 
-// followerWithID returns the job with the id of another that waits for its predecessor, or nil.
+// followerWithID returns the job that waits for its predecessor and has the id of a unique or delayed one, or nil.
 func (r *statesRun) followerWithID(j *enqueued) *enqueued {
 	for _, earlier := range r.jobs {
-		if earlier.follows && earlier.isScheduled() && r.sharesID(j, earlier.id, earlier.partition) {
+		if (j.key != "" || j.due != 0) && earlier.follows && earlier.isScheduled() && r.sharesID(j, earlier.id, earlier.partition) {
 			return earlier
 		}
 	}

@@ -198,13 +198,18 @@ func (r *statesRun) enqueueSome() {
 func (r *statesRun) schedule() {
 	j := r.drawJob()
 	j.due = r.now + time.Duration(r.rng.IntN(5)-1)*time.Hour - 30*time.Minute
-	j.deduplicates = j.id != "" && r.chance(80)
-	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $3, t.transaction_id, p_deliver_at => t.deliver_at)
+	j.deduplicates = j.id != "" && (r.chance(80) || r.isTask)
+	var isDuplicate bool
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $3, t.transaction_id, p_deliver_at => t.deliver_at), t.status <> 'scheduled'
 		FROM queen.schedule_v2('q', to_json($1::integer), $2, CASE WHEN $4 <> '' THEN $3 || '/' || $4 END, $3, nullif($4, ''),
 			CASE WHEN $5 THEN '{"regent-deduplicate": "true"}'::jsonb END) t`,
-		j.number, r.began.Add(j.due), j.partition, j.id, j.deduplicates).Scan(&j.reference))
+		j.number, r.began.Add(j.due), j.partition, j.id, j.deduplicates).Scan(&j.reference, &isDuplicate))
 	r.note("schedule %s for %v", j, j.due)
-	r.replaceTimer(j)
+	if r.isTask {
+		r.recordEnqueued([]*enqueued{j}, []generated.EnqueuedJobV2{{Reference: j.reference, Duplicate: isDuplicate}})
+	} else {
+		r.replaceTimer(j)
+	}
 }
 
 // elapse lets an hour pass, after which maintenance fires the timers and applies retention.

@@ -63,6 +63,7 @@ BEGIN
     FOR r IN
         SELECT j.item, t.timer_key FROM (SELECT * FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL AND queen._is_own_id(p_queue, x) OFFSET 0) j
         CROSS JOIN LATERAL queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t
+        WHERE t.key_role IS NULL
     LOOP
         p_jobs[r.item].timer_key := r.timer_key;
     END LOOP;
