@@ -216,6 +216,9 @@ func (r *statesRun) holderOf(key string) *enqueued {
 
 // passKey records that a job takes a unique key. from is nil if that was free.
 func (r *statesRun) passKey(key string, from, to *enqueued) {
+	if earlier := r.predecessors[key]; from != nil && r.sharesOneRun(from, to) && r.holdsKey(earlier) {
+		from = earlier // the job that it replaces was still waiting for this one
+	}
 	r.holders[key], r.predecessors[key] = to, nil
 	if from != nil && !r.sharesOneRun(from, to) {
 		r.predecessors[key] = from

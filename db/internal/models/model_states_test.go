@@ -197,7 +197,7 @@ func (r *statesRun) enqueueSome() {
 // schedule enqueues a delayed job as the client libraries do, or sometimes as a plain timer.
 func (r *statesRun) schedule() {
 	j := r.drawJob()
-	j.due = r.now + time.Duration(r.rng.IntN(5)-1)*time.Hour - 30*time.Minute
+	j.due = r.now + time.Duration(r.rng.IntN(5)-1)*time.Hour - 20*time.Minute
 	j.deduplicates = j.id != "" && (r.chance(80) || r.isTask)
 	var isDuplicate bool
 	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $3, t.transaction_id, p_deliver_at => t.deliver_at), t.status <> 'scheduled'
