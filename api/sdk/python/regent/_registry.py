@@ -21,6 +21,7 @@ from ._supervisor._report import Reporter
 from ._supervisor._supervisor import AsyncSupervisor, BlockingSupervisor, Consumer, Declaration
 from ._tasks import _definition
 from ._tasks._handler import task_handler
+from ._tasks._journal_step import note_worker
 from ._tasks._task import BaseTask
 from ._worker._calls import Calls
 from ._worker._lifetime import Lifetime
@@ -184,6 +185,8 @@ class _Registry:
                 task._function.check_types()
                 options.read, blocks = task._function.read, not task._function.is_async
                 options.refuses_journals = not (task._settings.steps or task._manages_steps)
+                if task._settings.steps:
+                    note_worker()
             if self._lifetime:  # only a call with a timeout is abandoned after a cancellation
                 options.timeout = options.timeout or math.inf
             consumers.append(Consumer(name, options, Calls(options, batches=batches), blocks))

@@ -19,7 +19,7 @@ import psycopg
 from programs import Config, done, say
 
 import regent
-from regent import AsyncRegent, Delivery, Failure, Message, Outgoing, Postpone, RegentError
+from regent import AsyncRegent, DeadLetter, Delivery, Failure, Message, Outgoing, Postpone, RegentError
 
 Call = dict[str, Any]
 KEY_OPTIONS = {"orderBy": "order_by", "oneRunPer": "one_run_per", "partitionBy": "partition_by", "unique": "unique"}
@@ -119,6 +119,7 @@ class Run:
 
     async def execute(self, call: Call) -> Any:
         name, value, calls = call.get("name", ""), call.get("value"), call.get("calls", [])
+        limit = call.get("retryLimit")
         match call["do"]:
             case "value":
                 return value
@@ -128,18 +129,29 @@ class Run:
                 return object()
             case "fail":
                 raise OSError(value)
+            case "dead":
+                raise DeadLetter(value)
+            case "try":
+                return await self.attempt(call)
+            case "lastAttempt":
+                return regent.current_job().last_attempt
             case "ask":
                 return await self.perform(await self.tell(do="ask", name=name))
             case "together":
                 return await self.together(calls)
             case "step":
-                return await self.use(regent, "step", name, lambda: self.body(calls))
+                return await self.use(regent, "step", name, lambda: self.body(calls), retry_limit=limit)
             case "transaction":
-                return await self.use(regent, "step", name, lambda c: self.body(calls, c), transaction=self.transaction)
+                options = {"transaction": self.transaction, "retry_limit": limit}
+                return await self.use(regent, "step", name, lambda c: self.body(calls, c), **options)
             case "key":
                 return regent.step_key()
             case "write":
                 await done(self.connection.execute("INSERT INTO effects VALUES (%s, %s)", (self.job, value)))
+            case "commit":
+                await done(self.connection.execute("COMMIT"))
+            case "setRole":
+                await done(self.connection.execute(f"SET LOCAL ROLE {value}"))
             case "ack":
                 await self.acknowledge()
             case "sleep":
@@ -157,6 +169,15 @@ class Run:
             case _:
                 return await self.execute_for_children(call)
         return None
+
+    async def attempt(self, call: Call) -> Any:
+        try:
+            return await self.perform(call.get("calls", []))
+        except (regent.StepFailed, regent.ChildFailed, regent.SignalTimeout, regent.ChildTimeout):
+            value = await self.perform(call.get("handler", []))
+            if call.get("rethrow"):
+                raise
+            return value
 
     async def together(self, calls: list[Call]) -> None:
         if self.is_async:

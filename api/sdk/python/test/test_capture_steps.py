@@ -2,7 +2,6 @@
 
 import asyncio
 import contextlib
-import functools
 import unittest
 import uuid
 from collections.abc import Callable, Iterator
@@ -21,7 +20,6 @@ from regent import (
     SignalTimeout,
     StepFailed,
     astep,
-    await_for_signal,
     current_job,
     sleep,
     step,
@@ -39,6 +37,14 @@ class Approval:
 
 
 class OutsideAJob(unittest.TestCase):
+    def setUp(self) -> None:
+        self.enterContext(mock.patch("regent._tasks._journal_step._has_worker", False))  # other tests start some
+
+    def test_the_first_error_of_a_step_is_final(self) -> None:
+        with self.assertRaises(StepFailed) as raised:
+            step("a", lambda: 1 / 0, retry_limit=3)
+        self.assertEqual((raised.exception.name, raised.exception.error_type), ("a", "ZeroDivisionError"))
+
     def test_a_step_runs_and_its_result_passes_through_json(self) -> None:
         self.assertEqual([step("a", lambda: (1, Approval("ada"))) for _ in "12"], [[1, {"by": "ada"}]] * 2)
         self.assertEqual(asyncio.run(astep("a", lambda: {"by": "ada"}, result_type=Approval)), Approval("ada"))
@@ -104,21 +110,26 @@ class Captured(unittest.TestCase):
             self.jobs.run(scheduled=True)
         self.assertEqual([job.status().state for job in jobs], ["dead_letter", "completed"])
 
-    def test_retries_count_anew_after_a_wait_which_makes_a_failure_final(self) -> None:
+    def test_each_step_has_its_own_retries_and_the_function_sees_only_the_final_failure(self) -> None:
         def body(_: int) -> None:
             try:
-                step("card", lambda: 1 / 0)
-            except (ZeroDivisionError, StepFailed) as error:
+                step("card", lambda: self.ran.append("card") or 1 / 0, retry_limit=2)
+            except Exception as error:
                 self.ran.append(type(error))
             for i in range(2):
-                step(f"flaky {i}", lambda: 1 / (current_job().attempt - 1))
-                sleep(f"nap {i}", HOUR)
+                step(f"flaky {i}", lambda: 1 / current_job().last_attempt)
 
         job = self.task(body, retry_limit=1).enqueue(1)
-        for _ in range(2):
-            self.assertRaises(ZeroDivisionError, self.jobs.run, scheduled=True)
-        self.jobs.run(scheduled=True)
-        self.assertEqual((job.status().state, self.ran), ("completed", [ZeroDivisionError] * 2 + [StepFailed] * 3))
+        with self.assertLogs("regent", "WARNING"):
+            for _ in range(4):
+                self.assertRaises(ZeroDivisionError, self.jobs.run)
+        self.jobs.run()
+        self.assertEqual((job.status().state, self.ran), ("completed", ["card"] * 3 + [StepFailed] * 3))
+
+    def test_an_id_identifies_an_item_only_within_its_spawn(self) -> None:
+        child = self.task(lambda text: text, "child")
+        task = self.task(lambda text: child.spawn_many("pages", [child.prepare(text, id="page-0")] * 2).results())
+        self.assertEqual([job.wait() for job in task.enqueue_many(["a", "b"])], [["a"], ["b"]])
 
     def test_wait_runs_a_tree_with_failures_and_an_interrupted_spawn(self) -> None:
         def items() -> Iterator[int]:
@@ -139,14 +150,23 @@ class Captured(unittest.TestCase):
         job.send_signal("more", 1)
         self.assertEqual(job.wait(), [["completed", 1], ["dead_letter", None], ["completed", 1]])
 
-    def test_a_cancellation_reaches_descendants_except_duplicates(self) -> None:
+    def test_a_cancellation_reaches_only_descendants(self) -> None:
         leaf = self.task(wait_for_signal, "leaf", unique=True)
         child = self.task(lambda _: leaf.spawn_many("leaves", ["shared", "own"]).wait(), "child")
         leaf.enqueue("shared")
         job = self.task(lambda n: child.spawn("child", n).wait()).enqueue(1)
         self.jobs.run()
         job.cancel()
-        self.assertEqual([each.state for each in self.jobs], ["retrying", "canceled", "canceled", "canceled"])
+        self.assertEqual([each.state for each in self.jobs], ["retrying"] + ["canceled"] * 4)
+
+    def test_a_unique_child_starts_when_its_key_is_free(self) -> None:
+        leaf = self.task(lambda name: self.ran.append(name) or wait_for_signal(name), "leaf", unique=True)
+        holder, job = leaf.enqueue("go"), self.task(lambda name: leaf.spawn("leaf", name).result()).enqueue("go")
+        self.jobs.run()
+        self.assertEqual(self.ran, ["go"])
+        holder.send_signal("go", "holder")
+        leaf.job(self.jobs[2].reference).send_signal("go", "child")
+        self.assertEqual((job.wait(), holder.wait()), ("child", "holder"))
 
     def test_a_spawn_keeps_16_mib_of_outputs(self) -> None:
         child = self.task(lambda size: "x" * size or None, "child")
@@ -162,7 +182,7 @@ class Captured(unittest.TestCase):
     def test_what_a_server_refuses(self) -> None:
         late = datetime(2300, 1, 1, tzinfo=UTC)
         cases = {
-            "one run for each key": self.task(lambda _: sleep("nap", 1), "a", one_run_per=str),
+            "own ordered task": (ordered := self.task(lambda n: n and ordered.spawn("a", 0).wait(), "a", order_by=str)),
             "ancestor": (own := self.task(lambda n: own.spawn("same", n), "b", unique=True)),
             "1 MiB": self.task(lambda _: step("large", lambda: "x" * 2**20), "c"),
             "'late' must end before the year 2200": self.task(lambda _: sleep("late", late), "e"),
@@ -173,19 +193,6 @@ class Captured(unittest.TestCase):
             job = task.enqueue(1)
             self.assertRaisesRegex(DeadLetter, text, self.jobs.run)
             self.assertEqual(job.status().state, "dead_letter")
-
-    def test_a_series_of_steps_continues_beside_a_wait(self) -> None:
-        async def series() -> None:
-            for name in "abcdef":
-                await astep(name, functools.partial(self.ran.append, name))
-
-        async def body(_: int) -> object:
-            return await asyncio.gather(await_for_signal("answer"), series())
-
-        job = self.task(body).enqueue(1)
-        self.assertEqual((self.jobs.run(), self.ran), (0, list("abcdef")))
-        job.send_signal("answer", 7)
-        self.assertEqual(job.wait(), [7, None])
 
     def test_async_functions(self) -> None:
         regent = AsyncRegent(URL)
@@ -205,7 +212,7 @@ class Captured(unittest.TestCase):
             with capture(regent) as jobs:
                 self.assertEqual(await (await parent.enqueue(False)).wait(), [2, 4])
                 await parent.enqueue(True)
-                with self.assertRaisesRegex(DeadLetter, "two things at once"):
+                with self.assertRaisesRegex(DeadLetter, "cannot begin while"):
                     await jobs.arun()
 
         asyncio.run(main())

@@ -10,7 +10,7 @@ import json
 import threading
 import time
 import uuid
-from collections.abc import Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from datetime import UTC, date, datetime, timedelta
 from typing import Any, assert_type
 
@@ -24,6 +24,7 @@ from test_tasks import URL, Case, Email, Invoice
 
 from regent import (
     AsyncRegent,
+    ChildFailed,
     DeadLetter,
     Failure,
     JobFailed,
@@ -31,6 +32,7 @@ from regent import (
     Postpone,
     Regent,
     RegentError,
+    RetryAfter,
     SignalTimeout,
     StepFailed,
     Suspended,
@@ -55,6 +57,7 @@ class StepsCase(Case):
     def setUp(self) -> None:
         super().setUp()
         self.ran: list[object] = []
+        self.failed: set[str] = set()
         self.enterContext(self.assertNoLogs("asyncio"))
 
     def task(self, function: Callable[[Any], Any], suffix: object = "", **options: Any) -> Any:
@@ -69,6 +72,13 @@ class StepsCase(Case):
             return value
 
         return function
+
+    def fails_once(self, name: str) -> str:
+        """Raise an error at the first call for this name."""
+        if name not in self.failed:
+            self.failed.add(name)
+            raise OSError(name)
+        return name
 
     def await_postponement(self, job: JobHandle[Any]) -> None:
         for status in job.watch(PATIENCE):
@@ -142,35 +152,100 @@ class Steps(StepsCase):
             job.wait(PATIENCE)
         self.assertEqual([entry.name for entry in job.journal()], list(map(str, range(1001))))
 
-    def test_a_wait_makes_a_caught_error_final(self) -> None:
+    def test_the_function_sees_only_the_final_failure_and_a_replay_sees_the_same(self) -> None:
         def card() -> None:
-            self.ran.append("card")
+            self.ran.append(("card", current_job().last_attempt))
             raise KeyError("declined")
 
-        def body(expects_replay: bool) -> object:
-            error, expected = None, (KeyError, StepFailed) if expects_replay else (KeyError,)
+        def body(_: int) -> None:
             try:
                 step("card", card)
-            except expected as caught:
-                error = caught
-            wait_for_signal("go")
-            return vars(error)
+            except Exception as error:
+                self.ran.append((type(error), vars(error), error.__cause__, error.__context__))
+                step("invoice", lambda: self.note(current_job().last_attempt)() or self.fails_once("invoice"))
 
-        task = self.task(body)
-        with self.assertLogs("regent", "ERROR"), self.working():
-            for job in (jobs := task.enqueue_many([True, False])):
-                self.await_postponement(job)
-                job.send_signal("go")
-            self.assertEqual(jobs[0].wait(PATIENCE), {"name": "card", "error": "KeyError: 'declined'"})
-            self.dead_letter(jobs[1], "^regent.StepFailed: step 'card' has failed: KeyError")
-        self.assertEqual(self.ran, ["card"] * 2)
+        job = self.task(body, retry_limit=1).enqueue(1)
+        with self.assertLogs("regent", "WARNING") as logs, self.working():
+            job.wait(PATIENCE)
+        failure = StepFailed, {"name": "card", "error": "KeyError: 'declined'", "error_type": "KeyError"}, None, None
+        self.assertEqual(self.ran, [("card", False), ("card", True), failure, False, failure, True])
+        self.assertEqual({record.levelname for record in logs.records}, {"WARNING"})
 
-    def test_threads_run_steps_at_once_and_end_before_the_job_is_postponed(self) -> None:
-        together, suspended = threading.Barrier(4), threading.Event()
+    def test_a_caught_error_fails_the_attempt_with_the_stack_of_the_step(self) -> None:
+        def card() -> None:
+            try:
+                raise KeyError("the first cause")
+            except KeyError:
+                raise OSError("declined")  # noqa: B904
+
+        def body(_: int) -> None:
+            with contextlib.suppress(BaseException):
+                step("card", card, retry_limit=1)
+            step("next", self.note("next"))
+
+        acks: list[Any] = []
+        self.intercept(lambda request: acks.append(request.content.decode()) if "/ack" in request.url.path else None)
+        job = self.task(body, retry_limit=0, backoff=HOUR).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            eventually(lambda: job.status().state == "retrying")
+        self.assertEqual((job.status().last_error, self.ran), ("OSError: declined", []))
+        self.assertRegex(acks[0], "the first cause.*in card")
+        self.assertNotIn("Suspended", acks[0])
+
+    def test_when_an_error_is_final(self) -> None:
+        errors = {"dead": DeadLetter("no"), "rejected": KeyError(), "own": OSError(), "none": OSError()}
+        errors |= {"task": OSError(), "later": RetryAfter(0)}
+
+        def body(case: str) -> None:
+            def fail() -> None:
+                self.ran.append(case)
+                raise errors[case]
+
+            step("a", fail, retry_limit={"own": 4, "none": 0, "later": 2}.get(case))
+
+        jobs = self.task(body, retry_limit=1, retry_on=OSError).enqueue_many(list(errors))
+        with self.assertLogs("regent", "ERROR") as logs, self.working():
+            for job in jobs:
+                self.dead_letter(job, "^regent.StepFailed: step 'a' has failed")
+        counts = {"dead": 1, "rejected": 1, "own": 5, "none": 1, "task": 2, "later": 3}
+        self.assertEqual(collections.Counter(self.ran), counts)
+        self.assertEqual(["in fail" in line for line in logs.output], [True] * len(jobs))
+
+    def test_a_postponement_in_a_step_is_no_error(self) -> None:
+        def later() -> None:
+            self.ran.append("later")
+            if len(self.ran) < 3:
+                raise Postpone(0)
+
+        def body(_: int) -> None:
+            with contextlib.suppress(Exception):
+                step("a", later)
+
+        job = self.task(body, retry_limit=0).enqueue(1)
+        with self.assertNoLogs("regent", "WARNING"), self.working():
+            job.wait(PATIENCE)
+        self.assertEqual(len(self.ran), 3)
+
+    def test_an_error_during_a_stop_is_not_final(self) -> None:
+        def interrupted(error: type[Exception]) -> None:
+            if len(self.ran) < 2:
+                self.ran.append(error)
+                eventually(current_worker().is_stopping)
+                raise error
+
+        task = self.task(lambda i: step("a", lambda: interrupted([OSError, DeadLetter][i])), retry_limit=0)
+        jobs = task.enqueue_many([0, 1])
+        with self.assertLogs("regent", "WARNING"), self.working():
+            eventually(lambda: len(self.ran) == 2)
+        with self.working():
+            self.assertEqual([job.wait(PATIENCE) for job in jobs], [None, None])
+
+    def test_threads_run_steps_at_once_and_end_before_the_attempt(self) -> None:
+        together, failed = threading.Barrier(4), threading.Event()
 
         def part(i: int) -> int:
             together.wait(PATIENCE)
-            suspended.wait(PATIENCE)
+            failed.wait(PATIENCE)
             self.ran.append(i)
             return i
 
@@ -178,29 +253,30 @@ class Steps(StepsCase):
             calls = [functools.partial(step, str(i), functools.partial(part, i)) for i in range(3)]
             futures = [pool.submit(contextvars.copy_context().run, call) for call in calls]
             try:
-                step("started", lambda: together.wait(PATIENCE))
-                wait_for_signal("go")
+                step("flaky", lambda: (failed.is_set() or together.wait(PATIENCE), self.fails_once("flaky")))
             finally:
-                suspended.set()
+                failed.set()
             return [future.result() for future in futures]
 
         pool, job = self.enterContext(concurrent.futures.ThreadPoolExecutor(3)), self.task(body).enqueue(1)
-        with self.working():
-            self.await_postponement(job)
-            self.assertEqual([kind for kind, _, _ in self.entries(job)].count("step"), 4)
-            job.send_signal("go")
+        with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual(job.wait(PATIENCE), [0, 1, 2])
         self.assertCountEqual(self.ran, [0, 1, 2])
 
-    def test_a_thread_without_the_context_of_the_job_is_reported(self) -> None:
+    def test_a_thread_without_the_context_of_the_job_runs_no_step(self) -> None:
+        async def later(_: int) -> object:
+            return await astep("a", self.note("async"))
+
         pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(1))
-        calls = [lambda: step("lonely", lambda: 7), lambda: step("lonely", step_key), step_key]
-        job = self.task(lambda _: [pool.submit(call).result() for call in calls]).enqueue(1)
-        with self.assertLogs("regent", "ERROR") as logs, self.working():
-            self.assertEqual(job.wait(PATIENCE)[0], 7)
-        texts = ["'lonely' is not recorded", "'lonely' is not recorded", "step_key is random"]
-        for line, text in zip(logs.output, texts, strict=True):
-            self.assertRegex(line, text + ".*copy_context")
+        calls = [lambda: step("lonely", self.note("lonely")), step_key]
+        task = self.task(lambda i: pool.submit(calls[i]).result(), retry_limit=0)
+        direct, direct_async = self.task(lambda _: step("a", self.note("plain")), "plain"), self.task(later, "async")
+        with self.assertLogs("regent", "ERROR"), self.working():
+            for job in task.enqueue_many([0, 1]):
+                self.dead_letter(job, "runs outside a job.*copy_context")
+            self.assertEqual([direct(1), asyncio.run(direct_async(1))], ["plain", "async"])
+        self.assertRaisesRegex(RuntimeError, "outside a job", calls[0])
+        self.assertEqual(self.ran, ["plain", "async"])
 
     def test_a_stopping_worker_gives_the_job_back_between_steps(self) -> None:
         def stop() -> None:
@@ -309,7 +385,7 @@ class Waits(StepsCase):
             try:
                 sleep("nap", HOUR)
             finally:
-                time.sleep(0.5)  # as a step would that runs beside it
+                time.sleep(0.5)
 
         self.regent = self.enterContext(Regent(URL, handler_middleware=[note_delay]))
         job = self.task(body).enqueue(1)
@@ -373,7 +449,7 @@ class Waits(StepsCase):
                 job.send_signal("go", 7)
             task.jobs(state="dead_letter").redrive()
             self.assertEqual(jobs[0].wait(PATIENCE), 7)
-            self.dead_letter(jobs[1], "SignalTimeout")
+            self.dead_letter(jobs[1], "SignalTimeout.*needs from_step")
 
     def test_a_signal_of_another_type_can_be_handled(self) -> None:
         def body(_: int) -> object:
@@ -456,6 +532,7 @@ class Misuse(StepsCase):
             "1 MiB|1048576": lambda: step("a", lambda: "x" * 2**20),
             "16 MiB": lambda: [step(str(i), lambda: "x" * 10**6) for i in range(17)],
             "step_key works only inside": step_key,
+            "retry_limit must be from 0": lambda: step("a", self.note("negative"), retry_limit=-1),
             "duration must have a time zone": lambda: sleep("a", datetime.now()),
             "duration must be a number": lambda: sleep("a", bad),
             "timeout must be a finite number": lambda: wait_for_signal("a", timeout=float("nan")),
@@ -498,6 +575,7 @@ class Misuse(StepsCase):
                 self.dead_letter(job, "need a task with steps=True")
         self.assertEqual(self.ran, [])
         self.assertRaisesRegex(TypeError, "steps must be True or False", self.task, swallow, steps="yes")
+        self.assertRaisesRegex(ValueError, "steps cannot be combined with one_run_per", self.task, swallow, one_run_per=str)
 
     def test_errors_of_the_journal_cannot_be_swallowed(self) -> None:
         responses = {
@@ -555,38 +633,36 @@ class Async(StepsCase):
 
     def test_a_replay_can_reach_the_steps_in_another_order(self) -> None:
         async def body(_: int) -> object:
-            names = "abc" if current_job().attempt == 1 else "cab"
+            names = "cab" if self.failed else "abc"
             values = await asyncio.gather(*(astep(name, self.note(name)) for name in names))
-            return values * (1 // (current_job().attempt - 1))
+            self.fails_once("function")
+            return values
 
         job = self.task(body).enqueue(1)
         with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual(job.wait(PATIENCE), list("cab"))
         self.assertCountEqual(self.ran, "abc")
 
-    def test_a_wait_in_a_task_group_lets_the_running_steps_end(self) -> None:
+    def test_a_failure_in_a_task_group_lets_the_running_steps_end(self) -> None:
         async def slow() -> None:
             self.ran.append("began")
-            while ("signal_wait", "go", "waiting") not in await asyncio.to_thread(self.entries, job):
+            while ("step", "fails", "failed") not in await asyncio.to_thread(self.entries, job):
                 await asyncio.sleep(0.02)
             await asyncio.sleep(0.1)
             self.ran.append("ended")
 
-        async def branch() -> None:
-            await astep("slow", slow)
-            await astep("next", self.note("next"))
+        async def body(_: int) -> None:
+            try:
+                async with asyncio.TaskGroup() as group:
+                    group.create_task(astep("slow", slow))
+                    group.create_task(astep("fails", lambda: 1 / 0, retry_limit=0))
+            except* StepFailed:
+                await astep("undo", self.note("undo"))
 
-        async def body(_: int) -> object:
-            async with asyncio.TaskGroup() as group:
-                group.create_task(branch())
-                signal = group.create_task(await_for_signal("go"))
-            return signal.result()
-
-        job = self.task(body).enqueue(1)
-        with self.working():
-            self.await_postponement(job)
-            job.send_signal("go", 7)
-            self.assertEqual((job.wait(PATIENCE), self.ran), (7, ["began", "ended", "next"]))
+        job = self.task(body, retry_limit=0).enqueue(1)
+        with self.assertLogs("regent", "WARNING"), self.working():
+            job.wait(PATIENCE)
+        self.assertEqual(self.ran, ["began", "ended", "undo"])
 
     def test_a_failed_step_of_gather_does_not_lose_the_others(self) -> None:
         async def body(_: int) -> object:
@@ -595,7 +671,7 @@ class Async(StepsCase):
             async def flaky() -> float:
                 await asyncio.sleep(0)
                 failed.set()
-                return 1 / (current_job().attempt - 1)
+                return len([self.fails_once("flaky")])
 
             async def slow() -> None:
                 self.ran.append("slow")
@@ -609,49 +685,41 @@ class Async(StepsCase):
         with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual((job.wait(PATIENCE), self.ran), ([None, 1], ["slow"]))
 
-    def test_a_step_that_fails_beside_a_wait_is_retried_before_that_ends(self) -> None:
-        async def ask() -> None:
-            while ("signal_wait", "answer", "waiting") not in await asyncio.to_thread(self.entries, job):
-                await asyncio.sleep(0.02)
-            self.ran.append("asked")
-            await asyncio.to_thread(job.send_signal, "answer", 1 / (len(self.ran) - 1))
-
-        async def body(_: int) -> object:
-            return await asyncio.gather(astep("ask", ask), await_for_signal("answer"))
-
-        job = self.task(body).enqueue(1)
-        with self.assertLogs("regent", "WARNING"), self.working():
-            self.assertEqual(job.wait(PATIENCE), [None, 1])
-
-    def test_a_wait_does_not_make_final_a_step_that_fails_at_once_beside_it(self) -> None:
-        def ask() -> float:
-            self.ran.append("asked")
-            return 1 / (len(self.ran) - 1)
-
-        async def body(_: int) -> object:
+    def test_a_step_that_the_function_gives_up_fails_the_attempt(self) -> None:
+        async def body(_: int) -> None:
             await astep("open", int)
-            return await asyncio.gather(astep("ask", ask), await_for_signal("answer"))
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(astep("hang", lambda: asyncio.sleep(HOUR)), 0.05)
+            await astep("other path", self.note("other path"))
 
-        job = self.task(body).enqueue(1)
-        job.send_signal("answer", 7)
-        with self.assertLogs("regent", "WARNING"), self.working():
-            self.assertEqual(job.wait(PATIENCE), [1, 7])
+        job = self.task(body, retry_limit=1).enqueue(1)
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.dead_letter(job, "step 'hang' was canceled.*inside the step", attempts=2)
+        self.assertEqual(self.ran, [])
 
-    def test_a_step_that_the_function_gives_up_has_failed(self) -> None:
-        async def body(_: int) -> str:
-            await astep("open", int)
+    def test_waits_for_children_overlap_each_other_and_spawns(self) -> None:
+        child = self.task(lambda n: 6 // n, "child", retry_limit=0)
+
+        async def items() -> AsyncIterator[int]:
+            await asyncio.sleep(0.2)
+            yield await astep("item", lambda: 6)
+
+        async def one(n: int) -> object:
+            return await (await child.aspawn(str(n), n)).result()
+
+        async def many() -> object:
+            return await (await child.aspawn_many("many", items())).results()
+
+        async def body(first: int) -> object:
             try:
-                await asyncio.wait_for(astep("hang", lambda: self.note("hang")() and asyncio.sleep(HOUR)), 0.05)
-            except (TimeoutError, StepFailed) as error:
-                await await_for_signal("go")
-                return type(error).__name__
-            return "finished"
+                return await asyncio.gather(one(first), one(2), one(3), many())
+            except ChildFailed as error:
+                return await astep("undo", error.__str__)
 
-        job = self.task(body).enqueue(1)
-        with self.working():
-            self.await_postponement(job)
-            job.send_signal("go")
-            self.assertEqual((job.wait(PATIENCE), self.ran), ("StepFailed", ["hang"]))
+        good, bad = self.task(body, retry_limit=0).enqueue_many([1, 0])
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.assertEqual(good.wait(PATIENCE), [6, 3, 2, [1]])
+            self.assertRegex(bad.wait(PATIENCE), f"{child.name}.*ZeroDivisionError")
 
     def test_a_timeout_in_an_exception_group_is_final_and_can_be_redriven(self) -> None:
         async def body(_: int) -> object:
@@ -673,11 +741,32 @@ class Async(StepsCase):
         async def waits_twice(_: int) -> None:
             await asyncio.gather(asleep("a", HOUR), await_for_signal("b"), return_exceptions=True)
 
-        cases = {"use await astep": blocks, "two things at once, here 'a' and 'b'": waits_twice}
+        async def wait_first(_: int) -> None:
+            await asyncio.gather(asleep("a", 0), astep("b", self.note("b")))
+
+        async def step_first(_: int) -> None:
+            await astep("open", int)
+            await asyncio.gather(astep("b", self.note("b")), asleep("a", 0))
+
+        async def races(_: int) -> None:
+            await asyncio.wait([asyncio.create_task(asleep("race", HOUR))])
+
+        async def forgets(_: int) -> None:
+            self.addCleanup(asyncio.create_task(asleep("forgotten", HOUR)).exception)
+
+        cases = {
+            "use await astep": blocks,
+            "signal 'b' cannot begin while sleep 'a' is in progress": waits_twice,
+            "step 'b' cannot begin while sleep 'a'": wait_first,
+            "sleep 'a' cannot begin while step 'b'": step_first,
+            "returned without the result of sleep 'race'": races,
+            "returned without the result of sleep 'forgotten'": forgets,
+        }
         jobs = {text: self.task(function, function.__name__).enqueue(1) for text, function in cases.items()}
         with self.assertLogs("regent", "ERROR"), self.working():
             for text, job in jobs.items():
                 self.dead_letter(job, text)
+        self.assertEqual(self.ran, [])
 
     def test_an_async_client_with_both_kinds_of_function(self) -> None:
         async def main() -> None:

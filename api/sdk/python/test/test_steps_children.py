@@ -83,7 +83,9 @@ class Children(StepsCase):
         failed, lost = self.task(body).enqueue_many([[1, 0], [70_000]])
         with self.assertLogs("regent", "WARNING"), self.working():
             outcomes = [["completed", "x", False, ""], ["dead_letter", None, False, "ZeroDivisi"]]
-            self.assertEqual(failed.wait(PATIENCE), ["1 of the 2 children of 'parts' failed", 1, 1, *outcomes])
+            text, *rest = failed.wait(PATIENCE)
+            self.assertRegex(text, f"^1 of the 2 children of 'parts' failed.*{child.name}.*ZeroDivisionError")
+            self.assertEqual(rest, [1, 1, *outcomes])
             text, *rest = lost.wait(PATIENCE)
         self.assertRegex(text, "output of child 0 of 'parts' is lost.*64 KiB")
         self.assertEqual(rest, [1, 0, ["completed", None, True, "ValueError"]])

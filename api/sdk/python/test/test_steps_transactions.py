@@ -65,7 +65,7 @@ class Transactions(StepsCase):
 
     def check_ways(self, body: Callable[[str], Any], ways: list[str]) -> None:
         """In each job, the first attempt fails inside the step, and the second after it."""
-        jobs = self.task(body, retry_limit=2, concurrency=1).enqueue_many(ways)
+        jobs = self.task(body, retry_limit=1, concurrency=1).enqueue_many(ways)
         with self.assertLogs("regent", "WARNING"), self.working():
             self.assertEqual([job.wait(PATIENCE) for job in jobs], [2] * len(ways))
         self.assertCountEqual(self.effects(), ways)
@@ -98,9 +98,12 @@ class Transactions(StepsCase):
         def body(way: str) -> int:
             def write(*handle: object) -> int:
                 ways[way][1](self.insert(way), *handle)
-                return 2 // (current_job().attempt - 1)
+                self.fails_once(way)
+                return 2
 
-            return step("write", write, transaction=ways[way][0]) // (current_job().attempt - 2)
+            result = step("write", write, transaction=ways[way][0])
+            self.fails_once(f"after {way}")
+            return result
 
         self.check_ways(body, list(ways))
 
@@ -129,10 +132,13 @@ class Transactions(StepsCase):
         async def body(way: str) -> int:
             async def write(*handle: object) -> int:
                 await execute(self.insert(way), *handle)
-                return 2 // (current_job().attempt - 1)
+                self.fails_once(way)
+                return 2
 
             async with opened(way) as (transaction, execute):
-                return await astep("write", write, transaction=transaction) // (current_job().attempt - 2)
+                result = await astep("write", write, transaction=transaction)
+            self.fails_once(f"after {way}")
+            return result
 
         self.check_ways(body, ["asyncpg", "psycopg", "pool", "session", "engine", "sessionmaker"])
 
@@ -144,7 +150,7 @@ class Transactions(StepsCase):
 
         async def body(_: int) -> float:
             await asyncio.gather(*(asyncio.to_thread(write, way) for way in "abcd"))
-            return 1 / (current_job().attempt - 1)
+            return len(self.fails_once("function"))
 
         job = self.task(body).enqueue(1)
         with self.assertLogs("regent", "WARNING"), self.working():
@@ -156,27 +162,55 @@ class Transactions(StepsCase):
             session.execute(sqlalchemy.text(self.insert("a")))
             return "done"
 
-        self.assertEqual(assert_type(self.regent.step("a", write, transaction=self.sessions.begin), str), "done")
+        task = self.task(lambda _: assert_type(self.regent.step("a", write, transaction=self.sessions.begin), str))
+        self.assertEqual(task(1), "done")
         self.assertEqual(self.effects(), ["a"])
 
-    def test_the_entry_counts_after_a_lost_commit_or_if_another_run_was_first(self) -> None:
+    def test_an_error_after_the_commit_is_logged_and_the_step_counts(self) -> None:
+        def write() -> str:
+            in_django(self.insert("a"))
+            django.db.transaction.on_commit(lambda: 1 / 0)
+            return "done"
+
+        job = self.task(lambda _: step("a", write, transaction=django.db.transaction.atomic), retry_limit=0).enqueue(1)
+        with self.assertLogs("regent", "ERROR") as logs, self.working():
+            self.assertEqual((job.wait(PATIENCE), self.effects()), ("done", ["a"]))
+        self.assertRegex(logs.output[0], "(?s)step 'a' has committed.*ZeroDivisionError")
+
+    def test_a_serialization_failure_repeats_the_transaction_without_an_attempt(self) -> None:
+        def write(conflicts: int, session: orm.Session) -> None:
+            in_sqlalchemy(self.insert(str(conflicts)), session)
+            self.ran.append(conflicts)
+            if self.ran.count(conflicts) <= conflicts:
+                in_sqlalchemy("DO $$ BEGIN RAISE serialization_failure; END $$", session)
+
+        sessions = orm.sessionmaker(self.engine.execution_options(isolation_level="SERIALIZABLE"))
+        task = self.task(lambda n: step("a", functools.partial(write, n), transaction=sessions.begin), retry_limit=0)
+        *passing, endless = task.enqueue_many([*range(8), 100])
+        with self.assertLogs("regent", "ERROR"), self.working():
+            for job in passing:
+                job.wait(PATIENCE)
+            self.dead_letter(endless, "StepFailed.*serialization_failure")
+        self.assertCountEqual(self.effects(), "01234567")
+        self.assertLessEqual(self.ran.count(100), 21)
+
+    def test_the_function_can_set_a_role(self) -> None:
+        self.database.execute("GRANT INSERT ON step_effects TO pg_monitor")
+
+        def write(connection: psycopg.Connection) -> None:
+            connection.execute("SET LOCAL ROLE pg_monitor")
+            connection.execute(self.insert("a"))
+
         @contextlib.contextmanager
-        def loses_reply() -> Iterator[Any]:
+        def transaction() -> Iterator[psycopg.Connection]:
             with psycopg.connect(DSN) as connection:
                 yield connection
-            raise OSError("the connection was lost")
+                self.ran.append(connection.execute("SELECT current_user").fetchone())  # as for an ORM's last flush
 
-        def write(way: str, connection: Any) -> str:
-            connection.execute(self.insert(way))
-            if way == "second":
-                info, sql = current_job().message.info, "SELECT queen.record_result_v1(%s, %s, %s, 'a', '\"first\"')"
-                self.database.execute(sql, [info.partition_id, info.offset, info.lease_id])
-            return way
-
-        task = self.task(lambda way: step("a", functools.partial(write, way), transaction=loses_reply), retry_limit=0)
+        job = self.task(lambda _: step("a", write, transaction=transaction), retry_limit=0).enqueue(1)
         with self.working():
-            self.assertEqual([job.wait(PATIENCE) for job in task.enqueue_many(["lost", "second"])], ["lost", "first"])
-        self.assertEqual(self.effects(), ["lost"])
+            job.wait(PATIENCE)
+        self.assertEqual((self.effects(), self.ran), (["a"], [("pg_monitor",)]))
 
     def test_a_transaction_that_would_not_commit_the_step_is_refused(self) -> None:
         def write(*handle: Any, result: object = None) -> object:
@@ -226,15 +260,17 @@ class Transactions(StepsCase):
     def test_a_function_that_commits_by_itself_is_not_repeated(self) -> None:
         def write(way: str, session: orm.Session) -> None:
             in_sqlalchemy(self.insert(way), session)
-            session.commit()
+            in_sqlalchemy("COMMIT", session) if way.startswith("SQL") else session.commit()
+            if way.endswith("raises"):
+                raise OSError
             if way == "continues":
                 in_sqlalchemy("SELECT 1", session)
 
         task = self.task(lambda way: step("a", functools.partial(write, way), transaction=self.sessions.begin))
         with self.assertLogs("regent", "ERROR"), self.working():
-            for job in task.enqueue_many(["returns", "continues"]):
-                self.dead_letter(job, "must not commit or roll back")
-        self.assertCountEqual(self.effects(), ["returns", "continues"])
+            for job in task.enqueue_many(ways := ["returns", "continues", "raises", "SQL", "SQL raises"]):
+                self.dead_letter(job, "commit")
+        self.assertCountEqual(self.effects(), ways)
 
     def test_a_transaction_block_of_psycopg_does_not_commit_the_step_early(self) -> None:
         def write(connection: psycopg.Connection) -> float:
@@ -254,8 +290,8 @@ class Transactions(StepsCase):
         connection = self.enterContext(psycopg.connect(DSN))
         job = self.task(lambda _: step("a", write, transaction=connection.transaction), retry_limit=1).enqueue(1)
         with self.assertLogs("regent", "ERROR"), self.working():
-            self.dead_letter(job, "has suppressed an error", attempts=2)
-        self.assertEqual((self.effects(), job.journal()), ([], []))
+            self.dead_letter(job, "has suppressed an error")
+        self.assertEqual((self.effects(), self.entries(job)), ([], [("step", "a", "failed")]))
 
     def test_an_encrypted_task(self) -> None:
         dsn = self.enterContext(Server()).dsn  # encrypted jobs would make other tests' queries of all tasks fail

@@ -4,7 +4,7 @@ from ._types import DeadLetter
 
 
 class Suspended(BaseException):
-    """Leaves the function of a task with steps, whose job is then postponed. Catching it does not prevent that."""
+    """Leaves the function of a job that waits, or whose step will be retried. Catching it prevents neither."""
 
     __module__ = "regent"
 
@@ -24,16 +24,18 @@ class RecordedFailure(DeadLetter):
 
 
 class StepFailed(RecordedFailure):
-    """Raised in place of the error of a step that failed in an earlier run, after which the job reached a wait."""
+    """Raised by a step that has failed for good, in the same way in the first run and in every replay."""
 
     __module__ = "regent"
 
     error: str
-    """The type and the text of that error."""
+    """The step's last error, as the job's status would show it."""
+    error_type: str
+    """The name of that error's class, such as KeyError. It is empty if a worker of 0.8.0 has recorded the failure."""
 
-    def __init__(self, text: str, name: str, error: str):
-        super().__init__(text, name, error)
-        self.error = error
+    def __init__(self, text: str, name: str, error: str, error_type: str = ""):
+        super().__init__(text, name, error, error_type)
+        self.error, self.error_type = error, error_type
 
 
 class ChildFailed(RecordedFailure):

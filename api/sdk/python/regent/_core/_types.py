@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, Literal
+from typing import TYPE_CHECKING, Any, Generic, Literal, cast
 
 from ..rest.models.popped_message import PoppedMessage
 from ._reference import build_reference
@@ -87,6 +87,9 @@ class Message(Generic[V]):
     attempt: int = 1
     queue: str = field(default="", compare=False)
     _stored_id: str = field(default="", compare=False, repr=False)  # that of the message, if info has that of the job
+
+    # The server's response to the step's error that has ended this attempt. Without an annotation, it is no field.
+    _step_retry = cast("dict[str, Any] | None", None)
 
     @property
     def reference(self) -> str:

@@ -85,9 +85,16 @@ FROM json_to_record(CAST($1 AS text)::json)
                "ttlSeconds" integer),
      queen.set_output_v1(i."partitionId", i."offset", i."leaseId", i.output::json, i."consumerGroup", i."ttlSeconds")"""
 
-_RECORD_RESULT = """
-SELECT queen.record_result_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
-                              CAST($5 AS text)::json, CAST($6 AS text))::text"""
+_BEGIN_STEP = """
+SELECT queen.begin_step_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
+                           CAST($5 AS text))"""
+
+_SWITCH_ROLE = "SELECT pg_catalog.current_setting('role'), pg_catalog.set_config('role', CAST($1 AS text), true)"
+
+_FINISH_STEP = """
+SELECT queen.finish_step_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
+                            CAST($5 AS text)::json, CAST($6 AS text))::text,
+       pg_catalog.set_config('role', CAST($7 AS text), true)"""
 
 _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
 
@@ -250,11 +257,21 @@ def set_output(members: dict[str, Any], value: Any) -> Operation[None]:
     yield from _unless_encrypted("output", members["partitionId"], statement)
 
 
-def record_result(lease: dict[str, Any], name: str, value: str | None) -> Operation[bool]:
-    """Return whether the job has been canceled."""
-    place = lease["partitionId"], str(lease["offset"]), lease["leaseId"]
-    statement = _run(_RECORD_RESULT, *place, _plain_text(name), value, lease["consumerGroup"])
-    return statement if value in (None, "null") else _unless_encrypted("step", lease["partitionId"], statement)
+def begin_step(lease: dict[str, Any], name: str) -> Operation[str]:
+    """Return the session's role."""
+    return (yield Statement(_BEGIN_STEP, (*_step_place(lease, name), lease["consumerGroup"])))
+
+
+def finish_step(lease: dict[str, Any], name: str, value: str | None, role: str) -> Operation[bool]:
+    """Return whether the job has been canceled. The step's function may have set a role that cannot call Regent."""
+    own_role = yield Statement(_SWITCH_ROLE, (role,))
+    statement = _run(_FINISH_STEP, *_step_place(lease, name), value, lease["consumerGroup"], own_role)
+    is_null = value in (None, "null")
+    return bool((yield from statement if is_null else _unless_encrypted("step", lease["partitionId"], statement)))
+
+
+def _step_place(lease: dict[str, Any], name: str) -> tuple[str | None, ...]:
+    return lease["partitionId"], str(lease["offset"]), lease["leaseId"], _plain_text(name)
 
 
 def signal(reference: str, name: str, value: str) -> Operation[bool]:

@@ -8,15 +8,6 @@ from typing import Any
 from .._core._statement import Operation, Statement
 from ._drivers import _IDLE, _is
 
-# The libraries' own functions whose context managers are known to commit, by package and name.
-_COMMITTING = {
-    ("sqlalchemy", "begin"),
-    ("psycopg", "transaction"),
-    ("psycopg_pool", "connection"),
-    ("asyncpg", "transaction"),
-    ("django", "atomic"),
-}
-
 # The attribute that leads from a library's transaction to its session or connection.
 _HANDLES = {
     "psycopg.Transaction": "connection",
@@ -29,12 +20,6 @@ _HANDLES = {
 }
 
 _NESTED = "a step with transaction cannot run inside another transaction"
-
-
-def is_known_to_commit(transaction: Callable[[], object]) -> bool:
-    """Any other function may make a savepoint, end with a rollback or suppress the error of its commit."""
-    package = str(getattr(transaction, "__module__", "")).partition(".")[0]
-    return (package, getattr(transaction, "__name__", "")) in _COMMITTING
 
 
 def require_outermost(transaction: object) -> None:

@@ -9,7 +9,7 @@ from .._core._journal_errors import ChildFailed, ChildTimeout
 from .._core._steps import Request, members, segment, single
 from ._journal_run import Key, Work
 from ._journal_run import Run as _Run  # so that the reference leaves out the constructor
-from ._journal_wait import Timeout, failure, wait_with_timeout
+from ._journal_wait import Timeout, wait_with_timeout
 
 R = TypeVar("R", covariant=True)
 
@@ -42,11 +42,13 @@ class _Spawned(Generic[R]):
         run, name = self._run, self._name
         entry = yield from wait_with_timeout(run, key, timeout)
         if entry["state"] == "timed_out":
-            raise failure(run, key, ChildTimeout(f"the children of {name!r} have not ended in time", name))
+            raise run.failure(key, ChildTimeout(f"the children of {name!r} have not ended in time", name))
         completed, failed = entry["value"]["completed"], entry["value"]["failed"]
         if failed:
             text = f"{failed} of the {completed + failed} children of {name!r} failed"
-            raise failure(run, key, ChildFailed(text, name, completed, failed))
+            if task := entry["value"].get("task"):
+                text += f"; the first, of task {task!r}: {entry.get('error') or 'it has no error'}"
+            raise run.failure(key, ChildFailed(text, name, completed, failed))
         outputs: list[Any] = []
         after: str | None = "" if with_results else None
         while after is not None:

@@ -1,7 +1,7 @@
 """One call of the function of a task with steps, which is called a run.
 
-A run can be stopped: by a wait, by its worker, by misuse or by an error of the journal. From then on no step starts,
-every call raises the reason, and the run ends with it, whatever the function does.
+A run can be stopped: by a wait, by a step's error, by its worker, by misuse or by an error of the journal. From then on
+no step starts, every call raises the reason, and the run ends with it, whatever the function does.
 """
 
 import asyncio
@@ -26,18 +26,22 @@ from .._operations._output import leased_members
 from .._worker._current_job import CurrentJob, current_job, running_job
 from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
+from .._worker._task_retries import Retries
 from .._worker._worker import current_worker, raise_if_canceled
 from ._journal_link import Link, WorkerLink
 
 T = TypeVar("T")
 
-Work = Generator[Request | Future[None], Any, T]
-"""Yields requests, and futures to wait for, so that one definition serves plain and async functions."""
+Work = Generator[Request | Future[None] | float, Any, T]
+"""Yields requests, and futures or seconds to wait for, so that one definition serves plain and async functions."""
 
 Entry = dict[str, Any]
 
 _WAITS = ("sleep", "signal_wait", "child_wait")
 _REPEATABLE = ("signal_wait", "child_wait")
+_SUBJECTS = {"signal_wait": "the wait for the signal", "child_wait": "the wait for the children of"}
+_SEQUENTIAL = "finish one before the other begins, as in step(...) and then wait_for_signal(...), each with its await"
+_UNREADABLE_DELAY = 10
 
 
 class Key(NamedTuple):
@@ -45,9 +49,16 @@ class Key(NamedTuple):
     name: str
     number: int = 0
 
+    def __str__(self) -> str:
+        return f"{_SUBJECTS.get(self.kind, self.kind)} {self.name!r}"
+
 
 current_step: contextvars.ContextVar["tuple[Run | None, str]"] = contextvars.ContextVar("regent.step")
 """The run and the name of the step whose function is running."""
+
+
+_current_spawns = contextvars.ContextVar[tuple[Future[None], ...]]("regent.spawns", default=())
+"""The calls of the spawns whose items are being read."""
 
 
 class Run:
@@ -56,23 +67,24 @@ class Run:
     id: uuid.UUID
     """That of the journal, once it is open."""
 
-    def __init__(self, message: Message, link: Link):
-        self.message, self.link, self.lease = message, link, leased_members(message.info)
-        self.loop: asyncio.AbstractEventLoop | None = None  # that of an async function
-        self.has_executed = self.has_failed = False  # a step
-        self.failures: dict[str, BaseException] = {}  # the errors of the failed steps, until a wait records them
-        self.failed_wait: tuple[BaseException, Key] | None = None  # until the next call
-        self.is_canceled = False
+    def __init__(self, message: Message, link: Link, retries: Retries):
+        self.message, self.link, self.retries, self.lease = message, link, retries, leased_members(message.info)
+        self.task: asyncio.Task[Any] | None = None  # that of an async function
+        self.has_executed = self.is_canceled = False
         self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
         self._entries: dict[Key, Entry] | None = None
-        self._opening: Future[None] | None = None
+        self._turn = Future[None]()  # ends with the latest work of in_turn
+        self._turn.set_result(None)
         self._uses = collections.Counter[tuple[str, str]]()
-        self._calls: dict[Future[None], Key] = {}  # those in progress
-        self._wait: Key | None = None  # the one in progress
+        self._calls: dict[Future[None], tuple[Key, str]] = {}  # those in progress, with their roles
+        self._unanswered: set[Key] = set()  # the waits whose results the function has not received
         self._reason: BaseException | None = None  # why it has been stopped
         self._resume_at = 0.0  # after a suspension, as time.monotonic counts
-        self._has_step_beside_wait = False  # one has succeeded after a wait had begun
+        self._step_error: tuple[BaseException, Entry | None] | None = None  # the first that is not final
+        self._given_up: Key | None = None  # a step or spawn whose task was canceled
+        self._failures: dict[BaseException, tuple[Key, BaseException | None]] = {}  # recorded ones, with their causes
+        self._latest_failures: list[Key] = []  # those since the last step or spawn began
         self._stopped_steps: set[str] = set()
         self._has_ended = False
 
@@ -85,6 +97,18 @@ class Run:
         if (step := current_step.get(None)) and step[0] is self:
             self._stopped_steps.add(step[1])
         raise reason
+
+    def fail_attempt(self, key: Key, error: BaseException, retry: Entry | None = None) -> NoReturn:
+        """Stop for a step's error that is not final. retry is the server's response, if it has counted the error."""
+        with self._lock:
+            self._step_error = self._step_error or (error, retry)
+        self.stop(Suspended(f"{key} has ended this attempt"))
+
+    def failure(self, key: Key, error: Exception, cause: BaseException | None = None) -> Exception:
+        """Note the error of a recorded entry. Only the job's stack trace shows cause, because a replay has none."""
+        self._failures[error] = key, cause
+        self._latest_failures.append(key)
+        return error
 
     def refuse(self, text: str) -> NoReturn:
         self.stop(DeadLetter(text))
@@ -108,14 +132,9 @@ class Run:
         if self._reason and name in self._stopped_steps:
             raise self._reason
 
-    def note_success(self) -> None:
-        """Follow a step that this run has executed and recorded."""
-        with self._lock:
-            self._has_step_beside_wait |= bool(self._wait or self._reason)
-
     def require_free_loop(self, instead: str) -> None:
         """Precede a call that blocks."""
-        if (loop := running_loop()) and loop in (self.loop, self.link.loop):
+        if (loop := running_loop()) and loop in (self.task and self.task.get_loop(), self.link.loop):
             self.refuse(f"this call would block the event loop: in an async function, use {instead}")
 
     @contextlib.contextmanager
@@ -124,75 +143,114 @@ class Run:
         if (step := current_step.get(None)) and step[0] is self:
             self.refuse(f"step {step[1]!r} cannot contain another step, a wait or a spawn")
         self.check()
-        with misuse(self, _describe(kind)):
+        with misuse(self, _SUBJECTS.get(kind, kind)):
             check_name(name)
-        ended = Future[None]()
-        ended.set_running_or_notify_cancel()  # so that a task that waits for it cannot cancel it
+        ended, spawns = _new_future(), _current_spawns.get()
+        role = "spawn" if kind == "step" and spawns else kind  # a generator's steps are part of its spawn
         with self._lock:
-            key, other = Key(kind, name, self._uses[kind, name]), self._wait
+            key = Key(kind, name, self._uses[kind, name])
             self._uses[kind, name] += 1
-            self._calls[ended], self.failed_wait = key, None
-            if kind in _WAITS and not other:
-                self._wait = key
+            others = [other for each, other in self._calls.items() if each not in spawns]
+            self._calls[ended] = key, role
+            if kind in _WAITS:
+                self._unanswered.add(key)
+            else:
+                self._latest_failures.clear()
+        token = _current_spawns.set((*spawns, ended) if kind == "spawn" else spawns)
         try:
             if key.number and kind not in _REPEATABLE:
                 self.refuse(f"the name {name!r} is used for more than one {kind}; in a loop, add a number to it")
-            if kind in _WAITS and other:
-                self.refuse(f"a job cannot wait for two things at once, here {other.name!r} and {name!r}")
+            for other, other_role in others:
+                if not ({role, other_role} <= {"step", "spawn"} or {role, other_role} <= {"child_wait", "spawn"}):
+                    self.refuse(f"{key} cannot begin while {other} is in progress: {_SEQUENTIAL}")
             yield key
         finally:
+            _current_spawns.reset(token)
             with self._lock:
                 del self._calls[ended]
-                if self._wait is key:
-                    self._wait = None
+                self._unanswered.discard(key)
             ended.set_result(None)
 
     @contextlib.asynccontextmanager
     async def call_async(self, kind: str, name: str) -> AsyncIterator[Key]:
+        key = None
         try:
             with self.call(kind, name) as key:
+                await asyncio.sleep(0)  # the calls of one gather overlap even if they are recorded
+                self.check()
                 yield key
-        except Suspended:  # it would make a TaskGroup cancel the steps that are running
-            await self.drive_async(self._finish_calls("step"))
+        except asyncio.CancelledError:
+            if key and kind in _WAITS:
+                self._unanswered.add(key)
+            elif key and not self._reason:  # it may have taken effect, so the function must not take another path
+                self._given_up = key
+                with contextlib.suppress(Exception, Suspended):
+                    self.stop(Suspended(f"{key} was canceled"))
+            raise
+        except (Suspended, RecordedFailure) as error:
+            is_apart = self.task not in (None, asyncio.current_task())
+            if key and kind in _WAITS and isinstance(error, Suspended) and is_apart:
+                self._unanswered.add(key)  # as with asyncio.wait, the function may never see the suspension
+            # A TaskGroup would cancel the other calls, and after gather the function would continue beside them.
+            await self.drive_async(self.finish_calls(("step",) if _current_spawns.get() else None))
+            if error in self._failures:  # the function receives it only now
+                self._latest_failures.append(self._failures[error][0])
             raise
 
     def drive(self, work: Work[T]) -> T:
-        return drive(work, lambda each: each.result() if isinstance(each, Future) else self.link.send(each))
+        def answer(each: Request | Future[None] | float) -> object:
+            if isinstance(each, Request):
+                return self.link.send(each)
+            return each.result() if isinstance(each, Future) else time.sleep(each)
+
+        return drive(work, answer)
 
     async def drive_async(self, work: Work[T]) -> T:
-        def answer(each: Request | Future[None]) -> Awaitable[object]:
-            return asyncio.wrap_future(each) if isinstance(each, Future) else self.link.send_async(each)
+        def answer(each: Request | Future[None] | float) -> Awaitable[object]:
+            if isinstance(each, Request):
+                return self.link.send_async(each)
+            return asyncio.wrap_future(each) if isinstance(each, Future) else asyncio.sleep(each)
 
         return await drive_async(work, answer)
 
     def entry(self, key: Key) -> Work[Entry | None]:
         """Return the entry of a call if it had ended before this run. Of concurrent calls, one opens the journal."""
-        while self._entries is None:
-            with self._lock:
-                other, opening = self._opening, self._opening or Future[None]()
-                if not other:
-                    opening.set_running_or_notify_cancel()
-                    self._opening = opening
-            if other:
-                yield other
-            else:
-                yield from self._open(opening)
+        if self._entries is None:
+            yield from self.in_turn(self._open())
             self.check()
-        return self._entries.pop(key, None)
+        return (self._entries or {}).pop(key, None)
 
-    def has_entry(self, key: Key) -> bool:
-        """Report whether entry would return one without a request."""
-        return key in (self._entries or ())
+    def _open(self) -> Work[None]:
+        if self._entries is None:
+            journal = yield from self.post("open")
+            self.id = uuid.UUID(journal["journalId"])
+            self._entries = {Key(e["kind"], e["name"], e["number"]): e for e in journal["entries"]}
 
-    def _open(self, opening: Future[None]) -> Work[None]:
+    def in_turn(self, work: Work[T]) -> Work[T]:
+        """Do work after that which other calls have passed here before, unless the run is stopped by then."""
+        with self._lock:
+            earlier, self._turn = self._turn, (turn := _new_future())
         try:
-            if self._entries is None:
-                journal = yield from self.post("open")
-                self.id = uuid.UUID(journal["journalId"])
-                self._entries = {Key(e["kind"], e["name"], e["number"]): e for e in journal["entries"]}
+            if not earlier.done():
+                yield earlier
+                self.check()
+            return (yield from work)
         finally:
-            self._opening = None
-            opening.set_result(None)
+            earlier.add_done_callback(lambda _: turn.set_result(None))
+
+    def finish_spawns(self) -> Work[None]:
+        """Precede a wait for children. In a generator it does nothing, because two could wait for each other."""
+        yield from self.finish_calls(() if _current_spawns.get() else ("spawn",))
+        self.check()
+
+    def finish_calls(self, kinds: tuple[str, ...] | None = None) -> Work[None]:
+        while True:
+            with self._lock:
+                calls = [ended for ended, (key, _) in self._calls.items() if kinds is None or key.kind in kinds]
+            if not calls:
+                return
+            for ended in calls:  # noqa: UP028 - the iterator of a list cannot receive a value
+                yield ended
 
     def post(self, action: str, **members: object) -> Work[Any]:
         return self.ask(single(Request(f"/api/v1/journal/{action}", self.lease | members)))
@@ -206,45 +264,62 @@ class Run:
         self.is_canceled |= bool(response and response.get("canceled"))
         return response
 
-    def _finish_calls(self, kind: str | None = None) -> Work[None]:
-        with self._lock:
-            calls = [ended for ended, key in self._calls.items() if kind in (None, key.kind)]
-        for ended in calls:  # noqa: UP028 - the iterator of a list cannot receive a value
-            yield ended
-
     def end(self, error: BaseException | None) -> Work[None]:
         """Follow the function. Raise an error if the job must not end as the function has."""
-        self._has_ended = True
+        self._has_ended, leaves = True, _leaves(error)
         try:
-            if error is not None and not all(isinstance(each, Exception | Suspended) for each in _leaves(error)):
+            if not all(isinstance(each, Exception | Suspended) for each in leaves):
                 return  # a cancellation or an exit must not wait
-            yield from self._finish_calls()
-            if isinstance(self._reason, Suspended):
-                self._reason.__traceback__ = None  # in a cycle, it would keep the function's variables
-                # This step has failed beside the wait, which may never end unless a retry repeats the step.
-                self.verdict = next((each for each in self.failures.values() if isinstance(each, Exception)), None)
-                if self.verdict:
-                    raise self.verdict
-                # The suspension may have kept the next step from starting, which the wait may need. A replay starts it.
-                delay = 0 if self._has_step_beside_wait else max(self._resume_at - time.monotonic(), 0)
-                self.verdict = Postpone(delay, str(self._reason))
-                raise self.verdict from None
-            if self._reason:
-                self.verdict = self._reason
+            if error is None and not self._step_error and (key := min(self._unanswered.copy(), default=None)):
+                with contextlib.suppress(Exception):
+                    self.refuse(f"the function has returned without the result of {key}: await it before returning")
+            yield from self.finish_calls()
+            self.verdict = self._ending(any(isinstance(each, Exception) for each in leaves))
+            if self.verdict is not None:
                 raise self.verdict
-            failures = [each for each in _leaves(error) if isinstance(each, RecordedFailure)]
-            if self.failed_wait and self.failed_wait[0] in failures:
-                yield from self.post("reopen", **self.failed_wait[1]._asdict())
-            if failures and failures[0] is not error:
-                raise DeadLetter(error_text(failures[0])) from error
+            if error is not None:
+                yield from self._mark_failures(error)
         finally:
             del ack_refusals[self.lease["leaseId"], self.lease["offset"]]
-            self._reason = self.failed_wait = None  # their tracebacks refer to this run
-            self.failures = {}
+            self._reason = self._step_error = None  # their tracebacks refer to this run
+            self._failures, self.task = {}, None
+
+    def _ending(self, has_own_error: bool) -> BaseException | None:
+        """Return the error with which a stopped run ends."""
+        if not isinstance(self._reason, Suspended):
+            return self._reason
+        self._reason.__traceback__ = None  # in a cycle, it would keep the function's variables
+        if self._step_error:
+            error, self.message._step_retry = self._step_error
+            return error
+        if self._given_up:
+            text = f"{self._given_up} was canceled by the job's function; put a timeout inside the step instead"
+            return None if has_own_error else RuntimeError(text)
+        return Postpone(max(self._resume_at - time.monotonic(), 0), str(self._reason))
+
+    def _mark_failures(self, error: BaseException) -> Work[None]:
+        """Tell the journal what a redrive must forget, if the function's error makes the job a dead letter."""
+        leaves = _leaves(error)
+        for failure in (each for each in self._failures if any(each is leaf for leaf in leaves)):
+            key, cause = self._failures[failure]
+            if cause:
+                failure.__cause__ = cause
+            if key not in self._latest_failures:
+                remedy = "later steps have run, so a redrive needs from_step"
+                failure.args = (f"{failure.args[0]} ({remedy})", *failure.args[1:])
+        recorded = next((each for each in leaves if isinstance(each, RecordedFailure)), None)
+        if not isinstance(error, Postpone) and self.retries.verdict(recorded or error, self.message) != "retry":
+            keys = dict.fromkeys(self._latest_failures)
+            for key in [key for key in keys if key.kind == "step"] + [key for key in keys if key.kind != "step"][-1:]:
+                yield from self.post("reopen", **key._asdict())
+        if recorded and recorded is not error:
+            raise DeadLetter(error_text(recorded)) from error
 
 
-def _describe(kind: str) -> str:
-    return {"signal_wait": "signal", "child_wait": "spawn"}.get(kind, kind)
+def _new_future() -> Future[None]:
+    future = Future[None]()
+    future.set_running_or_notify_cancel()  # so that a task that waits for it cannot cancel it
+    return future
 
 
 def _leaves(error: BaseException | None) -> list[BaseException]:
@@ -254,6 +329,8 @@ def _leaves(error: BaseException | None) -> list[BaseException]:
 
 
 def _as_reason(error: Exception) -> Exception:
+    if isinstance(error, RegentError) and error.code == "undecryptable":
+        return Postpone(_UNREADABLE_DELAY, error.text)
     if not isinstance(error, RegentError) or error.status not in (400, 409, 413):
         return error
     reason = LeaseLost(error.text) if error.status == 409 else DeadLetter(error.text)
@@ -294,49 +371,60 @@ def require_run(function: str) -> Run:
     return run
 
 
-def call_function(has_steps: bool, function: Callable[..., object], *args: object) -> Any:
-    """Call the function of the current job, and return its result or an awaitable for that."""
-    job = current_job()
-    run = _begin(job) if has_steps else None
+def call_function(retries: Retries | None, function: Callable[..., object], *args: object) -> Any:
+    """Call the function of the current job, and return its result or an awaitable for that.
+
+    retries are those of its task if that has steps.
+    """
+    job, error = current_job(), None
+    run = _begin(job, retries) if retries else None
     try:
         value = function(*args)
-    except BaseException as error:
+        if value is not None and inspect.isawaitable(value):
+            return _finish(job, run, value)
+    except BaseException as raised:
+        error = raised  # inside this block, it would replace the context of a step's error
+    try:
         if run:
             run.drive(run.end(error))
-        _raise_misuse(job, error)
-        raise
-    if value is not None and inspect.isawaitable(value):
-        return _finish(job, run, value)
-    if run:
-        run.drive(run.end(None))
-    _raise_misuse(job)
-    return value
+        _raise_error(job, error)
+        return value
+    finally:
+        del error  # its traceback refers to this frame
 
 
-def _begin(job: CurrentJob) -> Run:
-    run = job._run = Run(job.message, job._link or WorkerLink(current_worker()))
+def _begin(job: CurrentJob, retries: Retries) -> Run:
+    run = job._run = Run(job.message, job._link or WorkerLink(current_worker()), retries)
     text = "a task with steps cannot acknowledge its own job: use a step with transaction instead"
     ack_refusals[run.lease["leaseId"], run.lease["offset"]] = lambda: run.refuse(text)
     return run
 
 
 async def _finish(job: CurrentJob, run: Run | None, value: Awaitable[object]) -> object:
+    error = None
     if run:
-        run.loop = running_loop()
+        run.task = asyncio.current_task()
     try:
         result = await value
-    except BaseException as error:
+        if run:
+            await asyncio.sleep(0)  # a wait for which the function has only created a task must begin, to be refused
+    except BaseException as raised:
+        error = raised
+    try:
         if run:
             await run.drive_async(run.end(error))
-        _raise_misuse(job, error)
-        raise
-    if run:
-        await run.drive_async(run.end(None))
-    _raise_misuse(job)
-    return result
+        _raise_error(job, error)
+        return result
+    finally:
+        del error
 
 
-def _raise_misuse(job: CurrentJob, error: BaseException | None = None) -> None:
+def _raise_error(job: CurrentJob, error: BaseException | None) -> None:
     """The function of a task without steps may have caught the error of a call that needs them."""
-    if job._misuse and isinstance(error, Exception | None):
-        raise job._misuse
+    try:
+        if job._misuse and isinstance(error, Exception | None):
+            raise job._misuse
+        if error is not None:
+            raise error
+    finally:
+        del error

@@ -2,10 +2,13 @@
 
 import asyncio
 import contextlib
+import contextvars
 import functools
 import inspect
 import json
 import logging
+import random
+import time
 import uuid
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
@@ -14,28 +17,38 @@ from typing import Any, TypeVar, overload
 from .._core._decoders import decoder
 from .._core._encoding import encode_typed
 from .._core._journal_errors import StepFailed, Suspended
+from .._core._outcome import Postpone
 from .._core._statement import Operation, sqlstate
-from .._core._steps import drive, drive_async
+from .._core._steps import drive, drive_async, members
+from .._core._types import DeadLetter
+from .._django_support._django import is_lost_connection
 from .._operations._journal import check_name
 from .._sql import _drivers, _statements, _step_transaction
+from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
+from .._worker._worker import canceled
 from ._arrival import check_arrival
 from ._function import evaluate, is_callable
 from ._journal_run import Entry, Key, Run, Work, current_step, find_run, misuse
+from ._options import whole
 
 C = TypeVar("C")
 T = TypeVar("T")
 
 _OUTSIDE = (
-    "regent: %s, because it runs outside a job; if a job has started this thread, give the thread a copy of the job's "
-    "context with contextvars.copy_context().run"
+    "%s runs outside a job, so it could not be recorded; if a job has started this thread, give the thread a copy of the "
+    "job's context with contextvars.copy_context().run"
 )
+_CONFLICTS, _MAX_REPEATS = ("40001", "40P01"), 20  # a serialization failure and a deadlock
 
 _log = logging.getLogger("regent")
 
+_is_direct = contextvars.ContextVar("regent.direct", default=False)
+_has_worker = False
+
 
 @overload
-def step(name: str, function: Callable[[], T], *, result_type: Any = None) -> T: ...
+def step(name: str, function: Callable[[], T], *, result_type: Any = None, retry_limit: int | None = None) -> T: ...
 @overload
 def step(
     name: str,
@@ -43,6 +56,7 @@ def step(
     *,
     transaction: Callable[[], AbstractContextManager[C]],
     result_type: Any = None,
+    retry_limit: int | None = None,
 ) -> T: ...
 @overload
 def step(
@@ -51,15 +65,24 @@ def step(
     *,
     transaction: Callable[[], AbstractContextManager[None]],
     result_type: Any = None,
+    retry_limit: int | None = None,
 ) -> T: ...
-def step(name: str, function: Callable[..., Any], *, transaction: Any = None, result_type: Any = None) -> Any:
+def step(
+    name: str,
+    function: Callable[..., Any],
+    *,
+    transaction: Any = None,
+    result_type: Any = None,
+    retry_limit: int | None = None,
+) -> Any:
     """Call a function and record its result, or return the result that an earlier run of the job has recorded.
 
-    It needs a task with steps=True. The function runs at least once; see step_key. Its error is raised as it is, and a
-    retry calls it again. Once the job has gone on to a wait, later runs raise StepFailed instead.
+    It needs a task with steps=True. The function runs at least once; see step_key. Its error fails the attempt, and
+    leaves this call as Suspended. The retry continues with this step. StepFailed is raised when the retries are used
+    up, retry_on rejects the error, or it is a DeadLetter.
 
-    Steps can run concurrently. A thread needs a copy of the job's context, as from contextvars.copy_context. Outside a
-    job, the function is called and nothing is recorded.
+    Steps can run concurrently. A thread needs a copy of the job's context, as from contextvars.copy_context. In a
+    direct call of the task, nothing is recorded, and the first error raises StepFailed.
 
     Args:
         name: Identifies the step in its job, which can use it only once.
@@ -68,27 +91,28 @@ def step(name: str, function: Callable[..., Any], *, transaction: Any = None, re
             pool.connection or Django's transaction.atomic. The result commits with the function's writes, so they take
             effect exactly once. The function receives the manager's value unless that is None, and must not commit.
         result_type: The type as which the result is decoded; by default the function's return annotation.
+        retry_limit: Replaces that of the task, and counts only this step's errors. With 0, the first is final.
     """
     if run := find_run():
         run.require_free_loop("await astep")
     with run.call("step", name) if run else _outside_job(name) as key:
-        call = _Step(run, key, function, transaction, result_type)
-        if not run or run.drive(call.must_execute(run)):
-            try:
+        call = _Step(run, key, function, transaction, result_type, retry_limit)
+        while not call.has_ended and (not run or run.drive(call.must_execute(run))):
+            with call.catching():
                 call.execute()
-            except BaseException as error:
-                if run is None or not run.drive(call.recover(run, error)):
-                    raise
             if run:
                 run.drive(call.record(run))
-                run.note_success()
         return call.result()
 
 
 @overload
-async def astep(name: str, function: Callable[[], Awaitable[T]], *, result_type: Any = None) -> T: ...
+async def astep(
+    name: str, function: Callable[[], Awaitable[T]], *, result_type: Any = None, retry_limit: int | None = None
+) -> T: ...
 @overload
-async def astep(name: str, function: Callable[[], T], *, result_type: Any = None) -> T: ...
+async def astep(
+    name: str, function: Callable[[], T], *, result_type: Any = None, retry_limit: int | None = None
+) -> T: ...
 @overload
 async def astep(
     name: str,
@@ -96,6 +120,7 @@ async def astep(
     *,
     transaction: Callable[[], AbstractAsyncContextManager[C]],
     result_type: Any = None,
+    retry_limit: int | None = None,
 ) -> T: ...
 @overload
 async def astep(
@@ -104,85 +129,152 @@ async def astep(
     *,
     transaction: Callable[[], AbstractAsyncContextManager[None]],
     result_type: Any = None,
+    retry_limit: int | None = None,
 ) -> T: ...
-async def astep(name: str, function: Callable[..., Any], *, transaction: Any = None, result_type: Any = None) -> Any:
+async def astep(
+    name: str,
+    function: Callable[..., Any],
+    *,
+    transaction: Any = None,
+    result_type: Any = None,
+    retry_limit: int | None = None,
+) -> Any:
     """Do the same as step in an async function.
 
     function is called on the event loop, and its result is awaited if it can be. transaction returns an async context
-    manager.
+    manager. Canceling the call fails the attempt, so a timeout belongs inside function.
     """
     run = find_run()
     async with run.call_async("step", name) if run else _outside_job(name) as key:
-        call = _Step(run, key, function, transaction, result_type)
-        # A wait of the same gather must begin first, or it would make an immediate failure final. A recorded step does
-        # not yield, or that wait could suspend the run before the replay has reached the next new step.
-        if run and not run.has_entry(key):
-            await asyncio.sleep(0)
-        if not run or await run.drive_async(call.must_execute(run)):
-            try:
+        call = _Step(run, key, function, transaction, result_type, retry_limit)
+        while not call.has_ended and (not run or await run.drive_async(call.must_execute(run))):
+            with call.catching():
                 await call.execute_async()
-            except BaseException as error:
-                if run is None or not await run.drive_async(call.recover(run, error)):
-                    raise
             if run:
                 await run.drive_async(call.record(run))
-                run.note_success()
         return call.result()
 
 
 def step_key() -> str:
     """Return, inside a step, a UUID that is unique to the job and the step, and the same in every attempt and redrive.
 
-    Pass it to another service as an idempotency key. Outside a job it is random.
+    Pass it to another service as an idempotency key. A redrive with from_step changes it. Outside a job it is random.
     """
     run, step = find_run(), current_step.get(None)
     if run is None:
-        if not step:
-            _report_lost_context("the result of step_key is random")
+        _require_direct_call("step_key")
         return str(uuid.uuid4())
     if not step or step[0] is not run:
         run.refuse("step_key works only inside the function of a step")
     return str(uuid.uuid5(run.id, step[1]))
 
 
+def note_worker() -> None:
+    """Record that this process runs jobs with steps. Their threads can outlive the worker."""
+    global _has_worker
+    _has_worker = True
+
+
+def call_directly(function: Callable[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    """Call the function of a task with steps without a job."""
+
+    async def finish(coroutine: Awaitable[object]) -> object:
+        with _direct_call():
+            return await coroutine
+
+    with _direct_call():
+        value = function(*args, **kwargs)
+    return finish(value) if inspect.iscoroutine(value) else value
+
+
+@contextlib.contextmanager
+def _direct_call() -> Iterator[None]:
+    token = _is_direct.set(True)
+    try:
+        yield
+    finally:
+        _is_direct.reset(token)
+
+
+def _require_direct_call(subject: str) -> None:
+    """Where jobs with steps run, any other call without a job may come from a thread of one."""
+    if (_has_worker or ack_refusals) and not _is_direct.get():
+        raise RuntimeError(_OUTSIDE % subject)
+
+
 def _outside_job(name: str) -> contextlib.nullcontext[Key]:
     check_name(name)
-    _report_lost_context(f"step {name!r} is not recorded")
+    _require_direct_call(f"step {name!r}")
     return contextlib.nullcontext(Key("step", name))
-
-
-def _report_lost_context(effect: str) -> None:
-    """The call cannot be refused, because the thread may be that of a web request, which belongs to no job."""
-    if ack_refusals:  # this process is running a job with steps
-        _log.error(_OUTSIDE, effect, stack_info=True)
 
 
 class _Step:
     """One call of step or astep. Outside a job it has no run."""
 
+    has_ended = False
     _entry: Entry | None = None  # the one that counts, unless that is the function's result
     _text: str | None = None  # the function's result as JSON
     _value: Any = None  # and decoded from that
+    _error: BaseException | None = None  # of the function or its transaction
+    _is_taken = False  # the transaction has found the step recorded, or the lease lost
+    _is_misused = False
+    _executions = 0
 
-    def __init__(self, run: Run | None, key: Key, function: Callable[..., Any], transaction: Any, result_type: Any):
+    def __init__(
+        self,
+        run: Run | None,
+        key: Key,
+        function: Callable[..., Any],
+        transaction: Any,
+        result_type: Any,
+        retry_limit: int | None,
+    ):
         self._run, self._key, self._function, self._transaction = run, key, function, transaction
+        self._is_in_database = bool(transaction is not None and run and run.link.is_in_database)
         with self._checking():
             if not is_callable(function):
                 raise TypeError(f"function must be a plain or async function, not {type(function).__name__}")
+            self._retry_limit = whole("retry_limit", retry_limit, 0, 2**31 - 1)
             self._type = _return_type(function) if result_type is None else result_type
             self._decode = decoder(self._type)
 
-    def _checking(self, part: str = "") -> AbstractContextManager[None]:
-        return misuse(self._run, f"{part}step {self._key.name!r}")
+    @contextlib.contextmanager
+    def _checking(self, part: str = "") -> Iterator[None]:
+        try:
+            with misuse(self._run, f"{part}{self._key}"):
+                yield
+        except Exception:
+            self._is_misused = True
+            raise
 
     def must_execute(self, run: Run) -> Work[bool]:
+        if self._executions:
+            yield random.uniform(0, min(0.005 * 2**self._executions, 0.2))
+            return True
         self._entry = yield from run.entry(self._key)
         if self._entry:
             return False
-        if run.has_executed and not run.has_failed and run.link.is_stopping():
+        if run.has_executed and run.link.is_stopping():
             run.stop(Suspended("the worker is stopping"))
         run.has_executed = True
         return True
+
+    @contextlib.contextmanager
+    def catching(self) -> Iterator[None]:
+        """Surround one execution, and keep its error."""
+        self._executions, self._began = self._executions + 1, time.monotonic()
+        self.has_ended, self._text, self._error = True, None, None
+        try:
+            yield
+        except asyncio.CancelledError:
+            raise
+        except BaseException as error:
+            if self._run and not isinstance(error, Exception):  # an exit goes on, and counts even if it is caught
+                with contextlib.suppress(Exception, Suspended):
+                    self._run.fail_attempt(self._key, error)
+            if not isinstance(error, Exception) or (not self._run and (self._is_misused or isinstance(error, Postpone))):
+                raise
+            self._error = error
 
     def execute(self) -> None:
         with self._inside():
@@ -191,10 +283,10 @@ class _Step:
             with (manager := self._begin(is_async=False)) as entered:
                 with self._checking():
                     execute = _drivers.synchronous(handle := _step_transaction.handle_of(manager, entered))
-                drive(_step_transaction.begin(handle), execute)
+                role = drive(self._begin_record(handle), execute)
                 with _step_transaction.kept_open(handle, self._refuse_own_commit):
                     self._keep(self._function() if entered is None else self._function(entered))
-                drive(self._record_in_transaction(), execute)
+                drive(self._finish_record(role), execute)
 
     async def execute_async(self) -> None:
         with self._inside():
@@ -203,10 +295,10 @@ class _Step:
             async with (manager := self._begin(is_async=True)) as entered:
                 with self._checking():
                     execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
-                await drive_async(_step_transaction.begin(handle), execute)
+                role = await drive_async(self._begin_record(handle), execute)
                 with _step_transaction.kept_open(handle, self._refuse_own_commit):
                     self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
-                await drive_async(self._record_in_transaction(), execute)
+                await drive_async(self._finish_record(role), execute)
 
     @contextlib.contextmanager
     def _inside(self) -> Iterator[None]:
@@ -242,49 +334,105 @@ class _Step:
             check_arrival(value, self._value, self._type, "result")
         self._text = text
 
-    def _record_in_transaction(self) -> Operation[None]:
-        if (run := self._run) is None or not run.link.is_in_database:
-            return
+    def _begin_record(self, handle: object) -> Operation[str]:
+        """Return the session's role. The record comes first, so that it shows a commit by the function."""
+        if not (self._run and self._is_in_database):
+            yield from _step_transaction.begin(handle)
+            return ""
+        with self._recording(self._run):
+            return (yield from _statements.begin_step(self._run.lease, self._key.name))
+
+    def _finish_record(self, role: str) -> Operation[None]:
+        if (run := self._run) and self._is_in_database:
+            with self._recording(run):
+                run.is_canceled |= yield from _statements.finish_step(run.lease, self._key.name, self._text, role)
+
+    @contextlib.contextmanager
+    def _recording(self, run: Run) -> Iterator[None]:
         try:
             with self._checking():  # the drivers refuse a connection that is not in a transaction
-                run.is_canceled |= yield from _statements.record_result(run.lease, self._key.name, self._text)
+                yield
         except Exception as error:
-            if sqlstate(error) in ("QN400", "QN413"):
-                run.refuse(f"step {self._key.name!r}: {_statements.message_of(error)}")
             self._text = None  # in case the context manager suppresses the error
+            self._is_taken = (code := sqlstate(error)) == "QN409"
+            if code in ("QN400", "QN413"):
+                run.refuse(f"{self._key}: {_statements.message_of(error)}")
+            if code == "55P03":  # another run is in the step
+                run.stop(error)
             raise
 
-    def recover(self, run: Run, error: BaseException) -> Work[bool]:
-        """Report whether the step has an entry after all: another run was first, or only a commit's reply was lost."""
-        if isinstance(error, Exception):
-            run.check_step(self._key.name)
-            if self._transaction is not None and (yield from self._look_up(run)):
-                return True
-        run.failures[self._key.name], run.has_failed = error, True
-        return False
-
     def record(self, run: Run) -> Work[None]:
-        if self._entry:
-            return
-        if self._transaction is None or not run.link.is_in_database:
-            response = yield from run.post("record", name=self._key.name, value=json.loads(self._text or ""))
-            self._entry = response.get("earlier")
-        elif not _step_transaction.is_known_to_commit(self._transaction) and not (yield from self._look_up(run)):
+        """Follow an execution. Unless the step has ended with an entry or its transaction is repeated, stop the run."""
+        error = self._error
+        if error is not None:
+            run.check_step(self._key.name)
+        if not self._is_in_database:
+            yield from self._post(run, value=json.loads(self._text or "")) if error is None else self._fail(run, error)
+        elif (error is None or self._text or self._is_taken) and (yield from self._look_up(run)):
+            if error is not None and not self._is_taken:  # from an on_commit callback, or the commit's reply was lost
+                _log.error("regent: %s has committed, but an error has followed", self._key, exc_info=error)
+        elif error is None:
             remedy = "transaction must begin a new transaction and commit it, as Session.begin does"
-            run.refuse(f"step {self._key.name!r} has not been committed: {remedy}")
+            run.refuse(f"{self._key} has not been committed: {remedy}")
+        elif self._is_taken:
+            run.stop(error)
+        elif sqlstate(error) in _CONFLICTS and self._executions <= _MAX_REPEATS and not canceled():
+            self.has_ended = False
+        else:
+            yield from self._fail(run, error)
+
+    def _fail(self, run: Run, error: BaseException) -> Work[None]:
+        """Let the server decide whether an error is final, unless it says nothing about the step."""
+        if isinstance(error, Postpone) or is_lost_connection(error) or canceled():
+            run.fail_attempt(self._key, error)
+        may_retry = not isinstance(error, DeadLetter) and run.retries.accepts(error)
+        if run.link.loop and (not may_retry or run.message.last_attempt or self._retry_limit is not None):
+            yield run.retries.wait_for_stop(error, run.message.attempt, time.monotonic() - self._began) or 0.0
+        if run.link.is_stopping():
+            if isinstance(error, DeadLetter):  # it would end the job without StepFailed
+                run.stop(Suspended("the worker is stopping"))
+            run.fail_attempt(self._key, error)
+        details = members(errorType=type(error).__name__, mayRetry=may_retry, retryLimit=self._retry_limit)
+        response = yield from self._post(run, error=error_text(error) or type(error).__name__, **details)
+        if response.get("retry"):
+            run.fail_attempt(self._key, error, response)
+        if response.get("failure"):
+            _log.warning("regent: %s has failed for good (task=%r)", self._key, run.message.queue, exc_info=error)
+
+    def _post(self, run: Run, **outcome: object) -> Work[Any]:
+        response = yield from run.post("record", name=self._key.name, **outcome)
+        self._entry = response.get("earlier") or response.get("failure")
+        if not response.get("retry"):
+            _reset_attempts(run, response)
+        return response
 
     def _look_up(self, run: Run) -> Work[bool]:
-        self._entry = next(iter((yield from run.post("open", step=self._key.name))["entries"]), None)
-        return self._entry is not None
+        """Only the server can confirm a commit: a context manager may make a savepoint, or end with a rollback."""
+        response = yield from run.post("open", step=self._key.name)
+        if response["entries"]:
+            self._entry = response["entries"][0]
+            _reset_attempts(run, response)
+        return bool(response["entries"])
 
     def result(self) -> Any:
-        if self._entry is None:
+        entry, error, name = self._entry, self._error, self._key.name
+        if entry is None and error is None:
             return self._value
-        if self._entry["state"] == "failed":
-            name, error = self._key.name, self._entry.get("error", "")
-            raise StepFailed(f"step {name!r} has failed: {error}", name, error)
-        with self._checking("the recorded result of "):
-            return self._decode(self._entry.get("value"))
+        if entry and entry["state"] != "failed":
+            with self._checking("the recorded result of "):
+                return self._decode(entry.get("value"))
+        if entry and self._run:
+            raise self._run.failure(self._key, _failure(name, entry.get("error", ""), entry.get("errorType", "")), error)
+        assert error is not None
+        raise _failure(name, error_text(error), type(error).__name__) from error
+
+
+def _failure(name: str, error: str, error_type: str) -> StepFailed:
+    return StepFailed(f"step {name!r} has failed: {error}", name, error, error_type)
+
+
+def _reset_attempts(run: Run, response: Entry) -> None:
+    run.message.attempt, run.message.info.last_attempt = 1, bool(response.get("lastAttempt"))
 
 
 async def _awaited(value: object) -> object:

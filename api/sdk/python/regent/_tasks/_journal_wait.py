@@ -5,11 +5,10 @@ from datetime import datetime, timedelta
 from typing import Any, TypeVar, overload
 
 from .._core._decoders import MISMATCH, decoder
-from .._core._journal_errors import RecordedFailure, SignalTimeout, Suspended
+from .._core._journal_errors import SignalTimeout, Suspended
 from .._core._numbers import check_numbers
 from .._core._types import DeadLetter
 from .._operations._timers import time_text
-from .._worker._lease import error_text
 from ._enqueue import milliseconds
 from ._journal_run import Entry, Key, Run, Work, misuse, require_run
 
@@ -79,11 +78,12 @@ def _receive(run: Run, key: Key, value_type: Any, timeout: Timeout) -> Work[Any]
         decode = decoder(value_type)
     entry = yield from wait_with_timeout(run, key, timeout)
     if entry["state"] == "timed_out":
-        raise failure(run, key, SignalTimeout(f"the signal {key.name!r} has not arrived in time", key.name))
+        raise run.failure(key, SignalTimeout(f"the signal {key.name!r} has not arrived in time", key.name))
     try:
         return decode(entry.get("value"))
     except MISMATCH as error:  # the sender is responsible, so the function may go on
-        raise DeadLetter(f"the value of the signal {key.name!r} does not match its type: {error}") from error
+        text = f"the value of the signal {key.name!r} does not match its type: {error}"
+        raise run.failure(key, DeadLetter(text)) from error
 
 
 def wait_with_timeout(run: Run, key: Key, timeout: Timeout) -> Work[Entry]:
@@ -92,22 +92,15 @@ def wait_with_timeout(run: Run, key: Key, timeout: Timeout) -> Work[Entry]:
         return _wait(run, key, {} if is_unlimited else {"timeoutMs": _milliseconds("timeout", timeout)})
 
 
-def failure(run: Run, key: Key, error: RecordedFailure) -> RecordedFailure:
-    """Note the error of a wait. If it ends the job, a redrive repeats the wait."""
-    run.failed_wait = error, key
-    return error
-
-
 def _wait(run: Run, key: Key, limit: dict[str, Any]) -> Work[Entry]:
     """Return the entry of a wait that has ended, or suspend the run."""
-    failures = dict(run.failures)
-    entry = yield from run.entry(key)
-    # The function has gone on without these steps, so they must not take effect in a later run.
-    for name, error in failures.items():
-        yield from run.post("record", name=name, error=error_text(error) or type(error).__name__)
-        run.failures.pop(name, None)
-    if entry:
+    if entry := (yield from run.entry(key)):
         return entry
+    yield from run.finish_spawns()
+    return (yield from run.in_turn(_ask(run, key, limit)))
+
+
+def _ask(run: Run, key: Key, limit: dict[str, Any]) -> Work[Entry]:
     response = yield from run.post("await", **key._asdict(), **limit)
     if response["entry"]["state"] == "waiting":
         run.check()

@@ -57,7 +57,7 @@ class _Payload(BaseTask[V, R]):
     def __call__(self, /, **kwargs: Any) -> Any: ...
     def __call__(self, /, *args: Any, **kwargs: Any) -> Any:
         """Call the function directly, as in a unit test."""
-        return self._original(*args, **kwargs)
+        return self._call_directly(args, kwargs)
 
     def prepare(self, payload: V = NO_PAYLOAD, /, *more: Any, **options: Keyword) -> PreparedJob:
         """Check a job as enqueue does, and return it for enqueue_many."""
@@ -99,7 +99,7 @@ class _Arguments(BaseTask[Any, R], Generic[P, R]):
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> Any:
         """Call the function directly, as in a unit test."""
-        return self._original(*args, **kwargs)
+        return self._call_directly(args, kwargs)
 
     def prepare(self, /, *args: P.args, **kwargs: P.kwargs) -> PreparedJob:
         """Check a job as enqueue does, and return it for enqueue_many."""

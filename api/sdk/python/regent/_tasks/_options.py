@@ -88,7 +88,7 @@ class TaskSettings:
         if self.partition_rate is not None and not keys:
             raise ValueError("partition_rate needs partition_by, order_by or one_run_per")
         self.priority_of(None)
-        if _whole("concurrency", self.concurrency, 1, 1_000_000) is None:
+        if whole("concurrency", self.concurrency, 1, 1_000_000) is None:
             raise TypeError("concurrency must be a whole number, not None")
         check_numbers(timeout=self.timeout, backoff=self.backoff)
         if self.timeout is not None and self.timeout <= 0:
@@ -105,6 +105,9 @@ class TaskSettings:
             raise TypeError(f'supplied must be a list of names, such as ["db"], not {supplied!r}')
         if not isinstance(self.steps, bool):
             raise TypeError(f"steps must be True or False, not {self.steps!r}")
+        if self.steps and self.one_run_per:
+            reason = "a newer job would replace one that is halfway done; use order_by"
+            raise ValueError(f"steps cannot be combined with one_run_per, because {reason}")
         self._check_job_options()
         test = None if self.retry_on is None else retry_test(self.retry_on)
         self.retries = Retries(test, self.retry_limit, self.backoff, self.max_backoff)
@@ -115,12 +118,12 @@ class TaskSettings:
         self.definition = members(
             ordered=bool(self.order_by or self.one_run_per),
             conflation=True if self.one_run_per else None,
-            retryLimit=_whole("retry_limit", self.retry_limit, 0, 2**31 - 1),
+            retryLimit=whole("retry_limit", self.retry_limit, 0, 2**31 - 1),
             retryBackoffMs=None if backoff is None else milliseconds(backoff),
             retryBackoffMaxMs=None if self.max_backoff is None else milliseconds(self.max_backoff),
-            maxConcurrency=_whole("max_concurrency", self.max_concurrency, 1, 1_000_000),
+            maxConcurrency=whole("max_concurrency", self.max_concurrency, 1, 1_000_000),
             rateLimit=_rate("rate_limit", self.rate_limit),
-            partitionConcurrency=_whole("partition_concurrency", self.partition_concurrency, 1, 1000),
+            partitionConcurrency=whole("partition_concurrency", self.partition_concurrency, 1, 1000),
             partitionRate=_rate("partition_rate", self.partition_rate),
             jobs=members(
                 unique=self.unique is True or None,
@@ -193,7 +196,7 @@ def in_seconds(options: TaskOptions) -> dict[str, Any]:
     return converted
 
 
-def _whole(name: str, value: int | None, least: int, most: int) -> int | None:
+def whole(name: str, value: int | None, least: int, most: int) -> int | None:
     if isinstance(value, bool) or not isinstance(value, int | None):
         raise TypeError(f"{name} must be a whole number, not {value!r}")
     if value is not None and not least <= value <= most:
@@ -207,6 +210,6 @@ def _rate(name: str, rate: tuple[int, int] | None) -> dict[str, int | None] | No
     if not isinstance(rate, tuple | list) or len(rate) != 2 or None in rate:
         raise TypeError(f"{name} must be a number of jobs and a number of seconds, such as (10, 60), not {rate!r}")
     return {
-        "messages": _whole(f"the jobs of {name}", rate[0], 1, 1_000_000_000),
-        "perSeconds": _whole(f"the seconds of {name}", rate[1], 1, 31_536_000),
+        "messages": whole(f"the jobs of {name}", rate[0], 1, 1_000_000_000),
+        "perSeconds": whole(f"the seconds of {name}", rate[1], 1, 31_536_000),
     }

@@ -15,6 +15,7 @@ from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_op
 from ._function import Bound, TaskFunction
 from ._hook import hook_function
 from ._journal_run import call_function
+from ._journal_step import call_directly
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
 from ._payload import PayloadFunction
 
@@ -97,7 +98,10 @@ class BaseTask(Generic[V, R]):
         """Call the function for the current job, and return its result or an awaitable for that."""
         if self._manages_steps:
             return self._function.call(message)
-        return call_function(self._settings.steps, self._function.call, message)
+        return call_function(self._settings.retries if self._settings.steps else None, self._function.call, message)
+
+    def _call_directly(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+        return call_directly(self._original, args, kwargs) if self._settings.steps else self._original(*args, **kwargs)
 
     def _in_transaction(self) -> bool:
         return self._within is not None

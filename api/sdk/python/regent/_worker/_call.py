@@ -94,6 +94,7 @@ class Call(RunningCall):
             if self._job._misuse and isinstance(self._result, Exception | None):  # the handler may have caught it
                 return self._job._misuse
             if run := self._job._run:
+                self.lease.message = run.message
                 verdict, run.verdict = run.verdict, None  # its traceback refers to the run
                 if verdict and self._result is None:  # middleware has suppressed it
                     self._result = verdict

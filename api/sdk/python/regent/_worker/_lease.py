@@ -11,7 +11,7 @@ from typing import Any, Literal
 
 from .._core._journal_errors import RecordedFailure
 from .._core._tracebacks import format_from_application
-from .._core._types import DeadLetter
+from .._core._types import DeadLetter, Message
 from ..rest.models.popped_message import PoppedMessage
 from ._lease_age import Instant
 
@@ -60,6 +60,7 @@ class Lease:
     has_turn = False  # its message is the suspect that may run; see Gate
     may_share = False  # it holds the gate, but only until its time is up
     exclusive = False  # the server wants it to run alone to its end
+    message: Message | None = None  # of the latest call, if that has steps, which change its attempts
     reads = 0  # of the controls, for the next call
     let_go: asyncio.Future[None]  # while the lease is aside, this ends the wait for its handler
     completed = 0  # the number of messages whose handler has succeeded

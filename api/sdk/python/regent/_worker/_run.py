@@ -6,7 +6,7 @@ import random
 import time
 
 from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
-from .._core._types import DeadLetter
+from .._core._types import DeadLetter, Message
 from ..rest.models.popped_message import PoppedMessage
 from ._ack import Acker
 from ._call import CallingWorker, Outcome
@@ -135,6 +135,7 @@ class Runner:
             return lease.release(start)
         # A failure ends its lease, so only the first message can have failed before.
         attempt = 1 if start else lease.messages[0]["deliveryAttempt"]
+        lease.message = None
         with attempt_scope(worker.options.queue, lease.messages[start], attempt):
             try:
                 result = await self._calls.handle(worker, lease, start, end, attempt)
@@ -199,8 +200,13 @@ class Runner:
             await worker.report("batch failed, handling its messages one at a time", error, m)
             return lease.ack(i, "retry", split=True)
         details = {"error": error_text(error), "stack": stack_text(error)}
-        retries = worker.options.retries
-        verdict = retries.verdict(error, attempt, bool(m.last_attempt)) if retries else None
+        retries, message = worker.options.retries, lease.message or Message(None, m, attempt)
+        verdict, attempt = retries.verdict(error, message) if retries else None, message.attempt
+        if verdict == "retry" and (step_delay := (message._step_retry or {}).get("retryAfterMs")) is not None:
+            # The step has a limit of its own, so the task's retries are not used.
+            delay = error if isinstance(error, RetryAfter) else Delayed(step_delay / 1000)
+            await worker.report(f"handler failed; next attempt in about {delay.delay:g} s", error, m, attempt)
+            return lease.ack(i, "retry", **details, **delay._ack_members())
         if retries and verdict == "repeat":
             await worker.report("job has lost its database connection, and will run again", error, m, attempt)
             return lease.ack(i, "retry", retryAfterMs=retries.repeat_delay_ms)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from .._core._outcome import Delayed
-from .._core._types import DeadLetter
+from .._core._types import DeadLetter, Message
 from .._django_support._django import is_lost_connection
 
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Callable[[Any], object]
@@ -44,14 +44,17 @@ class Retries:
     backoff: float | None
     max_backoff: float | None
 
-    def verdict(self, error: BaseException, attempt: int, last_attempt: bool) -> Verdict:
+    def verdict(self, error: BaseException, message: Message) -> Verdict:
+        attempt, last_attempt = message.attempt, message.last_attempt
         if isinstance(error, DeadLetter):
             return "reject"
+        if message._step_retry:  # the server has decided
+            return "retry"
         if is_lost_connection(error):  # like a crash, it says nothing about the job
             limit = _DEFAULT_LIMIT if self.limit is None else self.limit
             if last_attempt and attempt <= limit + _REPEATS:
                 return "repeat"
-        elif not last_attempt and not self._accepts(error):
+        elif not last_attempt and not self.accepts(error):
             return "reject"
         return "last" if last_attempt else "retry"
 
@@ -77,7 +80,7 @@ class Retries:
         first = _DEFAULT_BACKOFF if self.backoff is None else self.backoff
         return min(first * 2.0 ** min(attempt - 1, 31), self.max_backoff or max(first, _DEFAULT_MAX_BACKOFF))
 
-    def _accepts(self, error: BaseException) -> bool:
+    def accepts(self, error: BaseException) -> bool:
         if self.test is None or isinstance(error, Delayed) or not isinstance(error, Exception):
             return True
         try:

@@ -75,7 +75,8 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     _outcome.deadline.set(_outcome.deadline.get() + time.monotonic() - began)  # the timeout covers only the function
     token = _running.set((id, message, record))
     try:
-        value = call_function(has_steps, functools.partial(_call, task, *context, *call.args, **call.kwargs))
+        retries = source._settings.retries if has_steps else None
+        value = call_function(retries, functools.partial(_call, task, *context, *call.args, **call.kwargs))
         _keep(framework, message, record, value)
     except BaseException as error:
         if isinstance(error, Postpone) or (isinstance(error, KeyboardInterrupt) and is_interrupt(error)):
@@ -120,7 +121,7 @@ def _call(task: Any, /, *args: Any, **kwargs: Any) -> object:
 
 def _is_final(retries: Retries, error: BaseException, message: Message, seconds: float) -> bool:
     """Report whether the worker will end a job with the error of a call that has taken this long."""
-    if retries.verdict(error, message.attempt, message.last_attempt) not in ("last", "reject"):
+    if retries.verdict(error, message) not in ("last", "reject"):
         return False
     return not is_stopping_after(retries.wait_for_stop(error, message.attempt, seconds))
 
@@ -141,7 +142,7 @@ def _store(message: Message, record: Record) -> None:
 
 
 def _earlier_record(message: Message) -> Record:
-    if message.attempt == 1 and not message.info.has_journal:  # attempts count anew after a wait
+    if message.attempt == 1 and not message.info.has_journal:  # attempts count anew after a step or wait
         return Record()
     if capture := capture_of(regent):
         return decode_record(capture.stored(message.reference)[0])
@@ -172,9 +173,12 @@ def _store_failure(message: Message, record: Record) -> None:
 
 def _context(framework: Framework, result: Any, message: Message) -> Any:
     """Return Django's TaskContext, with the additional attribute last_attempt."""
-    return _context_class(framework, message.last_attempt)(task_result=result)
+    context = _context_class(framework)(task_result=result)
+    vars(context)["_message"] = message  # the class is frozen
+    return context
 
 
 @functools.cache
-def _context_class(framework: Framework, last_attempt: bool) -> Any:
+def _context_class(framework: Framework) -> Any:
+    last_attempt = property(lambda context: context._message.last_attempt)  # a step can change it
     return type("TaskContext", (framework.base.TaskContext,), {"last_attempt": last_attempt})

@@ -148,7 +148,9 @@ def _run(task: BaseTask[Any, Any], message: Message) -> bool:
         return False
     except Exception as error:
         text = f"{type(error).__name__}: {error}".replace("\0", "")
-        verdict = task._settings.retries.verdict(error, message.attempt, message.last_attempt)
+        verdict = task._settings.retries.verdict(error, message)
+        if verdict == "retry" and "retryAfterMs" in (message._step_retry or {}):  # the step has a limit of its own
+            verdict = "repeat"
         _end(message, {"reject": "dlq", "repeat": "retry"}.get(verdict, "failed"), error=text, delay=0)
         raise
     _end(message, None)

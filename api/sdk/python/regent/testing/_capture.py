@@ -49,7 +49,8 @@ class _Runner(Memory):
             job._due = datetime.now(UTC)
         while (job._replaced_by or job)._is_waiting():
             related = itertools.chain([job], job._descendants())
-            if not (following := self.next_job(other for each in related for other in self.same_key(each))):
+            holders = (self._holder(each) or each if each._awaits_key else each for each in related)
+            if not (following := self.next_job(other for each in holders for other in self.same_key(each))):
                 return
             yield following
 

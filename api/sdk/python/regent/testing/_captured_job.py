@@ -68,6 +68,7 @@ class CapturedJob:
         self._replaced_by: CapturedJob | None = None
         self._journal = Journal()
         self._parent: CapturedJob | None = None
+        self._awaits_key = False  # it is a child whose unique key was taken
 
     def __repr__(self) -> str:
         arguments = ", ".join(f"{name}={value!r}" for name, value in self.arguments.items())
@@ -90,7 +91,7 @@ class CapturedJob:
     def _descendants(self) -> Iterator["CapturedJob"]:
         for child in (child for spawn in list(self._journal.spawns.values()) for child in spawn.children):
             yield child
-            yield from child._descendants() if child._parent is self else ()
+            yield from child._descendants()
 
     def _is_unfinished(self) -> bool:
         return self._is_waiting() or self.state in ("running", "canceling")
@@ -111,15 +112,17 @@ class CapturedJob:
         for other in self._skipped:
             if state != "canceled" and other._is_waiting():
                 other.state, other._replaced_by = "completed", self
-        for child in self._descendants() if state == "canceled" else ():
-            if child._parent is self:  # a duplicate continues
-                child._cancel()
 
     def _cancel(self) -> None:
-        if self._is_waiting():
-            self._end("canceled")
-        elif self.state == "running":
-            self.state, self._cancellation.found = "canceling", True
+        for job in self, *self._descendants():
+            if job._is_waiting():
+                job._end("canceled")
+            elif job.state == "running":
+                job.state, job._cancellation.found = "canceling", True
+
+    def _is_last_attempt(self) -> bool:
+        limit = self._source._settings.retry_limit
+        return self._failures >= (DEFAULT_RETRY_LIMIT if limit is None else limit)
 
     def _redrive(self) -> None:
         """Make a dead letter a new pending job."""
@@ -133,7 +136,6 @@ class CapturedJob:
         self._due = min(self._due, datetime.now(UTC))  # a wait can end early
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()
-        limit = self._source._settings.retry_limit
         message = new_message(
             json.loads(self._text),
             attempt=self._attempts,
@@ -141,7 +143,7 @@ class CapturedJob:
             headers=self._headers,
             consumer_group=self._source._settings.group,
             has_journal=self._journal.has_steps(),
-            last_attempt=self._failures >= (DEFAULT_RETRY_LIMIT if limit is None else limit),
+            last_attempt=self._is_last_attempt(),
             lease_id=CAPTURED_LEASE,
             offset=self._offset,
             partition=self._partition,

@@ -21,13 +21,13 @@ _MAX_DELAY = timedelta(days=365)
 
 class Spawn:
     def __init__(self, task: str):
-        self.task = task
+        self.task, self.id = task, uuid.uuid4().hex
         self.children: list[Any] = []  # of CapturedJob
         self.enqueued = collections.Counter[str]()  # how many children each item has
         self.read = collections.Counter[str]()  # how often the latest run has sent it
 
-    def is_new(self, item: str) -> bool:
-        self.read[item] += 1
+    def is_new(self, item: str, is_id: bool) -> bool:
+        self.read[item] = 1 if is_id else self.read[item] + 1
         if is_new := self.read[item] > self.enqueued[item]:
             self.enqueued[item] += 1
         return is_new
@@ -67,6 +67,8 @@ class Journal:
         self.entries: dict[tuple[str, str, int], Entry] = {}
         self.spawns: dict[str, Spawn] = {}
         self.waiting: Entry | None = None  # the wait for which the job has been postponed
+        self.marked: list[tuple[str, str, int]] = []  # the entries that a redrive forgets
+        self._errors = collections.Counter[str]()  # of each step
         self._id, self._size = uuid.uuid4(), 0
 
     def has_steps(self) -> bool:
@@ -84,15 +86,21 @@ class Journal:
         entry = {"kind": kind, "name": name, "number": number, "state": "completed", "createdAt": _now()} | members
         return self.entries.setdefault((kind, name, number), entry), True
 
-    def open(self, step: str | None) -> dict[str, Any]:
+    def open(self) -> dict[str, Any]:
+        self.marked = []
         ended = [e for e in self.entries.values() if e["state"] not in ("waiting", "started") and e["kind"] != "signal"]
-        found = [e for e in ended if step is None or (e["kind"], e["name"]) == ("step", step)]
-        return {"journalId": str(self._id), "entries": found}
+        return {"journalId": str(self._id), "entries": ended}
 
-    def record(self, request: dict[str, Any]) -> dict[str, Any]:
-        result = {"state": "failed", "error": request["error"]} if "error" in request else {"value": request["value"]}
-        entry, is_new = self.add("step", request["name"], **result)
-        return {} if is_new else {"earlier": entry}
+    def record(self, request: dict[str, Any], is_last_attempt: bool) -> dict[str, Any]:
+        name, limit = request["name"], request.get("retryLimit")
+        if "error" not in request:
+            self.add("step", name, value=request["value"])
+            return {}
+        self._errors[name] += 1
+        if request["mayRetry"] and (not is_last_attempt if limit is None else self._errors[name] <= limit):
+            return {"retry": True} | ({} if limit is None else {"retryAfterMs": 0})
+        del self._errors[name]
+        return {"failure": self.add("step", name, state="failed", error=request["error"], errorType=request["errorType"])[0]}
 
     def wait(self, request: dict[str, Any]) -> tuple[dict[str, Any], bool]:
         """Return the response, and whether the job is postponed for a new wait."""
@@ -109,19 +117,22 @@ class Journal:
         delay = min(datetime.fromisoformat(entry["until"]) - now, _MAX_DELAY) if "until" in entry else _MAX_DELAY
         return {"entry": entry, "postponeMs": math.ceil(delay.total_seconds() * 1000)}, is_new and bool(self.waiting)
 
-    def reopen(self, request: dict[str, Any]) -> None:
-        del self.entries[request["kind"], request["name"], request["number"]]
-
     def is_ready(self) -> bool:
         """Report whether the job's wait is over."""
         return bool(self.waiting and self._ending(self.waiting))
 
     def _ending(self, wait: Entry) -> Entry | None:
-        if wait["kind"] == "signal_wait" and (signal := self.entries.get(("signal", wait["name"], 0))):
+        def is_in_time(time: str) -> bool:
+            return datetime.fromisoformat(time) <= datetime.fromisoformat(wait.get("until", time))
+
+        signal = self.entries.get(("signal", wait["name"], 0))
+        if wait["kind"] == "signal_wait" and signal and is_in_time(signal["createdAt"]):
             return {"state": "completed", "value": signal["value"]}
         if wait["kind"] == "child_wait" and (spawn := self.spawns[wait["name"]]).has_ended():
-            counts = spawn.counts()
-            return {"state": "completed", "value": {name: counts[name] for name in ("completed", "failed")}}
+            if all(is_in_time(child._members.get("finishedAt", wait["createdAt"])) for child in spawn.children):
+                counts, errors = spawn.counts(), (_outcome(child) for child in spawn.children)
+                first = next(({"error": o["error"]} for o in errors if o["state"] != "completed"), {})
+                return {"state": "completed", "value": {n: counts[n] for n in ("completed", "failed", "task")}} | first
         if "until" in wait and datetime.fromisoformat(wait["until"]) <= datetime.now(UTC):
             return {"state": "completed" if wait["kind"] == "sleep" else "timed_out"}
         return None

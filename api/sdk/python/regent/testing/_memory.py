@@ -120,6 +120,8 @@ class Memory:
                 predecessor = self._predecessors.get((job._source.name, job._key))
                 if predecessor and predecessor is not job and predecessor._is_unfinished():
                     continue
+                if job._awaits_key and self._holder(job):
+                    continue
                 if later := self._finished_later_request(job):
                     job.state, job._replaced_by = "completed", later
                     continue
@@ -130,6 +132,8 @@ class Memory:
                 line.sort(key=lambda j: j._place)
                 if line[0] is not job:
                     continue
+                if job._awaits_key:
+                    self._keys[job._source.name, job._key], job._awaits_key = job, False
                 if not job._source._settings.one_run_per:
                     return job
                 if all(other._is_waiting() and other._due <= now for other in line):
@@ -175,9 +179,9 @@ class Memory:
             self.running.remove(job)
 
     def _fail(self, job: CapturedJob, message: Message, error: BaseException) -> None:
-        verdict = job._source._settings.retries.verdict(error, message.attempt, message.last_attempt)
+        verdict = job._source._settings.retries.verdict(error, message)
         job.state, job._members["lastError"] = "retrying", error_text(error)
-        job._failures += verdict != "repeat"
+        job._failures += verdict != "repeat" and "retryAfterMs" not in (message._step_retry or {})
         if verdict in ("last", "reject"):
             job._end("dead_letter")
             if hook := job._source._hook:

@@ -12,7 +12,7 @@ from .._core._steps import Request, Steps
 from .._core._types import RegentError
 from .._tasks._enqueue import NewJob
 from .._tasks._journal_link import Link, items_of
-from ._captured_job import CapturedJob
+from ._captured_job import CapturedJob, unique_key
 from ._journal import Spawn
 from ._memory import Memory
 
@@ -29,30 +29,33 @@ class MemoryLink(Link):
             return json.loads(encode_json(response))  # a copy, so that the function cannot change the journal
 
     async def send_async(self, request: Request) -> Any:
-        # Concurrent calls must overlap, as they do in a worker. There a wait also outlasts the replay of other steps.
-        for _ in range(1 + len(self._journal.entries) if request.path.endswith("/await") else 1):
-            await asyncio.sleep(0)
+        await asyncio.sleep(0)  # concurrent calls must overlap, as they do in a worker
         return self.send(request)
 
     def _answer(self, action: str, request: Any) -> Encoded:
         job, journal = self._job, self._journal
         if action == "open":
             job._expires_at = None
-            return journal.open(request.get("step"))
+            return journal.open()
         if action == "record":
-            return journal.record(request)
+            if not (response := journal.record(request, job._is_last_attempt())).get("retry"):
+                self._reset_attempts()
+            return response | {"lastAttempt": job._is_last_attempt()}
         if action == "children":
             return {"children": journal.spawns[request["name"]].outcomes()}
         if action == "reopen":
-            journal.reopen(request)
+            journal.marked.append((request["kind"], request["name"], request["number"]))
             return {}
-        if job._source._settings.one_run_per:
-            text = "a job of a task with one run for each key cannot wait, because a newer job would replace it halfway"
-            raise RegentError(text, 400, "QN400")
+        is_own_task = request["kind"] == "child_wait" and journal.spawns[request["name"]].task == job._source.name
+        if is_own_task and job._source._settings.definition["ordered"]:
+            raise RegentError("a job cannot wait for children of its own ordered task", 400, "QN400")
         response, is_new = journal.wait(request)
         if is_new:
-            job._attempts, job._failures, job._members["lastError"] = 1, 0, None
+            self._reset_attempts()
         return response
+
+    def _reset_attempts(self) -> None:
+        self._job._attempts, self._job._failures, self._job._members["lastError"] = 1, 0, None
 
     def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
         yield from ()  # it makes no request
@@ -64,7 +67,7 @@ class MemoryLink(Link):
             if not body["position"]:
                 spawn.read.clear()
             for job, sent, item in zip(jobs, body["jobs"], items_of(body), strict=True):
-                if spawn.is_new(item):
+                if spawn.is_new(item, is_id="transactionId" in sent and "items" not in body):
                     self._add_child(spawn, task, job, sent)
             entry["state"] = "completed" if body["last"] else "started"
 
@@ -72,17 +75,21 @@ class MemoryLink(Link):
         parent = self._job
         if not (job.priority or job.partition or "id" in job.options):
             job = dataclasses.replace(job, priority=parent._priority)
-        headers = sent.get("headers", {}) | {"regent-parent": parent.reference}
-        stored = self._memory._add(task._plain, job, sent | {"headers": headers})
-        child = self._memory.find(stored.reference)
+        sent = sent | {"headers": sent.get("headers", {}) | {"regent-parent": parent.reference}}
+        if "transactionId" in sent:
+            sent["transactionId"] = f"{spawn.id}:{sent['transactionId']}"
+        # No job makes a child a duplicate.
+        child = self._memory.find(self._memory._add(task._plain, dataclasses.replace(job, unique=False), sent).reference)
         assert child
-        if any(ancestor._is_unfinished() and ancestor in self._memory.same_key(child) for ancestor in _line(parent)):
-            if not stored.duplicate:
-                child._end("canceled")
+        child._key = unique_key(job)
+        holder = self._memory._holder(child)
+        if any(a._is_unfinished() and (a is holder or a in self._memory.same_key(child)) for a in _line(parent)):
+            child._end("canceled")
             raise RegentError("a child would never run, because an unfinished ancestor has its key", 400, "QN400")
+        child._parent, child._awaits_key = parent, bool(holder)
+        if not holder:
+            self._memory._keys[task.name, child._key] = child
         spawn.children.append(child)
-        if not stored.duplicate:
-            child._parent = parent
 
 
 def _line(job: CapturedJob | None) -> Iterator[CapturedJob]:

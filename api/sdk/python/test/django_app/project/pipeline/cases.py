@@ -62,12 +62,13 @@ class InDatabase(TestCase):
         self.assertEqual(result.status, "FAILED")
         self.assertEqual([entry.state for entry in job_of(result).journal()][:1], ["completed"])
 
-    def test_a_series_of_steps_continues_beside_a_wait(self) -> None:
-        result = tasks.ask.enqueue(100)
-        self.assertEqual(self.run_jobs(), 0)
-        self.assertEqual(sum(entry.kind == "step" for entry in job_of(result).journal()), 100)
-        job_of(result).send_signal("answer", 7)
-        self.assertEqual((self.finished(result).return_value, result.errors), ([7, 100], []))
+    def test_a_step_is_retried_before_the_function_sees_its_failure(self) -> None:
+        seen, result = listen(self), tasks.book.enqueue()
+        for _ in range(2):
+            self.assertRaisesRegex(OSError, "no car", self.run_jobs)
+        with self.assertLogs("regent", "WARNING"):
+            self.assertEqual((self.finished(result).return_value, notes()), (["OSError", "undo", False], ["undo"]))
+        self.assertEqual([status for name, status, _ in seen if name == "finished"], ["SUCCESSFUL"])
 
     def test_a_task_without_the_option(self) -> None:
         tasks.lacks_steps.enqueue()

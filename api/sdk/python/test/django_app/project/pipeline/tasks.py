@@ -1,6 +1,5 @@
 """Tasks with steps, of both kinds."""
 
-import asyncio
 from collections.abc import Iterator
 from datetime import timedelta
 from typing import Any
@@ -10,7 +9,7 @@ from django.utils import timezone
 from shop.models import Note
 from shop.tasks import task
 
-from regent import ChildFailed
+from regent import ChildFailed, StepFailed
 from regent.django import aspawn, aspawn_many, options, regent, spawn, spawn_many
 
 HOUR = 3600
@@ -61,13 +60,18 @@ def nap() -> str:
     return str(regent.wait_for_signal("never", timeout=HOUR))
 
 
-@task
-@options(steps=True)
-async def ask(parts: int) -> list[Any]:
-    async def series() -> int:
-        return sum([await regent.astep(f"part {number}", lambda: 1) for number in range(parts)])
+@task(takes_context=True)
+@options(steps=True, retry_limit=1)
+def book(context: Any) -> list[Any]:
+    def car() -> None:
+        Note.objects.create(text="car")
+        raise OSError("no car")
 
-    return list(await asyncio.gather(regent.await_for_signal("answer"), series()))
+    try:
+        regent.step("car", car, transaction=transaction.atomic, retry_limit=2)
+    except StepFailed as error:
+        return [error.error_type, write("undo"), context.last_attempt]
+    return []
 
 
 @task
