@@ -39,7 +39,7 @@ def order(name: str) -> str:
 
     def insure() -> None:
         record("insure")
-        raise LookupError("no insurer")
+        raise DeadLetter("no insurer")
 
     def book() -> None:
         record("book")
@@ -53,7 +53,7 @@ def order(name: str) -> str:
         regent.step("insure", insure)
     except StepFailed as error:
         failure = "uninsured" if "no insurer" in str(error) else str(error)
-    except LookupError:
+    except DeadLetter:
         pass
     # Only the duration of the first run counts.
     regent.sleep("cool-off", 0 if finishing.is_set() else {"asleep": DAY, "napping": 3}.get(name, 0))

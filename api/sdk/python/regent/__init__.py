@@ -37,7 +37,7 @@ from ._streams import Cycle
 from ._supervisor._supervisor import StopForced
 from ._tasks._task import BaseTask, PreparedJob, define
 from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
-from ._worker._task_failure import Failure
+from ._worker._task_failure import Cancellation, Failure
 from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
@@ -70,7 +70,7 @@ __all__ = [
     "Job", "Priority", "job_reference", "within", "within_async",
     "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
     "Failure", "NoOutput", "ArgumentTask", "AsyncArgumentTask", "PreparedJob", "CurrentJob", "current_job",
-    "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges",
+    "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges",
     "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
     "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
 ]
@@ -261,8 +261,10 @@ class Regent:
             rollout: How long a job whose payload cannot be decoded waits for a newer worker, by default 600.
             on_failure: Receives a Failure at least once for each dead letter, also after a crash, in any worker that
                 has it. It runs as a task with the default options, whose name is this one's followed by .on_failure.
-            steps: Lets the function and on_failure use step, sleep, wait_for_signal and the spawn methods of tasks.
+            steps: Lets the function and its hooks use step, sleep, wait_for_signal and the spawn methods of tasks.
                 After a retry or a wait the function runs from the top, and those calls return their recorded results.
+            on_cancel: Receives a Cancellation for each canceled job that has a journal, after its function has stopped.
+                It needs steps, and runs as on_failure does, as a task whose name ends with .on_cancel.
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
 

@@ -84,9 +84,9 @@ class _Registry:
         self._tasks[name] = task
         if "concurrency" in options or task._sets_concurrency:
             self._concurrencies[name] = int(options.get("concurrency", task._settings.concurrency))
-        if task._hook:
-            self.add(task._hook, **options)
-            self._concurrencies.pop(f"queue {_quote(task._hook.name)}", None)  # it was set only once
+        for hook in task._hooks.values():
+            self.add(hook, **options)
+            self._concurrencies.pop(f"queue {_quote(hook.name)}", None)  # it was set only once
 
     def schedule(
         self,

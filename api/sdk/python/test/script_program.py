@@ -19,7 +19,7 @@ import psycopg
 from programs import Config, done, say
 
 import regent
-from regent import AsyncRegent, DeadLetter, Delivery, Failure, Message, Outgoing, Postpone, RegentError
+from regent import AsyncRegent, Cancellation, DeadLetter, Delivery, Failure, Message, Outgoing, Postpone, RegentError
 
 Call = dict[str, Any]
 KEY_OPTIONS = {"orderBy": "order_by", "oneRunPer": "one_run_per", "partitionBy": "partition_by", "unique": "unique"}
@@ -163,6 +163,8 @@ class Run:
             case "send":
                 job = self.tasks[call["task"]].job(call["reference"])
                 return await done(job.send_signal(name, value, within=self.connection))
+            case "redrive":
+                await done(self.tasks[call["task"]].job(call["reference"]).redrive(from_step=value))
             case "journal":
                 entries = await done(self.tasks[call["task"]].job(call["reference"]).journal())
                 return [f"{entry.kind} {entry.name} {entry.state}" for entry in entries]
@@ -257,11 +259,11 @@ async def scripts(other: Any, config: Config) -> None:
     def handle(job: str, message: Message) -> Any:
         return finish(handle_async(job, message))
 
-    async def hook_async(failure: Failure[str]) -> None:
-        await Run(client, config, tasks, f"{failure.payload}/hook", None).begin()
+    def hook(suffix: str) -> Any:
+        async def hook_async(ended: Failure[str] | Cancellation[str]) -> None:
+            await Run(client, config, tasks, f"{ended.payload}/{suffix}", None).begin()
 
-    def hook(failure: Failure[str]) -> None:
-        finish(hook_async(failure))
+        return hook_async if is_async else lambda ended: finish(hook_async(ended))
 
     for task in config["scriptTasks"]:
         key = {KEY_OPTIONS[task["key"]]: lambda job: job.partition("#")[0]} if "key" in task else {}
@@ -274,7 +276,8 @@ async def scripts(other: Any, config: Config) -> None:
             concurrency=task["concurrency"],
             max_concurrency=task.get("maxConcurrency"),
             partition_concurrency=1 if "partition_by" in key else None,
-            on_failure=(hook_async if is_async else hook) if task.get("hook") else None,
+            on_failure=hook("hook") if task.get("hook") else None,
+            on_cancel=hook("cancel") if task.get("cancelHook") else None,
             **key,
         )(handle_async if is_async else handle)
     await done(client.work(lease=config["leaseMs"] / 1000, grace=3600))

@@ -1,4 +1,4 @@
-"""Sends signals to a job, and reads its journal."""
+"""Sends signals to a job, reads its journal, and redrives it."""
 
 import json
 import re
@@ -8,16 +8,17 @@ from typing import Any
 from .._core._encoding import encode_typed
 from .._core._steps import R, Request, Steps, members, segment
 from ..rest.models.journal_entry import JournalEntry
+from ..rest.models.redrive_job_response import RedriveJobResponse
 
 _NAME = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,255}")
 
 
-def check_name(name: object) -> None:
+def check_name(name: object, parameter: str = "name") -> None:
     """Check the name of a step, sleep, signal or spawn."""
     if not isinstance(name, str):
-        raise TypeError(f"name must be a string, not {type(name).__name__}")
+        raise TypeError(f"{parameter} must be a string, not {type(name).__name__}")
     if not _NAME.fullmatch(name):
-        raise ValueError(f"name must have 1 to 255 characters and no control character, not {name[:300]!r}")
+        raise ValueError(f"{parameter} must have 1 to 255 characters and no control character, not {name[:300]!r}")
 
 
 def signal_value(name: str, value: object) -> str:
@@ -29,6 +30,18 @@ def signal_value(name: str, value: object) -> str:
 def send_signal(reference: str, name: str, value: str) -> Steps[bool]:
     body = {"name": name, "value": json.loads(value)}
     return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
+
+
+def redrive_request(from_step: str | None, dry_run: bool) -> dict[str, Any]:
+    if not isinstance(dry_run, bool):
+        raise TypeError(f"dry_run must be True or False, not {dry_run!r}")
+    if from_step is not None:
+        check_name(from_step, "from_step")
+    return members(fromStep=from_step, dryRun=dry_run)
+
+
+def redrive(reference: str, request: dict[str, Any]) -> Steps[RedriveJobResponse]:
+    return RedriveJobResponse.from_dict((yield Request(f"/api/v1/jobs/{segment(reference)}/redrive", request)))
 
 
 def journal_page(reference: str, after: str | None) -> Steps[Any]:

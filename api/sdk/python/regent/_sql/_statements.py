@@ -100,6 +100,10 @@ _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
 
+_REDRIVE = """
+SELECT queen.redrive_job_v1(i.reference, i."fromStep", i."dryRun")::text
+FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, "fromStep" text, "dryRun" boolean)"""
+
 _CHECK_UNENCRYPTED = "SELECT queen.check_unencrypted_v1(CAST($1 AS text), CAST($2 AS text))::text"
 
 # When the database last said of a kind and target that it is not encrypted, and for how many seconds that is trusted.
@@ -282,6 +286,10 @@ def signal(reference: str, name: str, value: str) -> Operation[bool]:
 
 def journal_page(reference: str, after: str | None) -> Operation[Any]:
     return _run(_JOURNAL, reference, after)
+
+
+def redrive(reference: str, request: dict[str, Any]) -> Operation[Any]:
+    return query(_REDRIVE, reference=reference, **request)
 
 
 def message_of(error: BaseException) -> str:

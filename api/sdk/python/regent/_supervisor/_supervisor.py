@@ -31,7 +31,7 @@ from .._worker._lifetime import Lifetime
 from .._worker._options import Options
 from .._worker._proxy import ProxyOutage
 from .._worker._slots import Share, Slots
-from .._worker._task_failure import HOOK_SUFFIX
+from .._worker._task_failure import HOOKS
 from .._worker._threads import BlockingWorker, ThreadedWorker
 from .._worker._worker import Worker as Loop
 from ._report import CHANGE_INTERVAL, REMOVAL_TIME, Reporter
@@ -128,7 +128,7 @@ class _Supervisor:
         consumer.options.stop, loop.lifetime = self._stopping, self.lifetime
         loop.is_told_to_stop = self._is_told_to_stop
         # Without the queue of its hook, a task's first dead letters would be missed.
-        queues = consumer.options.queue, consumer.options.queue + HOOK_SUFFIX
+        queues = consumer.options.queue, *(f"{consumer.options.queue}.{hook}" for hook in HOOKS)
         loop.awaits_definition = lambda: not self._undefined.isdisjoint(queues)
         loop.idle_tasks = self._idle if consumer.is_task else None
         if consumer.slots:

@@ -23,6 +23,7 @@ from .._worker._slots import Loan, current_loan
 from .._worker._worker import canceled, raise_if_canceled
 from ..rest.models.job import Job
 from ..rest.models.journal_entry import JournalEntry
+from ..rest.models.redrive_job_response import RedriveJobResponse
 from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
 from ._enqueue import Enqueued, NewJob
@@ -232,6 +233,16 @@ class JobHandle(_Handle[R]):
         """End the job's back-off and return its status."""
         return run(self._task.client, self._call(_jobs.retry))
 
+    def redrive(self, *, from_step: str | None = None, dry_run: bool = False) -> RedriveJobResponse:
+        """Run a dead letter again, and return the entries of its journal as kept and forgotten.
+
+        It forgets the failed step or wait that has ended the job. With from_step, it also forgets the step, wait or
+        spawn of that name and all later ones, and the steps that run again get new keys. dry_run changes nothing.
+
+        If the job is not a dead letter, RegentError has the status 409.
+        """
+        return run(self._task.client, _journal.redrive(self.reference, _journal.redrive_request(from_step, dry_run)))
+
     def send_signal(self, name: str, value: object = None, *, within: object = None) -> bool:
         """Send a signal for the job's wait_for_signal, which it may call before or afterward.
 
@@ -327,6 +338,10 @@ class AsyncJobHandle(_Handle[R]):
 
     async def retry(self) -> JobStatus[R]:
         return await run_async(self._task.client, self._call(_jobs.retry))
+
+    async def redrive(self, *, from_step: str | None = None, dry_run: bool = False) -> RedriveJobResponse:
+        request = _journal.redrive_request(from_step, dry_run)
+        return await run_async(self._task.client, _journal.redrive(self.reference, request))
 
     async def send_signal(self, name: str, value: object = None, *, within: object = None) -> bool:
         client, text = self._task.client, _journal.signal_value(name, value)

@@ -11,7 +11,7 @@ from .._core._outcome import MAX_DELAY_MS
 from .._core._steps import members
 from .._core._types import Priority
 from .._operations._queues import QUEUE_MODE
-from .._worker._task_failure import Failure
+from .._worker._task_failure import Cancellation, Failure
 from .._worker._task_retries import Retries, RetryOn, retry_test
 from ._enqueue import check_key, key_partition, milliseconds
 
@@ -47,6 +47,7 @@ class TaskOptions(TypedDict, total=False):
     timezone: str | None
     supplied: list[str] | tuple[str, ...] | None
     steps: bool
+    on_cancel: Callable[[Cancellation[Any]], object] | None
 
 
 @dataclass(kw_only=True)
@@ -75,6 +76,7 @@ class TaskSettings:
     timezone: str | None = None
     supplied: list[str] | tuple[str, ...] | None = None
     steps: bool = False
+    on_cancel: Callable[[Cancellation[Any]], object] | None = None
 
     def __post_init__(self) -> None:
         keys = [name for name in KEY_OPTIONS if getattr(self, name) is not None]
@@ -105,6 +107,10 @@ class TaskSettings:
             raise TypeError(f'supplied must be a list of names, such as ["db"], not {supplied!r}')
         if not isinstance(self.steps, bool):
             raise TypeError(f"steps must be True or False, not {self.steps!r}")
+        if self.on_cancel is not None and not callable(self.on_cancel):
+            raise TypeError("on_cancel must be a function that takes a Cancellation")
+        if self.on_cancel and not self.steps:
+            raise ValueError("on_cancel needs steps=True")
         if self.steps and self.one_run_per:
             reason = "a newer job would replace one that is halfway done; use order_by"
             raise ValueError(f"steps cannot be combined with one_run_per, because {reason}")

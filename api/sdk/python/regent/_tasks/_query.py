@@ -168,9 +168,9 @@ class Jobs(_Query, Generic[V, R]):
         """End the back-offs of the retrying jobs. It ends postponements only if the filter has the state postponed."""
         return self._scope.run(_change("retry", self._request))
 
-    def redrive(self) -> JobChanges:
-        """Run the dead letters again."""
-        return self._scope.run(_change("redrive", self._request))
+    def redrive(self, *, include_caught: bool = False) -> JobChanges:
+        """Run the dead letters again. Without include_caught, it keeps children whose parents have gone on."""
+        return self._scope.run(_change("redrive", self._request | members(includeCaught=include_caught or None)))
 
 
 class AsyncJobs(_Query, Generic[V, R]):
@@ -200,5 +200,6 @@ class AsyncJobs(_Query, Generic[V, R]):
     async def retry(self) -> JobChanges:
         return await run_async(self._scope.client, _change("retry", self._request))
 
-    async def redrive(self) -> JobChanges:
-        return await run_async(self._scope.client, _change("redrive", self._request))
+    async def redrive(self, *, include_caught: bool = False) -> JobChanges:
+        request = self._request | members(includeCaught=include_caught or None)
+        return await run_async(self._scope.client, _change("redrive", request))

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack,
 from .._core._steps import Caller, members
 from .._core._types import Message
 from .._operations import _jobs
-from .._worker._task_failure import HOOK_SUFFIX
+from .._worker._task_failure import HOOKS
 from ._celery_names import METHODS, no_option
 from ._enqueue import EnqueueOptions, NewJob, check_key, check_options, merge_options
 from ._function import Bound, TaskFunction
@@ -61,10 +61,11 @@ class BaseTask(Generic[V, R]):
         self._settings = check_task(name, given)
         self._options: dict[str, Any] = {}
         self._sets_concurrency = "concurrency" in options
-        self._hook: BaseTask[Any, Any] | None = None  # the task that runs on_failure
-        if on_failure := self._settings.on_failure:
-            hook = hook_function(self._function, on_failure)
-            self._hook = BaseTask(client, name + HOOK_SUFFIX, hook, {"steps": self._settings.steps})
+        self._hooks: dict[str, BaseTask[Any, Any]] = {  # the tasks that run them, by option
+            option: BaseTask(client, f"{name}.{option}", hook_function(self, option), {"steps": self._settings.steps})
+            for option in HOOKS
+            if getattr(self._settings, option)
+        }
         self._worker_definition = self._settings.definition  # a producer leaves the schedule to the workers
         if self._settings.cron:
             schedule = members(name="cron", cron=self._settings.cron, timezone=self._settings.timezone)

@@ -20,8 +20,8 @@ from ._proxy import send_optional
 
 V = TypeVar("V", covariant=True)
 
-HOOK_SUFFIX = ".on_failure"
-"""Makes the name of the task to which the server reports the dead letters of another."""
+HOOKS = ("on_failure", "on_cancel")
+"""Each is the option of a task, and after a period ends the name of the task to which the server reports its jobs."""
 
 _REFUSAL_TIMEOUT = 5
 REFUSAL_RETRY_MS = 1000
@@ -49,6 +49,19 @@ class Failure(Generic[V]):
     """It is the same if the hook runs again for the same failure."""
     headers: dict[str, str] = field(default_factory=dict, compare=False)
     """Those of the job, except for Regent's own."""
+
+
+@dataclass(frozen=True)
+class Cancellation(Generic[V]):
+    """A job with steps that has been canceled; see the option on_cancel of Regent.task."""
+
+    payload: V | None
+    """As in a Failure, like data, reference and headers."""
+    data: Any
+    reference: str
+    job: Any = field(compare=False)
+    """Its JobHandle or AsyncJobHandle, whose journal shows the steps that have run."""
+    headers: dict[str, str] = field(default_factory=dict, compare=False)
 
 
 def application_headers(headers: Mapping[str, str]) -> dict[str, str]:

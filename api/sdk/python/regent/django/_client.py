@@ -33,6 +33,7 @@ from .._tasks._task import define
 from ..rest.models.job import Job
 from ..rest.models.journal_entry import JournalEntry
 from ..rest.models.periodic_schedule import PeriodicSchedule
+from ..rest.models.redrive_job_response import RedriveJobResponse
 from ..rest.types import Unset
 from . import _queries
 from ._database import alias, direct_alias, execute, has_transaction, in_test_case, in_transaction
@@ -60,6 +61,12 @@ class _Job(JobHandle[R]):
         if within is not None or capture_of(self._task.client):
             return super().send_signal(name, value, within=within)
         return _as_request(_statements.signal(self.reference, name, _journal.signal_value(name, value)))
+
+    def redrive(self, *, from_step: str | None = None, dry_run: bool = False) -> RedriveJobResponse:
+        if capture_of(self._task.client):
+            return super().redrive(from_step=from_step, dry_run=dry_run)
+        request = _journal.redrive_request(from_step, dry_run)
+        return RedriveJobResponse.from_dict(_as_request(_statements.redrive(self.reference, request)))
 
     def journal(self) -> list[JournalEntry]:
         if capture_of(self._task.client):

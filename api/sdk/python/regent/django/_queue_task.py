@@ -17,6 +17,7 @@ from .._tasks._parameters import Parameters
 from .._tasks._payload import PayloadFunction
 from .._tasks._payload_key import payload_key
 from .._tasks._task import check_task
+from .._worker._task_failure import HOOKS
 from .._worker._task_retries import retry_test
 from ._attempt import attempt
 from ._calls import Call, Record, find_task
@@ -26,7 +27,7 @@ from ._result_ids import short_partition
 OPTIONS_ATTRIBUTE = "_regent_options"
 """Where the decorator options leaves them on a task's function."""
 
-_FUNCTIONS = ("on_failure", "unique", *KEY_OPTIONS)
+_FUNCTIONS = (*HOOKS, "unique", *KEY_OPTIONS)
 
 
 class _CallFunction(PayloadFunction):

@@ -89,7 +89,7 @@ def run_tasks(*queues: str, scheduled: bool = False) -> int:
     delay of every child, and lets a wait time out when nothing else can run.
     """
     tasks = discover(queues)
-    tasks = [task._hook for task in tasks if task._hook] + tasks  # the queue of a hook must exist before a failure
+    tasks = [hook for task in tasks for hook in task._hooks.values()] + tasks  # the hooks' queues must exist first
     if scheduled:
         execute(query(_MAKE_TIMERS_DUE, queues=[task.name for task in tasks]))
     has_steps, succeeded = any(task._settings.steps for task in tasks), 0

@@ -3,7 +3,7 @@
 import itertools
 import json
 import uuid
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Any
 
@@ -22,6 +22,7 @@ from ._journal import Journal
 from ._message import message as new_message
 
 _Source = BaseTask[Any, Any]
+_CallHook = Callable[["CapturedJob", str], None]
 
 DEFAULT_RETRY_LIMIT = 12
 
@@ -44,7 +45,7 @@ class CapturedJob:
     state: str
     """As in its status."""
 
-    def __init__(self, source: _Source, job: NewJob, sent: Encoded, offset: int):
+    def __init__(self, source: _Source, job: NewJob, sent: Encoded, offset: int, call_hook: "_CallHook"):
         """sent is the job as the push middleware has left it."""
         self._source, self._offset, self._priority = source, offset, job.priority or "normal"
         self._id: str = sent.get("transactionId") or new_id()
@@ -66,7 +67,7 @@ class CapturedJob:
         self._members: dict[str, Any] = {"lastError": None}  # of its status
         self._skipped: list[CapturedJob] = []  # by one_run_per, in its latest attempt
         self._replaced_by: CapturedJob | None = None
-        self._journal = Journal()
+        self._journal, self._call_hook = Journal(), call_hook
         self._parent: CapturedJob | None = None
         self._awaits_key = False  # it is a child whose unique key was taken
 
@@ -112,6 +113,8 @@ class CapturedJob:
         for other in self._skipped:
             if state != "canceled" and other._is_waiting():
                 other.state, other._replaced_by = "completed", self
+        if state == "canceled" and self._journal.has_steps():
+            self._call_hook(self, "on_cancel")
 
     def _cancel(self) -> None:
         for job in self, *self._descendants():
@@ -119,6 +122,9 @@ class CapturedJob:
                 job._end("canceled")
             elif job.state == "running":
                 job.state, job._cancellation.found = "canceling", True
+
+    def _is_caught(self) -> bool:
+        return bool(self._parent and self._parent._journal.has_gone_past(self))
 
     def _is_last_attempt(self) -> bool:
         limit = self._source._settings.retry_limit
@@ -164,8 +170,9 @@ class CapturedJob:
             status["runAt"] = self._due.isoformat()
         return status | ({"expiresAt": self._expires_at.isoformat()} if self._expires_at else {})
 
-    def _notice(self, error: str) -> Encoded:
-        """Return the message for the task's on_failure."""
+    def _notice(self) -> Encoded:
+        """Return the message for one of the task's hooks."""
+        error = self._members["lastError"] or ""
         texts = {"error": error[:2000], "reference": self.reference, "dead-letter": str(uuid.uuid4())}
         if ARGUMENTS_HEADER in self._headers:
             texts["arguments"] = self._headers[ARGUMENTS_HEADER]

@@ -67,7 +67,7 @@ def drain(
     """Consume until the group has nothing pending, and return the number of messages that were handled successfully.
 
     This includes what the handler pushes to the same queue, but no timer that has not fired. With an AsyncRegent,
-    await the result. A task takes the place of both queue and handle; its rollout and on_failure do not apply.
+    await the result. A task takes the place of both queue and handle; its rollout and hooks do not apply.
 
     The first error of a handler is raised. If on_error is given, it receives the errors instead, and messages are
     retried without back-off and dead-lettered as usual. After give_up_after seconds, 30 by default, a TimeoutError
@@ -122,7 +122,7 @@ class _Drain:
 
     def start_task(self, task: BaseTask[Any, Any]) -> object:
         task, on_error = copy.copy(task), self._options["on_error"]
-        task._settings, task._hook = copy.copy(task._settings), None
+        task._settings, task._hooks = copy.copy(task._settings), {}
         task._settings.rollout = 0
 
         def note_failure(error: BaseException, m: PoppedMessage | None) -> object:

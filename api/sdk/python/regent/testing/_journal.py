@@ -12,6 +12,7 @@ from .._core._encoding import encode_json
 from .._core._types import RegentError
 
 Entry = dict[str, Any]
+Key = tuple[str, str, int]
 
 _MAX_ENTRIES, _MAX_VALUE, _MAX_SIZE = 10_000, 1 << 20, 16 << 20
 _MAX_SKIPS = 1000
@@ -64,10 +65,10 @@ def _outcome(child: Any) -> dict[str, Any]:
 
 class Journal:
     def __init__(self) -> None:
-        self.entries: dict[tuple[str, str, int], Entry] = {}
+        self.entries: dict[Key, Entry] = {}
         self.spawns: dict[str, Spawn] = {}
         self.waiting: Entry | None = None  # the wait for which the job has been postponed
-        self.marked: list[tuple[str, str, int]] = []  # the entries that a redrive forgets
+        self.marked: list[Key] = []  # the entries that a redrive forgets
         self._errors = collections.Counter[str]()  # of each step
         self._id, self._size = uuid.uuid4(), 0
 
@@ -116,6 +117,33 @@ class Journal:
         self.waiting = entry if entry["state"] == "waiting" else None
         delay = min(datetime.fromisoformat(entry["until"]) - now, _MAX_DELAY) if "until" in entry else _MAX_DELAY
         return {"entry": entry, "postponeMs": math.ceil(delay.total_seconds() * 1000)}, is_new and bool(self.waiting)
+
+    def to_forget(self, from_step: str | None) -> set[Key] | None:
+        """Return the entries that a redrive forgets, or None if from_step is unknown."""
+        later = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
+        if from_step is not None and not later:
+            return None
+        received = [key for key, e in self.entries.items() if key[0] == "signal_wait" and e["state"] == "completed"]
+        names = {from_step, *(key[1] for key in received if key in self.marked)}  # a marked one has the wrong type
+        signals = [key for key in self.entries if key[0] == "signal" and (key[1] in names or key in later)]
+        return {*self.marked, *later, *signals, *(key for key in received if ("signal", key[1], 0) in signals)}
+
+    def forget(self, from_step: str | None) -> list[Any]:
+        """Prepare a redrive, and return the children of the waits that it repeats."""
+        keys = self.to_forget(from_step) or set()
+        for key in keys:
+            self._size -= len(encode_json(self.entries.pop(key).get("value")))
+            for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
+                child._cancel()
+        self.marked, self._errors, self._id = [], collections.Counter(), uuid.uuid4() if from_step else self._id
+        spawns = [spawn for name, spawn in self.spawns.items() if any(key[:2] == ("child_wait", name) for key in keys)]
+        return [child for spawn in spawns for child in spawn.children]
+
+    def has_gone_past(self, child: Any) -> bool:
+        """Report whether the job has received the failure of a child and continued, or has forgotten the child."""
+        name = next((name for name, spawn in self.spawns.items() if child in spawn.children), None)
+        waits = [key for key, e in self.entries.items() if key[:2] == ("child_wait", name) and e["state"] == "completed"]
+        return name is None or bool(waits and waits[-1] not in self.marked)
 
     def is_ready(self) -> bool:
         """Report whether the job's wait is over."""

@@ -25,8 +25,9 @@ from . import _queries
 from ._captured_job import CapturedJob, unknown_status
 
 _ID_WINDOW = timedelta(hours=1)
+_KEY_TAKEN = "an unfinished job has its unique key"
 _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
-_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/signals|/journal)?")
+_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal)?")
 
 
 class Memory:
@@ -40,7 +41,7 @@ class Memory:
         self._predecessors: dict[tuple[str, str | None], CapturedJob | None] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
-        self._lock = threading.Lock()
+        self._lock = threading.RLock()
 
     def add(self, task: BaseTask[Any, Any], jobs: list[NewJob]) -> list[Enqueued]:
         messages = as_messages(task.name, jobs)
@@ -54,7 +55,7 @@ class Memory:
 
     def _add(self, task: BaseTask[Any, Any], new: NewJob, sent: dict[str, Any]) -> Enqueued:
         """Follow queen._enqueue: a job is a duplicate first by its id, and then by its unique key."""
-        job, debounce = CapturedJob(task, new, sent, len(self.jobs)), sent.get("debounceKey")
+        job, debounce = CapturedJob(task, new, sent, len(self.jobs), self._call_hook), sent.get("debounceKey")
         namesakes = (self._debounced if debounce else self._ids)[task.name, job._partition, debounce or job._id]
         stored = [j for j in namesakes if not debounce and not j._is_scheduled() and not j._was_timer]
         if first := next((j for j in stored if j._is_unfinished() or job._place[0] - j._place[0] < _ID_WINDOW), None):
@@ -184,10 +185,13 @@ class Memory:
         job._failures += verdict != "repeat" and "retryAfterMs" not in (message._step_retry or {})
         if verdict in ("last", "reject"):
             job._end("dead_letter")
-            if hook := job._source._hook:
-                notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
-                with self._lock:
-                    self._add(hook, notice, job._notice(error_text(error)))
+            self._call_hook(job, "on_failure")
+
+    def _call_hook(self, job: CapturedJob, option: str) -> None:
+        if hook := job._source._hooks.get(option):
+            notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
+            with self._lock:
+                self._add(hook, notice, job._notice())
 
     def store_output(self, job: CapturedJob, message: Message, output: object) -> None:
         job._members |= {"output": None} | encode_result(job._source._function, message, output)
@@ -207,17 +211,41 @@ class Memory:
                 f"a captured client has only tasks and their jobs, and cannot {request.method} {request.url.path}; "
                 "use redirect with a Server"
             )
-        if route[2] in ("/signals", "/journal"):
-            return self._answer_journal(self.find(route[1]), json.loads(request.content or "null"))
+        if route[2] in ("/signals", "/journal", "/redrive"):
+            if not (job := self.find(route[1])):
+                return httpx.Response(404, json={"error": "the job is unknown", "code": "QN404"})
+            answer = self._answer_redrive if route[2] == "/redrive" else self._answer_journal
+            return answer(job, json.loads(request.content or "null"))
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
         self._change((route[2] or "/")[1:], found)
         status = found._status()
         return httpx.Response(200, json=status | {"postponed": status["state"] == "retrying" and found._is_postponed})
 
-    def _answer_journal(self, job: CapturedJob | None, signal: dict[str, Any] | None) -> httpx.Response:
-        if job is None:
-            return httpx.Response(404, json={"error": "the job is unknown", "code": "QN404"})
+    def _answer_redrive(self, job: CapturedJob, request: dict[str, Any]) -> httpx.Response:
+        if job.state != "dead_letter" or self._holder(job):
+            text = _KEY_TAKEN if job.state == "dead_letter" else f"the job is {job.state}, and not a dead letter"
+            return httpx.Response(409, json={"error": text, "code": "QN409"})
+        if (keys := job._journal.to_forget(name := request.get("fromStep"))) is None:
+            return httpx.Response(400, json={"error": f"the job has no step, wait or spawn {name!r}", "code": "QN400"})
+        response: dict[str, list[Any]] = {"kept": [], "forgotten": []}
+        for key, entry in zip(job._journal.entries, job._journal.page()["entries"], strict=True):
+            response["forgotten" if key in keys else "kept"].append(entry)
+        if not request["dryRun"]:
+            self._redrive(job, name)
+        return httpx.Response(200, json=response)
+
+    def _redrive(self, job: CapturedJob, from_step: str | None = None) -> None:
+        for child in job._journal.forget(from_step):
+            if (child.state == "dead_letter" or child._members.get("expired")) and not self._holder(child):
+                self._redrive(child)
+        job._redrive()
+        self._keys[job._source.name, job._key] = job
+        with contextlib.suppress(ValueError):
+            self._by_priority[job._priority].remove(job)
+        self._by_priority[job._priority].append(job)
+
+    def _answer_journal(self, job: CapturedJob, signal: dict[str, Any] | None) -> httpx.Response:
         with self._lock:
             if signal is None:
                 return httpx.Response(200, json=job._journal.page())
@@ -237,10 +265,11 @@ class Memory:
             return httpx.Response(400, json={"error": refusal, "code": "QN400"})
         states = ("retrying",) if action == "retry" and "state" not in request else _queries.CHANGED_STATES[action]
         jobs = [job for job, row in reversed(found) if row["state"] in states and not job._replaced_by]
-        changed = sum(self._change(action, job) for job in jobs)
+        caught = [job for job in jobs if action == "redrive" and not request.get("includeCaught") and job._is_caught()]
+        changed = sum(self._change(action, job) for job in jobs if job not in caught)
         kept = len(jobs) - changed if action == "redrive" else 0
         step = {"matched": len(jobs), "changed": changed, "canceling": sum(j.state == "canceling" for j in jobs)}
-        reason = "an unfinished job has its unique key" if kept else None
+        reason = "a parent has continued without the job" if caught else _KEY_TAKEN if kept else None
         return httpx.Response(200, json=step | {"kept": kept, "reason": reason})
 
     def _change(self, action: str, job: CapturedJob) -> bool:
@@ -249,12 +278,8 @@ class Memory:
             job._cancel()
         elif action == "retry" and job.state == "retrying":
             job._due = datetime.now(UTC)
-        elif action == "redrive" and not self._holder(job):
-            job._redrive()
-            self._keys[job._source.name, job._key] = job
-            with contextlib.suppress(ValueError):
-                self._by_priority[job._priority].remove(job)
-            self._by_priority[job._priority].append(job)
+        elif action == "redrive" and job.state == "dead_letter" and not self._holder(job):
+            self._redrive(job)
         else:
-            return False
+            return action == "redrive" and job.state != "dead_letter"  # the redrive of its parent has included it
         return True

@@ -70,6 +70,17 @@ class InDatabase(TestCase):
             self.assertEqual((self.finished(result).return_value, notes()), (["OSError", "undo", False], ["undo"]))
         self.assertEqual([status for name, status, _ in seen if name == "finished"], ["SUCCESSFUL"])
 
+    def test_a_rewind_and_a_cancellation(self) -> None:
+        job = job_of(tasks.reserve.enqueue())
+        job.send_signal("nights", "two")
+        with self.assertLogs(level="ERROR"):
+            self.assertRaises(DeadLetter, self.run_jobs)
+        self.assertIn("room", [entry.name for entry in job.redrive(from_step="room").forgotten])
+        self.run_jobs()
+        job.cancel()
+        self.run_jobs()
+        self.assertCountEqual(notes(), ["room", "room", "release room"])
+
     def test_a_task_without_the_option(self) -> None:
         tasks.lacks_steps.enqueue()
         with self.assertLogs(level="ERROR"):

@@ -74,6 +74,17 @@ def book(context: Any) -> list[Any]:
     return []
 
 
+def release(canceled: Any) -> None:
+    write(f"release {canceled.job.journal()[0].name}")
+
+
+@task
+@options(steps=True, on_cancel="pipeline.tasks.release")
+def reserve() -> int:
+    write("room")
+    return regent.wait_for_signal("nights", int)
+
+
 @task
 def lacks_steps() -> None:
     write("never")
