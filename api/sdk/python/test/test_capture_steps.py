@@ -212,7 +212,7 @@ class Captured(unittest.TestCase):
             with capture(regent) as jobs:
                 self.assertEqual(await (await parent.enqueue(False)).wait(), [2, 4])
                 await parent.enqueue(True)
-                with self.assertRaisesRegex(DeadLetter, "cannot begin while"):
+                with self.assertRaisesRegex(DeadLetter, "a wait must be alone"):
                     await jobs.arun()
 
         asyncio.run(main())

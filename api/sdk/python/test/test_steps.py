@@ -575,7 +575,9 @@ class Misuse(StepsCase):
                 self.dead_letter(job, "need a task with steps=True")
         self.assertEqual(self.ran, [])
         self.assertRaisesRegex(TypeError, "steps must be True or False", self.task, swallow, steps="yes")
-        self.assertRaisesRegex(ValueError, "steps cannot be combined with one_run_per", self.task, swallow, one_run_per=str)
+        self.assertRaisesRegex(
+            ValueError, "steps cannot be combined with one_run_per", self.task, swallow, one_run_per=str
+        )
 
     def test_errors_of_the_journal_cannot_be_swallowed(self) -> None:
         responses = {
@@ -756,9 +758,9 @@ class Async(StepsCase):
 
         cases = {
             "use await astep": blocks,
-            "signal 'b' cannot begin while sleep 'a' is in progress": waits_twice,
-            "step 'b' cannot begin while sleep 'a'": wait_first,
-            "sleep 'a' cannot begin while step 'b'": step_first,
+            "signal 'b' began while sleep 'a' was in progress": waits_twice,
+            "step 'b' began while sleep 'a'": wait_first,
+            "sleep 'a' began while step 'b'": step_first,
             "returned without the result of sleep 'race'": races,
             "returned without the result of sleep 'forgotten'": forgets,
         }

@@ -56,7 +56,9 @@ class Sagas(StepsCase):
         self.assertRegex(job.status().last_error, "no car.*from_step")
         self.assertRaisesRegex(RegentError, "no step, wait or spawn", job.redrive, from_step="boat")
         plan = job.redrive(from_step="hotel", dry_run=True)
-        self.assertEqual([[e.name for e in part] for part in (plan.kept, plan.forgotten)], [["quote"], ["hotel", "car", "undo"]])
+        self.assertEqual(
+            [[e.name for e in part] for part in (plan.kept, plan.forgotten)], [["quote"], ["hotel", "car", "undo"]]
+        )
         self.assertEqual(job.status().state, "dead_letter")
         job.redrive(from_step="hotel")
         self.run_until(job, "completed")

@@ -272,7 +272,9 @@ class _Step:
             if self._run and not isinstance(error, Exception):  # an exit goes on, and counts even if it is caught
                 with contextlib.suppress(Exception, Suspended):
                     self._run.fail_attempt(self._key, error)
-            if not isinstance(error, Exception) or (not self._run and (self._is_misused or isinstance(error, Postpone))):
+            if not isinstance(error, Exception) or (
+                not self._run and (self._is_misused or isinstance(error, Postpone))
+            ):
                 raise
             self._error = error
 
@@ -422,7 +424,9 @@ class _Step:
             with self._checking("the recorded result of "):
                 return self._decode(entry.get("value"))
         if entry and self._run:
-            raise self._run.failure(self._key, _failure(name, entry.get("error", ""), entry.get("errorType", "")), error)
+            raise self._run.failure(
+                self._key, _failure(name, entry.get("error", ""), entry.get("errorType", "")), error
+            )
         assert error is not None
         raise _failure(name, error_text(error), type(error).__name__) from error
 

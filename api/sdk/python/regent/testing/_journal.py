@@ -101,7 +101,9 @@ class Journal:
         if request["mayRetry"] and (not is_last_attempt if limit is None else self._errors[name] <= limit):
             return {"retry": True} | ({} if limit is None else {"retryAfterMs": 0})
         del self._errors[name]
-        return {"failure": self.add("step", name, state="failed", error=request["error"], errorType=request["errorType"])[0]}
+        return {
+            "failure": self.add("step", name, state="failed", error=request["error"], errorType=request["errorType"])[0]
+        }
 
     def wait(self, request: dict[str, Any]) -> tuple[dict[str, Any], bool]:
         """Return the response, and whether the job is postponed for a new wait."""
@@ -142,7 +144,9 @@ class Journal:
     def has_gone_past(self, child: Any) -> bool:
         """Report whether the job has received the failure of a child and continued, or has forgotten the child."""
         name = next((name for name, spawn in self.spawns.items() if child in spawn.children), None)
-        waits = [key for key, e in self.entries.items() if key[:2] == ("child_wait", name) and e["state"] == "completed"]
+        waits = [
+            key for key, e in self.entries.items() if key[:2] == ("child_wait", name) and e["state"] == "completed"
+        ]
         return name is None or bool(waits and waits[-1] not in self.marked)
 
     def is_ready(self) -> bool:

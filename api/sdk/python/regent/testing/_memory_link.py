@@ -79,7 +79,9 @@ class MemoryLink(Link):
         if "transactionId" in sent:
             sent["transactionId"] = f"{spawn.id}:{sent['transactionId']}"
         # No job makes a child a duplicate.
-        child = self._memory.find(self._memory._add(task._plain, dataclasses.replace(job, unique=False), sent).reference)
+        child = self._memory.find(
+            self._memory._add(task._plain, dataclasses.replace(job, unique=False), sent).reference
+        )
         assert child
         child._key = unique_key(job)
         holder = self._memory._holder(child)
