@@ -114,7 +114,8 @@ class _Supervisor:
     def _supervising(
         self, consumers: list[Consumer], no_signals: bool, start_waiting: Callable[[IdleTasks], object]
     ) -> Iterator[None]:
-        self._has_several_queues = len({c.options.queue.removesuffix(HOOK_SUFFIX) for c in consumers}) > 1
+        hooks = {f"{consumer.options.queue}.{hook}" for consumer in consumers for hook in HOOKS}
+        self._has_several_queues = len({consumer.options.queue for consumer in consumers} - hooks) > 1
         if slots := next((consumer.slots for consumer in consumers if consumer.slots), None):
             queues, definitions = [c.options.queue for c in consumers if c.slots], self._reporter.definitions
             slots.expect({q: definitions.get(q, {}).get("jobs", {}).get("priority", "normal") for q in queues})

@@ -36,8 +36,8 @@ C = TypeVar("C")
 T = TypeVar("T")
 
 _OUTSIDE = (
-    "%s runs outside a job, so it could not be recorded; if a job has started this thread, give the thread a copy of the "
-    "job's context with contextvars.copy_context().run"
+    "%s runs outside a job, so it could not be recorded; if a job has started this thread, give the thread a copy of "
+    "the job's context with contextvars.copy_context().run"
 )
 _CONFLICTS, _MAX_REPEATS = ("40001", "40P01"), 20  # a serialization failure and a deadlock
 

@@ -155,16 +155,16 @@ class Journal:
 
     def _ending(self, wait: Entry) -> Entry | None:
         def is_in_time(time: str) -> bool:
-            return datetime.fromisoformat(time) <= datetime.fromisoformat(wait.get("until", time))
+            return "until" not in wait or datetime.fromisoformat(time) <= datetime.fromisoformat(wait["until"])
 
         signal = self.entries.get(("signal", wait["name"], 0))
         if wait["kind"] == "signal_wait" and signal and is_in_time(signal["createdAt"]):
             return {"state": "completed", "value": signal["value"]}
-        if wait["kind"] == "child_wait" and (spawn := self.spawns[wait["name"]]).has_ended():
-            if all(is_in_time(child._members.get("finishedAt", wait["createdAt"])) for child in spawn.children):
-                counts, errors = spawn.counts(), (_outcome(child) for child in spawn.children)
-                first = next(({"error": o["error"]} for o in errors if o["state"] != "completed"), {})
-                return {"state": "completed", "value": {n: counts[n] for n in ("completed", "failed", "task")}} | first
+        spawn = self.spawns[wait["name"]] if wait["kind"] == "child_wait" else None
+        if spawn and spawn.has_ended() and all(is_in_time(c._status()["finishedAt"]) for c in spawn.children):
+            counts, outcomes = spawn.counts(), map(_outcome, spawn.children)
+            first = next(({"error": each["error"]} for each in outcomes if each["state"] != "completed"), {})
+            return {"state": "completed", "value": {n: counts[n] for n in ("completed", "failed", "task")}} | first
         if "until" in wait and datetime.fromisoformat(wait["until"]) <= datetime.now(UTC):
             return {"state": "completed" if wait["kind"] == "sleep" else "timed_out"}
         return None
