@@ -72,6 +72,10 @@ class Captured(unittest.TestCase):
     def task(self, function: Callable[[Any], Any], name: str = "parent", **options: Any) -> Any:
         return self.regent.task(name, steps=True, **options)(function)
 
+    def note(self, value: object) -> int:
+        self.ran.append(value)
+        return 1
+
     def test_a_job_replays_through_a_sleep_a_signal_and_children(self) -> None:
         child = self.task(lambda n: [n, current_job().message.headers["regent-parent"]], "child")
 
@@ -113,7 +117,7 @@ class Captured(unittest.TestCase):
     def test_each_step_has_its_own_retries_and_the_function_sees_only_the_final_failure(self) -> None:
         def body(_: int) -> None:
             try:
-                step("card", lambda: self.ran.append("card") or 1 / 0, retry_limit=2)
+                step("card", lambda: self.note("card") / 0, retry_limit=2)
             except Exception as error:
                 self.ran.append(type(error))
             for i in range(2):
@@ -160,7 +164,7 @@ class Captured(unittest.TestCase):
         self.assertEqual([each.state for each in self.jobs], ["retrying"] + ["canceled"] * 4)
 
     def test_a_unique_child_starts_when_its_key_is_free(self) -> None:
-        leaf = self.task(lambda name: self.ran.append(name) or wait_for_signal(name), "leaf", unique=True)
+        leaf = self.task(lambda name: self.note(name) and wait_for_signal(name), "leaf", unique=True)
         holder, job = leaf.enqueue("go"), self.task(lambda name: leaf.spawn("leaf", name).result()).enqueue("go")
         self.jobs.run()
         self.assertEqual(self.ran, ["go"])

@@ -41,14 +41,14 @@ class Sagas(StepsCase):
     def test_a_saga_that_has_been_undone_needs_a_rewind(self) -> None:
         def book(_: int) -> None:
             step("quote", self.note("quote"))
-            step("hotel", lambda: self.note("hotel")() and keys.append(step_key()))
+            keys.add(step("hotel", lambda: self.note("hotel")() and step_key()))
             try:
                 step("car", self.car)
             except StepFailed:
                 step("undo", self.note("undo"))
                 raise
 
-        keys, job = list[str](), self.task(book).enqueue(1)
+        keys, job = set[object](), self.task(book).enqueue(1)
         self.run_until(job, "dead_letter")
         self.broken = False
         self.assertEqual(job.redrive().forgotten, [])
@@ -62,7 +62,7 @@ class Sagas(StepsCase):
         self.assertEqual(job.status().state, "dead_letter")
         job.redrive(from_step="hotel")
         self.run_until(job, "completed")
-        self.assertEqual((self.ran, len(set(keys))), (["quote", "hotel", "undo", "hotel", "car"], 2))
+        self.assertEqual((self.ran, len(keys)), (["quote", "hotel", "undo", "hotel", "car"], 2))
 
     def test_a_signal_of_the_wrong_type_can_be_sent_again(self) -> None:
         job = self.task(lambda _: wait_for_signal("go", int)).enqueue(1)

@@ -201,7 +201,10 @@ class Run:
         def answer(each: Request | Future[None] | float) -> object:
             if isinstance(each, Request):
                 return self.link.send(each)
-            return each.result() if isinstance(each, Future) else time.sleep(each)
+            if isinstance(each, Future):
+                return each.result()
+            time.sleep(each)
+            return None
 
         return drive(work, answer)
 
