@@ -751,7 +751,8 @@ class Async(StepsCase):
             await asyncio.gather(astep("b", self.note("b")), asleep("a", 0))
 
         async def races(_: int) -> None:
-            await asyncio.wait([asyncio.create_task(asleep("race", HOUR))])
+            await asyncio.wait([task := asyncio.create_task(asleep("race", HOUR))])
+            self.addCleanup(task.exception)
 
         async def forgets(_: int) -> None:
             self.addCleanup(asyncio.create_task(asleep("forgotten", HOUR)).exception)

@@ -102,7 +102,7 @@ class Sagas(StepsCase):
 
         task = self.task(lambda _: [step("hotel", lambda: "room 7"), wait_for_signal("go")], on_cancel=release)
         job = task.enqueue(1)
-        self.run_until(job, "retrying")
+        self.run_until(job, "postponed")
         task.enqueue(2).cancel()
         job.cancel()
         with self.working():

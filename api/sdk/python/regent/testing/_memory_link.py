@@ -73,7 +73,7 @@ class MemoryLink(Link):
 
     def _add_child(self, spawn: Spawn, task: Any, job: NewJob, sent: Encoded) -> None:
         parent = self._job
-        if not (job.priority or job.partition or "id" in job.options):
+        if not (job.priority or job.partition):
             job = dataclasses.replace(job, priority=parent._priority)
         sent = sent | {"headers": sent.get("headers", {}) | {"regent-parent": parent.reference}}
         if "transactionId" in sent:
