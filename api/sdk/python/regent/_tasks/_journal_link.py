@@ -52,6 +52,11 @@ def items_of(body: Encoded) -> list[str]:
     return [json.dumps(item, sort_keys=True) for item in items]
 
 
+def is_undecryptable(error: Exception) -> bool:
+    """Report whether the server lacks the key of a value in the journal. The job then waits for one that has it."""
+    return isinstance(error, RegentError) and error.code == "undecryptable"
+
+
 class WorkerLink(Link):
     """Uses the worker's connections, which lead to the server of the lease and cost less than those of httpx."""
 
@@ -74,6 +79,7 @@ class WorkerLink(Link):
                 return json.loads(response.content) if response.content else None
             except (RegentError, httpx.TransportError) as error:
                 may_repeat = _http.transient(error) and attempt < (worker.options.tries or _http.PUSH_TRIES)
+                may_repeat = may_repeat and not is_undecryptable(error)
                 if not (may_repeat and await worker.canceled.sleep(_http.retry_delay(attempt, error))):
                     raise
 

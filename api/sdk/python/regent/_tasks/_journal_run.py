@@ -28,7 +28,7 @@ from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
 from .._worker._task_retries import Retries
 from .._worker._worker import current_worker, raise_if_canceled
-from ._journal_link import Link, WorkerLink
+from ._journal_link import Link, WorkerLink, is_undecryptable
 
 T = TypeVar("T")
 
@@ -41,7 +41,7 @@ _WAITS = ("sleep", "signal_wait", "child_wait")
 _REPEATABLE = ("signal_wait", "child_wait")
 _SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of"}
 _SEQUENTIAL = "finish one before the other begins, as in: await astep(...); await asleep(...)"
-_UNREADABLE_DELAY = 10
+_UNDECRYPTABLE_DELAY = 10
 
 
 class Key(NamedTuple):
@@ -334,8 +334,8 @@ def _leaves(error: BaseException | None) -> list[BaseException]:
 
 
 def _as_reason(error: Exception) -> Exception:
-    if isinstance(error, RegentError) and error.code == "undecryptable":
-        return Postpone(_UNREADABLE_DELAY, error.text)
+    if is_undecryptable(error):
+        return Postpone(_UNDECRYPTABLE_DELAY, str(error))
     if not isinstance(error, RegentError) or error.status not in (400, 409, 413):
         return error
     reason = LeaseLost(error.text) if error.status == 409 else DeadLetter(error.text)
