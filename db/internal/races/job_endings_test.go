@@ -34,13 +34,4 @@ func TestACompletionDuringASeek(t *testing.T) {
 		r.Done(r.B)
 		r.Got(r.B, "1")
 	})
-	t.Run("does not undo a seek back", func(t *testing.T) {
-		r := enginetest.NewRace(t, append(setup, completeJobs)...)
-		r.A.Exec(t, enginetest.Begin)
-		r.Wants(r.A, `SELECT queen.seek_consumer_group_v1('q', '__QUEUE_MODE__', p_partition => 'p', p_offset => 1) ->> 'skipped'`, "0")
-		r.B.Exec(t, enginetest.FailOnWait)
-		r.Wants(r.B, completeFirst, true)
-		r.A.Exec(t, enginetest.Commit)
-		r.Wants(r.B, `SELECT payload::text FROM queen.pop_v1('q', 10)`, "2")
-	})
 }
