@@ -143,7 +143,7 @@ func TestRerunOfAnEncryptedTask(t *testing.T) {
 	require.Contains(t, string(ts.Post("/api/v1/jobs/rerun", `{"task":"q"}`).Body), `"matched":1,"changed":1`)
 	require.Contains(t, string(ts.Post("/api/v1/enqueue", enqueue).Body), `"duplicate":true`, "the new job holds the hashed key")
 	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.log_segments s WHERE s::text LIKE '%secret%'`))
-	require.Equal(t, `"secret"`, string(ts.Pop("q", "").Messages[0].Data))
+	require.Equal(t, "secret", ts.Pop("q", "").Messages[0].Data)
 }
 
 func TestAReferenceGivesNoAccess(t *testing.T) {

@@ -69,6 +69,9 @@ BEGIN
             1, 0, CASE WHEN r_appended.partition <> p_partitions[1] THEN '{0}'::integer[] END, NULL, NULL, NULL,
             NULL, r_appended.referenced_partition, NULL)::queen.push_row;
     ELSE
+        IF true = ANY (p_own_options) THEN
+            PERFORM queen._decide_marked(p_tenant_id, p_queues, p_counts, p_own_options, p_skip_locked);
+        END IF;
         IF (true = ALL (p_own_options)) IS NOT TRUE THEN
             v_ruled := queen._ruled_groups(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
                 p_sealed, p_headers, p_own_options);
