@@ -1,7 +1,7 @@
 /*
  * Returns a queue's options without reading its partitions.
  *
- * Bounds:    one row, and as _task_document.
+ * Bounds:    one row, and as _with_task.
  * Raises:    QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_queue_options_v1(
@@ -15,13 +15,13 @@ DECLARE
     v_values json := queen._options_document(r_queue);
 BEGIN
     RETURN (
-        SELECT json_build_object('queue', p_queue, 'kind', r_queue.kind, 'asTask', queen._task_document(r_queue), 'options', json_agg(json_build_object(
+        SELECT queen._with_task(json_build_object('queue', p_queue, 'kind', r_queue.kind, 'options', json_agg(json_build_object(
             'name', o.key,
             'type', o.json_type,
             'value', coalesce(v_values -> o.key, o.default_value::json),
             'default', o.default_value,
             'accepts', o.demand,
-            'enforced', o.key NOT IN ('priority', 'retryDelay', 'maxSize', 'ttl')) ORDER BY o.pos))
+            'enforced', o.key NOT IN ('priority', 'retryDelay', 'maxSize', 'ttl')) ORDER BY o.pos)), r_queue)
         FROM queen._option_catalog() o);
 END $$;
 COMMENT ON FUNCTION queen.get_queue_options_v1(text, uuid) IS

@@ -50,13 +50,12 @@ BEGIN
                 coalesce(r_stored.retained_bytes, 0), coalesce(r_stored.size_bytes, 0), r_stored.oldest_pending_at, '[]'
             WHERE r_stored.queue_id IS NOT NULL
         )
-        SELECT queen._with_flag(json_build_object(
+        SELECT queen._with_flag(queen._with_task(json_build_object(
             'id', r_queue.id,
             'name', r_queue.name,
             'namespace', coalesce(r_queue.namespace, ''),
             'task', coalesce(r_queue.task, ''),
             'kind', r_queue.kind,
-            'asTask', queen._task_document(r_queue),
             'createdAt', queen._utc_ms(r_queue.created_at),
             'options', queen._options_document(r_queue),
             'partitions', w.partitions,
@@ -74,7 +73,7 @@ BEGIN
             'pausedAt', queen._utc_ms(r_queue.paused_at),
             'heldBy', h.consumer_group,
             'heldMessages', coalesce(h.messages, 0),
-            'partitionCount', w.partition_count), 'approximate', r_stored.queue_id IS NOT NULL)
+            'partitionCount', w.partition_count), r_queue), 'approximate', r_stored.queue_id IS NOT NULL)
         FROM whole w
         LEFT JOIN queen._held_by(ARRAY[r_queue], r_stored.queue_id IS NULL) h ON true);
 END $$;
