@@ -87,6 +87,9 @@ func (s *supervisor) runAll() {
 		if r.definition != nil {
 			s.defined[r.queue] = make(chan struct{})
 		}
+		if r.steps {
+			hasWorkerWithSteps.Store(true)
+		}
 	}
 	if len(s.defined) > 1 {
 		s.idle = newIdleTasks(s.stopping, s.client)
@@ -108,8 +111,8 @@ func (s *supervisor) runAll() {
 		}
 		for _, r := range s.consumers {
 			loops.Go(func() {
-				// Without the queue of its hook, a task's first dead letters would be missed.
-				if s.awaitDefinition(r.queue) && s.awaitDefinition(r.queue+hookSuffix) {
+				// Without the queues of its hooks, a task's first dead letters and cancellations would be missed.
+				if s.awaitDefinition(r.queue) && s.awaitDefinition(r.queue+failureHookSuffix) && s.awaitDefinition(r.queue+cancelHookSuffix) {
 					s.consume(r)
 				}
 			})

@@ -57,7 +57,7 @@ func (t *Task[P, R]) Group() string { return t.group }
 
 // Call calls the handler directly, as in a unit test. Nothing is stored.
 func (t *Task[P, R]) Call(ctx context.Context, payload P) (R, error) {
-	return t.handle(ctx, Message[P]{Value: payload, Attempt: 1})
+	return t.handle(context.WithValue(ctx, directCallKey{}, true), Message[P]{Value: payload, Attempt: 1})
 }
 
 // AnyTask is a [Task] with any types.
@@ -65,7 +65,7 @@ type AnyTask interface {
 	Name() string
 	Group() string
 	registration(o Consumer) (registration, error)
-	failureHook() AnyTask
+	hooks() []AnyTask
 }
 
 // Work runs tasks until ctx is done or the process receives SIGINT or SIGTERM; see [Worker.Run].
@@ -92,8 +92,10 @@ func (w *Worker) Add(task AnyTask, o Consumer) {
 		r.rollout = 0
 	}
 	w.addConsumer(r)
-	if hook := task.failureHook(); hook != nil && !drained {
-		w.Add(hook, o)
+	for _, hook := range task.hooks() {
+		if !drained {
+			w.Add(hook, o)
+		}
 	}
 }
 

@@ -49,9 +49,9 @@ func (s *spawn[P, R]) sendCaptured(isLast bool) error {
 	return nil
 }
 
-// prepareCaptured returns a task and its failure hook in the form in which the store runs them.
+// prepareCaptured returns a task and its hooks in the form in which the store runs them.
 func (c *Client) prepareCaptured(task any, logger *slog.Logger) (prepared []capture.Task, err error) {
-	for t := task.(AnyTask); t != nil; t = t.failureHook() {
+	for _, t := range append(task.(AnyTask).hooks(), task.(AnyTask)) {
 		r, err := t.registration(Consumer{Logger: logger, ReleaseAbandoned: true})
 		if err != nil {
 			return nil, fmt.Errorf("task %q: %w", t.Name(), err)

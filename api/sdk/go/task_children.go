@@ -41,24 +41,30 @@ type ChildOutcome[R any] struct {
 // ChildFailedError is the error of a wait for children that have not all completed, or of which an output is lost. A
 // handler that returns or wraps it makes a dead letter at once.
 type ChildFailedError struct {
-	// Name is that of the spawn.
-	Name string
+	// Name is that of the spawn, and Task that of its children.
+	Name, Task string
+	// Text is the error of the first child that has failed.
+	Text string
 	// Failed counts dead letters, and children that were canceled, have expired or have been deleted.
 	Completed, Failed int
 
 	lostOutput string
 }
 
-// Error names the spawn, and has the counts or tells which output is lost.
+// Error names the spawn, and has the counts and the first error, or tells which output is lost.
 func (e *ChildFailedError) Error() string {
 	if e.lostOutput != "" {
 		return fmt.Sprintf("spawn %q: %s", e.Name, e.lostOutput)
 	}
-	return fmt.Sprintf("spawn %q: %d of %d children have failed", e.Name, e.Failed, e.Completed+e.Failed)
+	text := fmt.Sprintf("spawn %q: %d of %d children have failed", e.Name, e.Failed, e.Completed+e.Failed)
+	if e.Task == "" {
+		return text
+	}
+	return fmt.Sprintf("%s; the first, of task %q: %s", text, e.Task, e.Text)
 }
 
 // Wait returns when every child has ended, with a [*ChildFailedError] unless all have completed. Until then it returns
-// [ErrSuspended], as [Sleep] does.
+// [ErrSuspended], as [Sleep] does. Such waits may run in several goroutines, beside spawns, and are served in turn.
 //
 // After timeout it returns [ErrChildTimeout]; the children continue, and it can be called again. A timeout of 0 means none,
 // and a negative one has already passed.
@@ -79,9 +85,12 @@ func (c *Children[R]) wait(ctx context.Context, timeout time.Duration) (complete
 		if entry.State == "timed_out" {
 			return fmt.Errorf("%w: %q", ErrChildTimeout, c.name)
 		}
-		counts, err := decodeRecorded[struct{ Completed, Failed int }](entry.Value)
+		counts, err := decodeRecorded[struct {
+			Completed, Failed int
+			Task              string
+		}](entry.Value)
 		if counts.Failed > 0 {
-			return &ChildFailedError{Name: c.name, Completed: counts.Completed, Failed: counts.Failed}
+			return &ChildFailedError{Name: c.name, Task: counts.Task, Text: orZero(entry.Error), Completed: counts.Completed, Failed: counts.Failed}
 		}
 		completed = counts.Completed
 		return err
@@ -147,7 +156,7 @@ func (c *Children[R]) page(ctx context.Context, after *string) (page rest.ChildP
 	}
 	client := c.run.worker.client
 	err := c.run.request(ctx, func(ctx context.Context) (err error) {
-		page, err = call[rest.ChildPage](ctx, client, transient, func(ctx context.Context) (*http.Response, error) {
+		page, err = call[rest.ChildPage](ctx, client, transientForRun, func(ctx context.Context) (*http.Response, error) {
 			return client.ListChildren(ctx, c.run.reference, &rest.ListChildrenParams{Name: c.name, After: after})
 		})
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
 	"strings"
 	"time"
 
@@ -118,6 +119,26 @@ func (j *Job[R]) Cancel(ctx context.Context) (JobStatus[R], error) {
 // Retry ends the job's back-off and returns its status.
 func (j *Job[R]) Retry(ctx context.Context) (JobStatus[R], error) {
 	return j.call(ctx, (*Client).RetryJob)
+}
+
+// JobRedriveOptions holds the options of [Job.Redrive]. The zero value is valid.
+type JobRedriveOptions struct {
+	// FromStep is the name of a step, wait or spawn. That entry of the journal and all later ones are forgotten, so the job
+	// repeats them, with new step keys. For a job that has undone some of its steps, name the first of those.
+	FromStep string
+	// DryRun only lists the entries that would be kept and forgotten.
+	DryRun bool
+}
+
+// Redrive runs a dead letter again. A job with steps forgets the failure that has ended it, unless a later step or spawn has
+// begun. If that is a wait for children, its failed children are redriven first.
+func (j *Job[R]) Redrive(ctx context.Context, o JobRedriveOptions) (rest.RedriveJobResponse, error) {
+	if j.client == nil {
+		return rest.RedriveJobResponse{}, errNoClient
+	}
+	return call[rest.RedriveJobResponse](ctx, j.client, rateLimited, func(ctx context.Context) (*http.Response, error) {
+		return j.client.RedriveJob(ctx, j.reference, rest.RedriveJobRequest{FromStep: optional(o.FromStep), DryRun: optional(o.DryRun)})
+	})
 }
 
 func (j *Job[R]) call(ctx context.Context, operation func(*Client, context.Context, string, string) (rest.Job, error)) (JobStatus[R], error) {

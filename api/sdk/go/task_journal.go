@@ -22,6 +22,8 @@ const (
 	maxNameLength = 255
 	// lateRequestTime is how long a request to the journal may continue after the handler's context is done.
 	lateRequestTime = 5 * time.Second
+	// undecryptableDelay is how long a job waits for a server that can decrypt its journal.
+	undecryptableDelay = 10 * time.Second
 )
 
 // entryKey identifies an entry of a job's journal.
@@ -58,12 +60,14 @@ func checkName(name string) error {
 
 // journalResponse has the members of the responses of all routes under /journal.
 type journalResponse struct {
-	JournalID  uuid.UUID
-	Entries    []rest.JournalEntry
-	Earlier    *rest.JournalEntry
-	Entry      rest.JournalEntry
-	PostponeMs int64
-	Canceled   bool
+	JournalID        uuid.UUID
+	Entries          []rest.JournalEntry
+	Earlier, Failure *rest.JournalEntry
+	RetryAfterMs     *int32
+	LastAttempt      bool
+	Entry            rest.JournalEntry
+	PostponeMs       int64
+	Canceled         bool
 }
 
 // send makes a request for the run's lease, with further members. An error stops the run.
@@ -71,7 +75,7 @@ func (r *jobRun) send(ctx context.Context, route bodyRoute, members map[string]a
 	m := r.message()
 	members["partitionId"], members["offset"], members["leaseId"], members["consumerGroup"] = m.PartitionID, m.Offset, m.LeaseID, optional(m.ConsumerGroup)
 	err = r.request(ctx, func(ctx context.Context) (err error) {
-		response, err = post[journalResponse](ctx, r.worker.client, transient, route, members)
+		response, err = post[journalResponse](ctx, r.worker.client, transientForRun, route, members)
 		return err
 	})
 	if response.Canceled {
@@ -89,6 +93,8 @@ func (r *jobRun) request(ctx context.Context, do func(context.Context) error) er
 	switch err := do(ctx); {
 	case err == nil:
 		return nil
+	case isUndecryptable(err):
+		return r.stop(fmt.Errorf("%w: %w", err, suspension(undecryptableDelay)))
 	case hasStatus(err, http.StatusConflict):
 		return r.stop(fmt.Errorf("%w: %w", ErrLeaseLost, err))
 	case hasStatus(err, http.StatusBadRequest) && !isProxyRefusal(err), hasStatus(err, http.StatusRequestEntityTooLarge):
@@ -97,6 +103,13 @@ func (r *jobRun) request(ctx context.Context, do func(context.Context) error) er
 		return r.stop(fmt.Errorf("a request to the job's journal has failed: %w", err))
 	}
 }
+
+func isUndecryptable(err error) bool {
+	response, ok := errors.AsType[*Error](err)
+	return ok && response.Code == "undecryptable"
+}
+
+func transientForRun(err error) bool { return transient(err) && !isUndecryptable(err) }
 
 func (r *jobRun) openJournal() error {
 	response, err := r.send(r.ctx, r.worker.client.OpenJournalWithBody, map[string]any{})

@@ -56,8 +56,11 @@ type TaskOptions[P any] struct {
 	// OnFailure runs at least once for each dead letter, also after a crash, in any worker that has it. It is the handler of
 	// a task with the default options, whose name is this one's followed by ".on_failure".
 	OnFailure func(context.Context, Failure[P]) error
+	// OnCancel runs at least once for each canceled job that has a journal, after its handler has stopped, to release what its
+	// steps have reserved. It needs Steps. Like OnFailure, it is the handler of a task, whose name ends in ".on_cancel".
+	OnCancel func(context.Context, Cancellation[P]) error
 	// RetryOn reports whether a job is retried after an error, which includes ErrTimeout and a *PanicError. If not, it
-	// becomes a dead letter at once. It is not asked about ErrDead, RetryAfter, Postpone or a crash.
+	// becomes a dead letter at once, or its step fails for good. It is not asked about ErrDead, RetryAfter, Postpone or a crash.
 	RetryOn func(error) bool
 	// MaxBackoff is the longest delay between attempts. A new queue has an hour.
 	MaxBackoff time.Duration
@@ -72,9 +75,10 @@ type TaskOptions[P any] struct {
 	UniqueBy func(P) string
 	// Expires is the time after a job became due from which no attempt starts. A job that has failed is then a dead letter, and any other canceled.
 	Expires time.Duration
-	// Steps lets the handler, and OnFailure, use [Step], [Sleep], [WaitForSignal] and [Task.Spawn]. After each retry or wait,
+	// Steps lets the handler, and its hooks, use [Step], [Sleep], [WaitForSignal] and [Task.Spawn]. After each retry or wait,
 	// the handler runs again from the top, and the calls that are in the job's journal return their recorded results. It cannot
 	// acknowledge its own job. A task without this option treats a job that has recorded steps like an undecodable payload.
+	// It cannot be combined with OneRunPer.
 	Steps bool
 }
 
@@ -120,6 +124,10 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 		return s, fmt.Errorf("the option Expires must not be negative, but is %v", o.Expires)
 	case o.Timezone != "" && o.Cron == "":
 		return s, errors.New("the option Timezone needs Cron")
+	case o.Steps && o.OneRunPer != nil:
+		return s, errors.New("the option Steps cannot be combined with OneRunPer, because a newer job would replace one that is halfway done; use OrderBy")
+	case o.OnCancel != nil && !o.Steps:
+		return s, errors.New("the option OnCancel needs Steps")
 	case o.OneRunPer != nil:
 		s.group = conflatingGroup
 	}

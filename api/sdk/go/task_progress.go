@@ -33,8 +33,9 @@ func SetProgress(ctx context.Context, value any) {
 // runningJob is the context of one call of a handler with one message.
 type runningJob struct {
 	context.Context
-	worker  *worker
-	message *rest.PoppedMessage
+	worker   *worker
+	delivery delivery
+	message  *rest.PoppedMessage
 	// misuse is set when a handler without steps calls one, so that it cannot ignore the error.
 	misuse atomic.Pointer[error]
 
@@ -66,7 +67,7 @@ func runningJobOf(ctx context.Context) *runningJob {
 // timeout, so that a slow request cannot fail the job.
 func (w *worker) withProgress(h handler) handler {
 	return func(ctx context.Context, d delivery) error {
-		j := &runningJob{Context: ctx, worker: w, message: &d.lease.messages[d.from]}
+		j := &runningJob{Context: ctx, worker: w, delivery: d, message: &d.lease.messages[d.from]}
 		defer j.end()
 		return h(j, d)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,8 +16,8 @@ import (
 )
 
 // ErrSuspended is wrapped by the error with which a step, wait or spawn asks the handler to return, because the job has to
-// wait or its worker is stopping. The job is then postponed whatever the handler returns, and every further call returns
-// the same error. It is not a failure: [IsPostponed] reports true for it.
+// wait, a step is to be retried, or the worker is stopping. The job then runs again whatever the handler returns, and every
+// further call returns the same error. [IsPostponed] reports true for it.
 var ErrSuspended = errors.New("the job is suspended")
 
 var (
@@ -52,25 +51,23 @@ type jobRun struct {
 	journalID uuid.UUID
 	entries   map[entryKey]rest.JournalEntry
 
-	calls sync.WaitGroup
-
 	mu        sync.Mutex
 	stopped   error
 	stoppedAt time.Time
-	ended     bool               // the handler has returned
-	uses      map[entryKey]int32 // the number of calls with each kind and name
-	waiting   *entryKey          // the wait that is in progress
-	// steps has those in progress by name, each with a channel that its end closes.
-	steps map[string]chan struct{}
-	// failedWait is the wait that has returned waitError, unless another call has begun since.
-	failedWait entryKey
-	waitError  error
-	// failures has the failed steps that the next wait makes final, in order.
-	failures                       []stepFailure
-	hasRecordedStep, hasFailedStep bool
-	unfinishedSpawns               int
-	// hasStepBesideWait means that a step has succeeded after a wait had begun.
-	hasStepBesideWait bool
+	// If stopped is a suspension, these are its cause: a wait, or the first error of a step.
+	suspendedBy *runCall
+	stepError   *stepError
+
+	ended    bool               // the handler has returned
+	uses     map[entryKey]int32 // the number of calls with each kind and name
+	calls    []*runCall         // those in progress
+	failures []receivedFailure  // in the order in which the handler has received them
+
+	hasRecordedStep  bool
+	unfinishedSpawns int
+
+	// turn is held while a wait is served, because the server keeps one wait for each job.
+	turn sync.Mutex
 }
 
 // runs has the *jobRun of each leasedJob that has one. It does not depend on the context that the handler passes on.
@@ -86,7 +83,7 @@ func handlerWithSteps[P any](w *worker, handle func(context.Context, Message[P])
 				if err := final.Load(); err != nil {
 					return *err
 				}
-				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}, steps: map[string]chan struct{}{}}
+				r := &jobRun{worker: w, delivery: d, reference: m.Reference(), uses: map[entryKey]int32{}}
 				err := r.run(ctx, func(ctx context.Context) error { return handle(ctx, m) })
 				if r.isFinal(err) {
 					final.Store(&err)
@@ -127,40 +124,26 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 	runs.Store(leasedJobOf(r.message()), r)
 	defer runs.CompareAndDelete(leasedJobOf(r.message()), r)
 
-	err := func() error {
-		defer r.end() // also after runtime.Goexit
+	err := func() (err error) {
+		defer func() { r.end(err) }() // also after runtime.Goexit
 		return callHandler(func() error { return handle(r.ctx) })
 	}()
 	// No call can change the fields of r any more.
-	if stopped := r.stopReason(); IsPostponed(stopped) && len(r.failures) > 0 {
-		// This step has failed beside the wait, which may never end unless a retry repeats the step.
-		return r.failures[0].err
-	} else if request, found := errors.AsType[*delayError](stopped); found && errors.Is(stopped, ErrSuspended) {
-		if r.hasStepBesideWait {
-			// The suspension may have kept the next step from starting, and the wait may need that step. A replay starts it.
-			return suspension(0)
+	stopped := r.stopReason()
+	if request, found := errors.AsType[*delayError](stopped); found && IsPostponed(stopped) {
+		if r.stepError != nil {
+			return r.stepError
 		}
-		// The wait has gone on while the steps and the handler were ending.
+		// The wait has gone on while the handler was ending.
 		return suspension(max(request.delay-time.Since(r.stoppedAt).Truncate(time.Millisecond), 0))
-	} else if stopped != nil {
+	}
+	if stopped != nil && !errors.Is(stopped, ErrDead) {
 		return stopped
 	}
-	if !isReplayedFailure(err) {
+	if err = cmp.Or(stopped, err); err == nil || IsPostponed(err) {
 		return err
 	}
-	if r.waitError != nil && errors.Is(err, r.waitError) {
-		if _, err := r.send(r.ctx, r.worker.client.ReopenEntryWithBody, r.failedWait.members()); err != nil {
-			return err
-		}
-	}
-	return misuse("%w", err)
-}
-
-func (r *jobRun) end() {
-	r.mu.Lock()
-	r.ended = true
-	r.mu.Unlock()
-	r.calls.Wait()
+	return r.fail(err)
 }
 
 // isFinal reports whether err, with which the run has ended, must also end its lease. The server counts the items of a
@@ -218,74 +201,18 @@ func (r *jobRun) checkLocked() error {
 	return nil
 }
 
-// enter begins a call. Unless it returns an error, the caller must call leave.
-func (r *jobRun) enter(kind, name string) (entryKey, error) {
-	key, err := r.admit(kind, name)
-	if err != nil {
-		return key, err
-	}
-	if err = r.open(); err == nil && r.ctx.Err() != nil {
-		err = r.stop(context.Cause(r.ctx))
-	}
-	if err != nil {
-		r.leave(key)
-	}
-	return key, err
-}
-
-func (r *jobRun) admit(kind, name string) (entryKey, error) {
+// noteRecorded is called with the response after which a step has ended. The server has then reset the job's attempts.
+func (r *jobRun) noteRecorded(response journalResponse) {
 	r.mu.Lock()
-	defer r.mu.Unlock()
-	first := entryKey{kind: kind, name: name}
-	key := entryKey{kind, name, r.uses[first]}
-	if err := r.checkLocked(); err != nil {
-		return key, err
-	}
-	switch invalid := checkName(name); {
-	case invalid != nil:
-		return key, r.stopLocked(misuse("%v: %w", key, invalid))
-	case key.number > 0 && kind != kindSignalWait && kind != kindChildWait:
-		return key, r.stopLocked(misuse("the name %q is used for more than one %s; in a loop, add a number to it", name, kind))
-	case key.isWait() && r.waiting != nil:
-		return key, r.stopLocked(misuse("%v: a job cannot wait for two things at once, and %v is in progress", key, *r.waiting))
-	case key.isWait():
-		r.waiting = &key
-	case kind == kindStep:
-		r.steps[name] = make(chan struct{})
-	}
-	r.uses[first]++
-	r.waitError = nil
-	r.calls.Add(1)
-	return key, nil
-}
-
-func (r *jobRun) leave(key entryKey) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if key.isWait() {
-		r.waiting = nil
-	} else if key.kind == kindStep {
-		close(r.steps[key.name])
-		delete(r.steps, key.name)
-	}
-	r.calls.Done()
-}
-
-// holdSuspension delays a call that is about to return ErrSuspended until the running steps have ended. An errgroup would
-// cancel them, although the job may be waiting for their effects.
-func (r *jobRun) holdSuspension(ctx context.Context, err error) {
-	if !errors.Is(err, ErrSuspended) {
-		return
-	}
-	r.mu.Lock()
-	running := maps.Clone(r.steps)
+	r.hasRecordedStep = true
 	r.mu.Unlock()
-	for _, ended := range running {
-		select {
-		case <-ended:
-		case <-ctx.Done():
-		}
+	r.worker.mu.Lock()
+	defer r.worker.mu.Unlock()
+	l := r.delivery.lease
+	if l.resets == nil {
+		l.resets = map[int]attempt{}
 	}
+	l.resets[r.delivery.from] = attempt{1, response.LastAttempt}
 }
 
 // noteCanceled does at once what the worker would do when it next asks for cancellations.

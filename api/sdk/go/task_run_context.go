@@ -6,16 +6,22 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"sync/atomic"
 )
 
 // A call finds its run, and learns whether it is inside a step, from its context. A closure can easily use another context
 // than the one that it has received, so the goroutine's stack is examined too.
 
-// The keys under which a context holds its *jobRun and its *runningStep.
+// The keys under which a context holds its *jobRun and its *runningStep, and that which marks one from Task.Call.
 type (
-	runKey  struct{}
-	stepKey struct{}
+	runKey        struct{}
+	stepKey       struct{}
+	directCallKey struct{}
 )
+
+// hasWorkerWithSteps means that the process has started a worker for a task with Steps. A step without a job is then most
+// likely in a goroutine that has not received the handler's context.
+var hasWorkerWithSteps atomic.Bool
 
 var errInsideStep = errors.New("cannot contain another step, a wait or a spawn, because a replay would skip it")
 
@@ -30,17 +36,11 @@ func runOf(ctx context.Context) (*jobRun, error) {
 
 // refuseNestedCall stops the run for a call inside a step, which is nil if only the stack has shown it.
 func (r *jobRun) refuseNestedCall(outer *runningStep) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	subject := "a step"
+	subject := r.describeRunningStep()
 	if outer != nil {
 		subject = fmt.Sprintf("step %q", outer.name)
-	} else if len(r.steps) == 1 {
-		for name := range r.steps {
-			subject = fmt.Sprintf("step %q", name)
-		}
 	}
-	return r.stopLocked(misuse("%s %w", subject, errInsideStep))
+	return r.stop(misuse("%s %w", subject, errInsideStep))
 }
 
 // findRun is runOf for a context that may be that of a step.
@@ -57,11 +57,11 @@ func findRun(ctx context.Context) (*jobRun, error) {
 		}
 		return nil, err
 	}
-	switch innermostCaller() {
-	case stepCaller:
+	switch caller := innermostCaller(); {
+	case caller == stepCaller:
 		return nil, misuse("a step %w", errInsideStep)
-	case handlerCaller:
-		return nil, misuse("steps, sleeps, signals and child jobs need the handler's context, or one that is derived from it")
+	case caller == handlerCaller, hasWorkerWithSteps.Load() && ctx.Value(directCallKey{}) == nil:
+		return nil, misuse("steps, sleeps, signals and child jobs need the handler's context, or one that is derived from it; in a test, use Task.Call")
 	}
 	return nil, nil
 }

@@ -16,8 +16,8 @@ var errSpawnEnded = errors.New("add was called after the function of SpawnFrom h
 // Spawn enqueues a job of this task as a child of the job whose handler has received ctx, once however often that job
 // replays. The parent's task needs Steps, and the name must differ from those of its other spawns.
 //
-// Canceling the parent cancels its unfinished children. A child inherits its parent's priority, unless it has a priority, a
-// key or an ID. One with the ID of another job is awaited in its place.
+// A child belongs to its parent alone, and canceling the parent cancels it. Its ID identifies it only within its spawn, and a
+// child of a unique task starts when its key is free. It inherits its parent's priority, unless it has a priority or a key.
 func (t *Task[P, R]) Spawn(ctx context.Context, name string, payload P) (*Child[R], error) {
 	return t.SpawnWith(ctx, name, payload, EnqueueOptions{})
 }
@@ -44,7 +44,7 @@ func (t *Task[P, R]) SpawnMany(ctx context.Context, name string, payloads []P) (
 }
 
 // SpawnFrom is [Task.SpawnMany] for any number of children, with options for each. produce calls add for each child, from
-// any goroutine, and should return the errors of add. It may use steps and waits, but must not call add inside a step.
+// any goroutine, and should return the errors of add. It may use steps, and waits in its own goroutine, but must not call add inside a step.
 // Children are sent in chunks of up to 1,000 or 1 MiB, so they start meanwhile and need no memory.
 //
 // Once produce has returned nil, no replay calls it. Otherwise the next run calls it again, and recognizes the children that
@@ -58,13 +58,13 @@ func (t *Task[P, R]) spawn(ctx context.Context, name string, isStream bool, prod
 	if err != nil {
 		return nil, err
 	}
-	defer func() { r.holdSuspension(ctx, err) }()
-	key, err := r.enter(kindSpawn, name)
+	defer func() { r.awaitSteps(ctx, err) }()
+	c, err := r.enter(kindSpawn, name, isStream)
 	if err != nil {
 		return nil, err
 	}
-	defer r.leave(key)
-	if _, recorded := r.entries[key]; !recorded {
+	defer r.leave(c)
+	if _, recorded := r.entries[c.entryKey]; !recorded {
 		r.countSpawn(1)
 		s := &spawn[P, R]{ctx: ctx, run: r, task: t, name: name, isStream: isStream, sentAt: time.Now()}
 		if err := s.finish(callRecovering(func() error { return produce(s.add) })); err != nil {
@@ -101,7 +101,7 @@ type spawn[P, R any] struct {
 func (s *spawn[P, R]) add(payload P, o EnqueueOptions) (err error) {
 	defer func() {
 		if err != nil && innermostCaller() != stepCaller { // a step would wait for itself
-			s.run.holdSuspension(s.ctx, err)
+			s.run.awaitSteps(s.ctx, err)
 		}
 	}()
 	s.mu.Lock()

@@ -6,47 +6,53 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
+	"math"
 
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// StepFailedError is returned in place of a step's own error when the job replays, if the handler has gone on to a wait
-// after that error. A handler that returns or wraps it makes a dead letter at once.
-type StepFailedError struct {
-	// Name is that of the step, and Text that of its error.
-	Name, Text string
-}
-
-// Error names the step and its error.
-func (e *StepFailedError) Error() string {
-	return fmt.Sprintf("step %q has failed: %s", e.Name, e.Text)
-}
-
 // Step calls run and records its result in the job's journal, or returns the recorded result if the job replays. It needs a
-// task with Steps, and a name of up to 255 characters that no other step of the job has. Outside a job, it only calls run.
+// task with Steps, and a name of up to 255 characters that no other step of the job has. A step runs at least once; see
+// [StepKey]. Even its first result passes through JSON, and may have up to 1 MiB.
 //
-// A step runs at least once; see [StepKey]. Even its first result passes through JSON, and may have up to 1 MiB. Its error,
-// or a [*PanicError], is returned as it is, and a retry runs it again. If the handler goes on to a wait instead, the failure
-// is final, and replays get a [*StepFailedError].
+// After an error or a panic in run, Step returns [ErrSuspended], and the job is retried from this step. The step fails for good
+// when its retries are used up, when RetryOn rejects the error, or when that wraps [ErrDead]. Step then returns a
+// [*StepFailedError]. A result or such a failure gives the job all of its attempts again. Under [Task.Call], nothing is
+// recorded, and the first error is final.
 //
-// Steps may run in several goroutines, but a step cannot contain another step, a wait or a spawn. Such misuse, like an
-// exceeded limit, makes a dead letter at once. After it, after [ErrSuspended], a cancellation or an error of the journal, no
-// further step starts and the job does not complete, even if the handler ignores the error.
-func Step[T any](ctx context.Context, name string, run func(context.Context) (T, error)) (T, error) {
-	return runStep(ctx, name, nil, run)
+// Steps may run in several goroutines. Either error is returned only when the other running steps have ended, so that an
+// errgroup does not cancel them. A step cannot contain another step, a wait or a spawn. Such misuse, like an exceeded limit,
+// makes a dead letter at once. After it, after ErrSuspended, a cancellation or an error of the journal, no further step
+// starts and the job does not complete, even if the handler ignores the error.
+func Step[T any](ctx context.Context, name string, run func(context.Context) (T, error), options ...StepOption) (T, error) {
+	return runStep(ctx, name, nil, run, options)
+}
+
+// StepOption is an option of [Step], [StepPgx] and [StepSQL].
+type StepOption func(*stepOptions)
+
+type stepOptions struct{ retryLimit *int }
+
+// StepRetryLimit replaces the task's RetryLimit for a step, and counts only the errors of that step. With 0, its first error
+// is final.
+func StepRetryLimit(retries int) StepOption {
+	return func(o *stepOptions) { o.retryLimit = &retries }
 }
 
 // StepKey returns a UUID for the step whose function has received ctx, to pass to another system as an idempotency key. It
-// is unique to the job and the step, and the same after retries and redrives. Outside a job, it is random.
+// is unique to the job and the step, and changes only in a redrive with FromStep. Outside a job, it is random.
 func StepKey(ctx context.Context) string {
-	r, _ := findRun(ctx)
+	r, err := findRun(ctx)
 	if s := stepOf(ctx, r); s != nil {
 		return s.key.String()
 	}
-	r.stop(misuse("StepKey needs the context that the function of a step receives"))
+	const text = "StepKey needs the context that the function of a step receives"
+	if errors.Is(err, errInsideStep) { // no run can be stopped, and the step must not go on with a random key
+		panic(text)
+	}
+	r.stop(misuse(text))
 	return uuid.NewString()
 }
 
@@ -55,18 +61,27 @@ type runningStep struct {
 	run  *jobRun // nil outside a job
 	name string
 	key  uuid.UUID
+	stepOptions
+	// stack is that of the error with which it has failed for good in this run.
+	stack string
 }
 
 // stepFunction calls the application's function, and returns its encoded result.
 type stepFunction func(context.Context) (json.RawMessage, error)
 
 // runStep runs a step, in a transaction unless begin is nil.
-func runStep[T any](ctx context.Context, name string, begin beginFunction, run func(context.Context) (T, error)) (value T, _ error) {
+func runStep[T any](ctx context.Context, name string, begin beginFunction, run func(context.Context) (T, error), options []StepOption) (value T, _ error) {
 	r, err := runOf(ctx)
 	if err != nil {
 		return value, err
 	}
 	s := &runningStep{run: r, name: name}
+	for _, apply := range options {
+		apply(&s.stepOptions)
+	}
+	if limit := orZero(s.retryLimit); limit < 0 || limit > math.MaxInt32 {
+		return value, r.stop(misuse("step %q: StepRetryLimit must be from 0 to %d, not %d", name, math.MaxInt32, limit))
+	}
 	entry, err := s.entry(ctx, begin, func(ctx context.Context) (text json.RawMessage, _ error) {
 		err := callStep(func() error {
 			result, err := run(context.WithValue(ctx, stepKey{}, s))
@@ -87,11 +102,17 @@ func runStep[T any](ctx context.Context, name string, begin beginFunction, run f
 		}
 		return text, err
 	})
+	if err == nil && entry.State == "failed" {
+		err = &StepFailedError{name, orZero(entry.Error), orZero(entry.ErrorType)}
+	}
+	if r != nil {
+		r.awaitSteps(ctx, err)
+	}
+	if r != nil && entry.State == "failed" {
+		r.noteFailure(receivedFailure{key: entryKey{kind: kindStep, name: name}, err: err, stack: s.stack})
+	}
 	if err != nil {
 		return value, err
-	}
-	if entry.State == "failed" {
-		return value, &StepFailedError{name, orZero(entry.Error)}
 	}
 	if value, err = decodeRecorded[T](entry.Value); err != nil {
 		return value, r.stop(misuse("the recorded result of step %q %w", name, err))
@@ -107,25 +128,28 @@ func (s *runningStep) entry(ctx context.Context, begin beginFunction, f stepFunc
 			return entry, fmt.Errorf("%v: %w", entryKey{kind: kindStep, name: s.name}, err)
 		}
 		s.key = uuid.New()
-		entry.Value, err = s.execute(ctx, begin, f)
+		if entry.Value, err = s.execute(ctx, begin, f); err != nil && !IsPostponed(err) {
+			err = &StepFailedError{s.name, errorText(err), errorType(err)}
+		}
 		return entry, err
 	}
-	defer func() { r.holdSuspension(ctx, err) }()
-	key, err := r.enter(kindStep, s.name)
+	c, err := r.enter(kindStep, s.name, false)
 	if err != nil {
 		return entry, err
 	}
-	defer r.leave(key)
-	if entry, recorded := r.entries[key]; recorded {
+	defer r.leave(c)
+	if entry, recorded := r.entries[c.entryKey]; recorded {
 		return entry, nil
 	}
 	if r.mustHandOver() {
 		return entry, r.stop(suspension(0))
 	}
+	// An errgroup cancels its context because the handler is about to get another error. A deadline is the step's own error.
+	if errors.Is(ctx.Err(), context.Canceled) {
+		return entry, cmp.Or(r.check(), fmt.Errorf("step %q has not begun: %w", s.name, ctx.Err()))
+	}
 	s.key = uuid.NewSHA1(r.journalID, []byte(s.name))
-	entry, err = s.executeAndRecord(ctx, begin, f)
-	r.noteStep(s.name, err)
-	return entry, err
+	return s.executeAndRecord(ctx, begin, f)
 }
 
 func (s *runningStep) execute(ctx context.Context, begin beginFunction, f stepFunction) (json.RawMessage, error) {
@@ -143,64 +167,35 @@ func (s *runningStep) executeAndRecord(ctx context.Context, begin beginFunction,
 	r, c := s.run, s.run.worker.client
 	value, err := s.execute(ctx, begin, f)
 	own := rest.JournalEntry{Value: value}
+	refusal, isRefused := errors.AsType[refusedStep](err)
+	if err != nil && (!isRefused || c.isCaptured()) {
+		return s.recordError(ctx, err)
+	}
+	var response journalResponse
 	switch {
-	case err == nil && (begin == nil || c.isCaptured()):
-		response, err := r.send(ctx, c.RecordResultWithBody, map[string]any{"name": s.name, "value": value})
-		return *cmp.Or(response.Earlier, &own), err
-	case err == nil || begin == nil || errors.Is(r.stopReason(), ErrDead):
+	case begin == nil || c.isCaptured():
+		response, err = r.send(ctx, c.RecordResultWithBody, map[string]any{"name": s.name, "value": value})
+	case isRefused || r.worker.attemptOf(r.delivery).number > 1: // the request also resets the attempts
+		response, err = r.send(ctx, c.OpenJournalWithBody, map[string]any{"step": s.name})
+	default:
+		response.LastAttempt = r.worker.attemptOf(r.delivery).isLast
+	}
+	switch {
+	case err != nil:
 		return own, err
+	case isRefused && len(response.Entries) == 0:
+		return own, r.stop(refusal.error)
+	case isRefused:
+		own = response.Entries[0]
 	}
-	// The transaction fails if the step has an entry, and it may have committed even though it reports an error.
-	response, openErr := r.send(ctx, c.OpenJournalWithBody, map[string]any{"step": s.name})
-	if len(response.Entries) > 0 {
-		return response.Entries[0], nil
-	}
-	return own, cmp.Or(openErr, err)
+	r.noteRecorded(response)
+	return *cmp.Or(response.Earlier, &own), nil
 }
 
 // mustHandOver reports whether a stopping worker gives the job back before its next step. It first runs one, so that the job
-// advances however often workers stop. After a failure it continues, because the next worker would run that step again and
-// could take another path.
+// advances however often workers stop.
 func (r *jobRun) mustHandOver() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.hasRecordedStep && !r.hasFailedStep && r.worker.stopping.Err() != nil
-}
-
-type stepFailure struct {
-	name string
-	err  error
-}
-
-func (r *jobRun) noteStep(name string, err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if err == nil {
-		r.hasRecordedStep = true
-		r.hasStepBesideWait = r.hasStepBesideWait || r.waiting != nil || r.stopped != nil
-	} else if !errors.Is(err, ErrSuspended) {
-		r.hasFailedStep, r.failures = true, append(r.failures, stepFailure{name, err})
-	}
-}
-
-func (r *jobRun) countFailures() int {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.failures)
-}
-
-// recordFailures makes the first count failures of steps final, so that a replay takes the same path to a wait.
-func (r *jobRun) recordFailures(ctx context.Context, count int) error {
-	r.mu.Lock()
-	count = min(count, len(r.failures))
-	failures := r.failures[:count]
-	r.failures = r.failures[count:]
-	r.mu.Unlock()
-	for _, f := range failures {
-		text := strings.ToValidUTF8(errorText(f.err), "\uFFFD")
-		if _, err := r.send(ctx, r.worker.client.RecordResultWithBody, map[string]any{"name": f.name, "error": text}); err != nil {
-			return err
-		}
-	}
-	return nil
+	return r.hasRecordedStep && r.worker.stopping.Err() != nil
 }

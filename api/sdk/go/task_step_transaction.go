@@ -6,13 +6,25 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"time"
 )
 
-const recordStatement = `SELECT queen.record_result_v1($1::text::uuid, $2, $3, $4, $5::text::json, $6)`
+const (
+	beginStepStatement = `SELECT queen.begin_step_v1($1::text::uuid, $2, $3, $4, $5)`
+	// The function may have changed its role to one without rights in the schema queen. Deferred triggers get that role back.
+	swapRoleStatement   = `SELECT pg_catalog.current_setting('role'), pg_catalog.set_config('role', $1, true)`
+	finishStepStatement = `SELECT queen.finish_step_v1($1::text::uuid, $2, $3, $4, $5::text::json, $6), pg_catalog.set_config('role', $7, true)`
+
+	// maxRepeats limits how often a transaction is repeated after a serialization failure or a deadlock.
+	maxRepeats = 20
+)
 
 // StepPgx is [Step] in a new transaction on Regent's database, which also records the result, so that its writes commit
-// exactly once. After an error it rolls back. run must not end the transaction itself. On an encrypted queue, the result must
-// be nil.
+// exactly once. After an error it rolls back, and after a serialization failure or a deadlock it calls run again. If run ends
+// the transaction itself, the job becomes a dead letter. On an encrypted queue, the result must be nil.
+//
+// Regent's statement comes first, so set an isolation level in the pool's default_transaction_isolation.
 //
 // pool is a *pgxpool.Pool, and Tx is pgx.Tx. The method Reset is never called: it keeps a transaction or a connection from
 // being passed, because a step cannot be part of another transaction.
@@ -22,7 +34,7 @@ func StepPgx[T any, R Row, Tx interface {
 }](ctx context.Context, name string, pool interface {
 	Begin(context.Context) (Tx, error)
 	Reset()
-}, run func(context.Context, Tx) (T, error)) (T, error) {
+}, run func(context.Context, Tx) (T, error), options ...StepOption) (T, error) {
 	var tx Tx
 	begin := func(ctx context.Context) (_ *stepTransaction, err error) {
 		if tx, err = pool.Begin(ctx); err != nil {
@@ -30,11 +42,11 @@ func StepPgx[T any, R Row, Tx interface {
 		}
 		return &stepTransaction{newQuerier(tx.QueryRow), func() error { return tx.Commit(ctx) }, func() error { return tx.Rollback(ctx) }}, nil
 	}
-	return runStep(ctx, name, begin, func(ctx context.Context) (T, error) { return run(ctx, tx) })
+	return runStep(ctx, name, begin, func(ctx context.Context) (T, error) { return run(ctx, tx) }, options)
 }
 
 // StepSQL is [StepPgx] for database/sql.
-func StepSQL[T any](ctx context.Context, name string, db *sql.DB, run func(context.Context, *sql.Tx) (T, error)) (T, error) {
+func StepSQL[T any](ctx context.Context, name string, db *sql.DB, run func(context.Context, *sql.Tx) (T, error), options ...StepOption) (T, error) {
 	var tx *sql.Tx
 	begin := func(ctx context.Context) (_ *stepTransaction, err error) {
 		if tx, err = db.BeginTx(ctx, nil); err != nil {
@@ -42,7 +54,7 @@ func StepSQL[T any](ctx context.Context, name string, db *sql.DB, run func(conte
 		}
 		return &stepTransaction{newQuerier(tx.QueryRowContext), tx.Commit, tx.Rollback}, nil
 	}
-	return runStep(ctx, name, begin, func(ctx context.Context) (T, error) { return run(ctx, tx) })
+	return runStep(ctx, name, begin, func(ctx context.Context) (T, error) { return run(ctx, tx) }, options)
 }
 
 // stepTransaction is the transaction of a step, from any driver.
@@ -53,44 +65,77 @@ type stepTransaction struct {
 
 type beginFunction func(context.Context) (*stepTransaction, error)
 
-// inTransaction calls f in a transaction, and records its result there unless the database does not know the job.
+// refusedStep is an error of Regent's own statements that is not the step's: another run has recorded the step or is in it,
+// the lease is lost, or the database is not Regent's.
+type refusedStep struct{ error }
+
+// inTransaction calls f in a transaction, and repeats that after a conflict with another.
 func (s *runningStep) inTransaction(ctx context.Context, begin beginFunction, f stepFunction) (json.RawMessage, error) {
+	for repeats := 0; ; repeats++ {
+		value, err := s.transact(ctx, begin, f)
+		if state := sqlState(err); state != "40001" && state != "40P01" || repeats == maxRepeats {
+			return value, err
+		}
+		if !sleep(ctx, rand.N(time.Duration(repeats+1)*10*time.Millisecond)) {
+			return value, err
+		}
+	}
+}
+
+// transact makes one transaction, and records the step in it unless the database does not know the job.
+func (s *runningStep) transact(ctx context.Context, begin beginFunction, f stepFunction) (value json.RawMessage, err error) {
 	tx, err := begin(ctx)
 	if err != nil {
 		return nil, err
 	}
 	defer tx.rollback() // which does nothing after a commit
-	value, err := f(ctx)
-	if err != nil {
-		return nil, err
-	}
 	canceled := false
-	if s.run != nil && !s.run.worker.client.isCaptured() {
-		canceled, err = s.recordIn(ctx, tx, value)
+	if s.run == nil || s.run.worker.client.isCaptured() {
+		value, err = f(ctx)
+	} else {
+		value, canceled, err = s.recordIn(ctx, tx, f)
 	}
 	if err == nil {
-		err = tx.commit()
+		err = s.classify(ctx, tx.commit())
 	}
 	if canceled { // only now, because it cancels ctx
 		s.run.noteCanceled()
 	}
-	// The text is that of pgx.ErrTxClosed. A retry would repeat the writes that f has committed.
-	if err != nil && ctx.Err() == nil && (errors.Is(err, sql.ErrTxDone) || err.Error() == "tx is closed") {
-		return nil, s.run.stop(misuse("step %q must not commit or roll back its transaction", s.name))
-	}
 	return value, err
 }
 
-// recordIn also reports whether the job has been canceled.
-func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, value json.RawMessage) (canceled bool, err error) {
+// recordIn writes the step's entry before it calls f, so that no commit can lack it, and its value afterward. It also reports
+// whether the job has been canceled.
+func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, f stepFunction) (value json.RawMessage, canceled bool, err error) {
 	m := s.run.message()
-	query := tx.query.forValue(value, "step", m.PartitionID.String())
-	err = query(ctx, recordStatement, m.PartitionID.String(), orZero(m.Offset), m.LeaseID, s.name, string(value), m.ConsumerGroup).Scan(&canceled)
-	switch state := sqlState(err); {
-	case state == "QN400" || state == "QN413":
-		return false, s.run.stop(misuse("%w", err))
-	case lacksFunction(err):
-		return false, fmt.Errorf("the transaction of step %q must be on Regent's database: %w", s.name, err)
+	partition, offset := m.PartitionID.String(), orZero(m.Offset)
+	var role, ownRole string
+	if err := tx.query(ctx, beginStepStatement, partition, offset, m.LeaseID, s.name, m.ConsumerGroup).Scan(&role); err != nil {
+		return nil, false, s.classify(ctx, err)
 	}
-	return canceled, err
+	if value, err = f(ctx); err != nil {
+		return nil, false, err
+	}
+	if err = tx.query(ctx, swapRoleStatement, role).Scan(&ownRole, new(string)); err == nil {
+		query := tx.query.forValue(value, "step", partition)
+		err = query(ctx, finishStepStatement, partition, offset, m.LeaseID, s.name, string(value), m.ConsumerGroup, ownRole).Scan(&canceled, new(string))
+	}
+	return value, canceled, s.classify(ctx, err)
+}
+
+// classify returns an error of Regent's statements or of the commit as misuse, as a refusedStep, or as the step's own.
+func (s *runningStep) classify(ctx context.Context, err error) error {
+	switch state := sqlState(err); {
+	case err == nil:
+		return nil
+	case state == "QN400" || state == "QN413":
+		return s.run.stop(misuse("%w", err))
+	case ctx.Err() == nil && (errors.Is(err, sql.ErrTxDone) || err.Error() == "tx is closed"): // the text of pgx.ErrTxClosed
+		return s.run.stop(misuse("step %q must not commit or roll back its transaction", s.name))
+	case state == "QN409" || state == "55P03":
+		return refusedStep{fmt.Errorf("step %q cannot be recorded: %w", s.name, err)}
+	case lacksFunction(err):
+		return refusedStep{fmt.Errorf("the transaction of step %q must be on Regent's database: %w", s.name, err)}
+	}
+	return err
 }

@@ -21,8 +21,8 @@ var (
 // postponed without holding a slot. It needs a task with Steps, and a name that no other sleep of the job has. To sleep until
 // a time, pass time.Until(t).
 //
-// A job can wait for only one thing at a time. ErrSuspended is returned only when the steps in other goroutines have ended,
-// so they must not wait for this call. If one of them fails, so does the attempt.
+// A wait is alone: it is misuse if another goroutine is in a step, wait or spawn meanwhile, or if the handler returns without
+// its result. Only waits for children may overlap each other and spawns.
 func Sleep(ctx context.Context, name string, d time.Duration) error {
 	r, err := requireRun(ctx)
 	if err != nil {
@@ -54,54 +54,49 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 }
 
 // wait suspends the run, or passes the entry of a wait that has ended to conclude, whose error it returns.
-func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Duration, conclude func(rest.JournalEntry) error) (err error) {
-	// An errgroup cancels its context because a step has failed. The handler is about to return that error, so this wait
-	// must not make it final.
+func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Duration, conclude func(rest.JournalEntry) error) error {
 	if ctx.Err() != nil {
 		return cmp.Or(r.check(), fmt.Errorf("%v has not begun: %w", entryKey{kind: kind, name: name}, ctx.Err()))
 	}
-	defer func() { r.holdSuspension(ctx, err) }()
-	failures := r.countFailures() // the handler cannot have seen later ones
-	key, err := r.enter(kind, name)
+	c, err := r.enter(kind, name, false)
 	if err != nil {
+		r.awaitSteps(ctx, err)
 		return err
 	}
-	defer r.leave(key)
-	if err := r.recordFailures(ctx, failures); err != nil {
-		return err
-	}
-	entry, recorded := r.entries[key]
+	defer r.leave(c)
+	entry, recorded := r.entries[c.entryKey]
 	if !recorded {
-		if entry, err = r.await(ctx, key, timeout); err != nil {
+		if entry, err = r.await(ctx, c, timeout); err != nil {
 			return err
 		}
 	}
 	if err = conclude(entry); err != nil {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.failedWait, r.waitError = key, err
+		r.noteFailure(receivedFailure{key: c.entryKey, err: err})
 	}
 	return err
 }
 
-func (r *jobRun) await(ctx context.Context, key entryKey, timeout *time.Duration) (rest.JournalEntry, error) {
-	members := key.members()
+func (r *jobRun) await(ctx context.Context, c *runCall, timeout *time.Duration) (rest.JournalEntry, error) {
+	members := c.members()
 	if timeout != nil {
 		members["timeoutMs"] = max(wholeMilliseconds(*timeout), 0)
+	}
+	r.turn.Lock()
+	defer r.turn.Unlock()
+	if err := r.check(); err != nil {
+		return rest.JournalEntry{}, err
 	}
 	response, err := r.send(ctx, r.worker.client.AwaitEntryWithBody, members)
 	switch {
 	case err == nil && response.Canceled:
 		err = r.stop(ErrJobCanceled)
 	case err == nil && response.Entry.State == "waiting":
-		err = r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))
+		began := time.Now()
+		r.awaitSpawns(ctx, c)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.suspendedBy = c
+		err = r.stopLocked(suspension(max(time.Duration(response.PostponeMs)*time.Millisecond-time.Since(began).Truncate(time.Millisecond), 0)))
 	}
 	return response.Entry, err
-}
-
-// isReplayedFailure reports whether err comes from an entry of the journal, so that a retry would get it again.
-func isReplayedFailure(err error) bool {
-	_, stepFailed := errors.AsType[*StepFailedError](err)
-	_, childFailed := errors.AsType[*ChildFailedError](err)
-	return stepFailed || childFailed || errors.Is(err, ErrSignalTimeout) || errors.Is(err, ErrChildTimeout)
 }

@@ -25,6 +25,7 @@ type Message[T any] struct {
 	// Headers is nil if the message has none.
 	Headers Headers `json:"headers,omitempty"`
 	// LastAttempt means that the job has no retry left, so an error makes it a dead letter. It is set only on the queue of a task.
+	// After a step, use [LastAttempt].
 	LastAttempt bool `json:"lastAttempt,omitempty"`
 
 	queue string

@@ -37,6 +37,19 @@ type delivery struct {
 
 func (d delivery) messages() []rest.PoppedMessage { return d.lease.messages[d.from:d.to:d.to] }
 
+// attempt is the place of a call among those that the retry limit allows.
+type attempt struct {
+	number int
+	isLast bool
+}
+
+// attemptOf returns the current attempt of a call, which a step can reset.
+func (w *worker) attemptOf(d delivery) attempt {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return cmp.Or(d.lease.resets[d.from], attempt{d.attempt, orZero(d.messages()[0].LastAttempt)})
+}
+
 type handler func(ctx context.Context, d delivery) error
 
 // recovering returns a handler that turns the panics of h into errors.
@@ -96,6 +109,8 @@ func stackText(err error) string {
 		return storable(p.Stack, maxStackLength)
 	} else if hang, ok := errors.AsType[*hangError](err); ok {
 		return storable(hang.stack, maxStackLength)
+	} else if traced, ok := errors.AsType[*tracedError](err); ok && traced.stack != "" {
+		return traced.stack
 	}
 	for ; err != nil; err = errors.Unwrap(err) {
 		if detailed := fmt.Sprintf("%+v", err); detailed != fmt.Sprint(err) {

@@ -38,8 +38,9 @@ type lease struct {
 	acks  acksState
 	hold  holdState
 
-	context  *callContext // of its runner
-	canceled []bool       // for each message; nil until a cancellation is found
+	context  *callContext    // of its runner
+	resets   map[int]attempt // for each message whose step has given it all of its attempts again
+	canceled []bool          // for each message; nil until a cancellation is found
 
 	hasTurn   bool           // its message is the suspect that may run; see gate
 	mayShare  bool           // it holds the gate, but only until its time is up

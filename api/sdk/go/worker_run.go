@@ -205,8 +205,11 @@ func (w *worker) failureAck(err error, d delivery) *rest.AckItem {
 		ack.Unstarted, ack.DefaultRetryAfterMs = new(true), &delay // unlike RetryAfterMs, this returns its token
 		return ack
 	}
-	dead := errors.Is(err, ErrDead) || !delayed && !w.mayRetry(err)
-	if w.isTask && (orZero(m.LastAttempt) || dead) {
+	current := w.attemptOf(d)
+	d.attempt = current.number
+	step, isOfStep := errors.AsType[*stepError](err) // the server has decided that it is retried
+	dead := errors.Is(err, ErrDead) || !delayed && !isOfStep && !w.mayRetry(err)
+	if w.isTask && (current.isLast && !isOfStep || dead) {
 		if !abandoned && w.stopExcuses(err, d) {
 			w.report("job has failed during a stop, and will run again", err, m, "attempt", d.attempt)
 			ack.Error = new(errorText(err))
@@ -217,12 +220,15 @@ func (w *worker) failureAck(err error, d delivery) *rest.AckItem {
 		w.report("handler failed", err, m, w.retryAttrs(d.attempt, request)...)
 	}
 	ack.Status, ack.Error, ack.Stack = new("failed"), new(errorText(err)), optional(stackText(err))
+	if isOfStep {
+		step.apply(ack)
+	}
 	switch {
 	case dead:
 		ack.Status = new("dlq")
 	case delayed:
 		request.apply(ack)
-	default:
+	case ack.RetryAfterMs == nil:
 		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, d.attempt))
 	}
 	return ack

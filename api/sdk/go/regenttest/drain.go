@@ -56,7 +56,7 @@ func DrainBatch[T any](t testing.TB, c *regent.Client, queue string, o DrainOpti
 }
 
 // DrainTask is Drain for a task, which it runs in a worker. If OnError is set, failed jobs are retried at once.
-// The task's Rollout and OnFailure do not apply.
+// The task's Rollout, OnFailure and OnCancel do not apply.
 func DrainTask(t testing.TB, c *regent.Client, task regent.AnyTask, o DrainOptions) int {
 	t.Helper()
 	d := &drain{client: c, queue: task.Name(), DrainOptions: o}

@@ -117,6 +117,11 @@ func (a *scriptApplication) options(t scriptTask) regent.TaskOptions[string] {
 			return second(a.run(ctx, *f.Payload+"/hook", regent.Message[string]{Attempt: 1}))
 		}
 	}
+	if t.CancelHook {
+		o.OnCancel = func(ctx context.Context, c regent.Cancellation[string]) error {
+			return second(a.run(ctx, *c.Payload+"/cancel", regent.Message[string]{Attempt: 1}))
+		}
+	}
 	return o
 }
 
@@ -177,6 +182,10 @@ func kindOfError(err error) string {
 }
 
 func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
+	var options []regent.StepOption
+	if c.RetryLimit != nil {
+		options = append(options, regent.StepRetryLimit(*c.RetryLimit))
+	}
 	switch c.Do {
 	case "value":
 		return c.Value, nil
@@ -186,6 +195,12 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return func() {}, nil
 	case "fail":
 		return nil, errors.New(c.Value.(string))
+	case "dead":
+		return nil, fmt.Errorf("%w: %v", regent.ErrDead, c.Value)
+	case "try":
+		return r.try(ctx, c)
+	case "lastAttempt":
+		return regent.LastAttempt(ctx), nil
 	case "ask":
 		return r.perform(ctx, r.tell(scriptEvent{Do: c.Do, Name: c.Name}))
 	case "together":
@@ -195,7 +210,7 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		}
 		return nil, group.Wait()
 	case "step":
-		value, err := regent.Step(ctx, c.Name, func(ctx context.Context) (any, error) { return r.perform(ctx, c.Calls) })
+		value, err := regent.Step(ctx, c.Name, func(ctx context.Context) (any, error) { return r.perform(ctx, c.Calls) }, options...)
 		if _, ok := value.(time.Time); ok {
 			return "the value has not passed through JSON", err
 		}
@@ -204,7 +219,11 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return regent.StepPgx(ctx, c.Name, r.pool, func(ctx context.Context, tx pgx.Tx) (any, error) {
 			r.tx = tx
 			return r.perform(ctx, c.Calls)
-		})
+		}, options...)
+	case "commit":
+		return nil, second(r.tx.Exec(ctx, `COMMIT`))
+	case "setRole":
+		return nil, second(r.tx.Exec(ctx, `SET LOCAL ROLE `+c.Value.(string)))
 	case "key":
 		return regent.StepKey(ctx), nil
 	case "write":
@@ -217,6 +236,30 @@ func (r scriptRun) execute(ctx context.Context, c op) (any, error) {
 		return nil, regent.Sleep(ctx, c.Name, time.Until(time.UnixMilli(int64(c.Ms))))
 	case "signal":
 		return regent.WaitForSignal[any](ctx, c.Name, millis(c.Ms))
+	}
+	return r.executeForJobs(ctx, c)
+}
+
+func (r scriptRun) try(ctx context.Context, c op) (any, error) {
+	value, failure := r.perform(ctx, c.Calls)
+	if failure == nil {
+		return value, nil
+	}
+	if kind := kindOfError(failure); kind != "StepFailed" && !strings.HasPrefix(kind, "Child") && kind != "SignalTimeout" {
+		return nil, failure
+	}
+	value, err := r.perform(ctx, c.Handler)
+	if err == nil && c.Rethrow {
+		return nil, failure
+	}
+	return value, err
+}
+
+func (r scriptRun) executeForJobs(ctx context.Context, c op) (any, error) {
+	switch c.Do {
+	case "redrive":
+		step, _ := c.Value.(string)
+		return nil, second(must(r.tasks[c.Task].Job(r.c, c.Reference)).Redrive(ctx, regent.JobRedriveOptions{FromStep: step}))
 	case "send":
 		if r.tx != nil {
 			return regent.WithinPgx(r.c, r.tx).SendSignal(ctx, c.Reference, c.Name, c.Value)

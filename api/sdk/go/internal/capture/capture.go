@@ -16,7 +16,7 @@ const LeaseID = "regent-captured-job"
 // Store is the transport of a client that has no server. It answers the requests about jobs.
 type Store interface {
 	http.RoundTripper
-	// Connect receives the function that turns a regent.AnyTask into that task and its failure hook, if it has one.
+	// Connect receives the function that turns a regent.AnyTask into that task and its hooks.
 	Connect(prepare func(task any, logger *slog.Logger) ([]Task, error))
 	// Enqueue stores a job that has been checked.
 	Enqueue(Job) (reference string, duplicate, canceling bool)

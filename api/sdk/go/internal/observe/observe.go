@@ -18,7 +18,7 @@ func Call(ctx context.Context, call func() error) error {
 	return call()
 }
 
-// Drained is implemented by a task that a test drains. No newer worker will come, and its failure hook does not run.
+// Drained is implemented by a task that a test drains. No newer worker will come, and its hooks do not run.
 type Drained interface{ Drained(Marker) }
 
 // Marker keeps other packages from implementing Drained.
