@@ -288,7 +288,7 @@ func useSteps(v *vault) {
 		if err != nil {
 			return nil, err
 		}
-		_, failure := regent.Step(ctx, "parse", func(context.Context) (int, error) { return strconv.Atoi(m.Value) })
+		_, failure := regent.Step(ctx, "parse", func(context.Context) (int, error) { return strconv.Atoi(m.Value) }, regent.StepRetryLimit(0))
 		if err := regent.Sleep(ctx, "pause", time.Millisecond); err != nil {
 			return nil, err
 		}

@@ -61,16 +61,17 @@ type Jobs[P, R any] struct {
 
 // filterRequest has the members of the requests of queries.
 type filterRequest struct {
-	Queue     string `json:"queue,omitempty"`
-	Task      string `json:"task,omitempty"`
-	State     string `json:"state,omitempty"`
-	Match     string `json:"match,omitempty"`
-	Error     string `json:"error,omitempty"`
-	Partition string `json:"partition,omitempty"`
-	ID        string `json:"id,omitempty"`
-	UniqueKey string `json:"uniqueKey,omitempty"`
-	Strict    bool   `json:"strict,omitempty"`
-	After     string `json:"after,omitempty"`
+	Queue         string `json:"queue,omitempty"`
+	Task          string `json:"task,omitempty"`
+	State         string `json:"state,omitempty"`
+	Match         string `json:"match,omitempty"`
+	Error         string `json:"error,omitempty"`
+	Partition     string `json:"partition,omitempty"`
+	ID            string `json:"id,omitempty"`
+	UniqueKey     string `json:"uniqueKey,omitempty"`
+	Strict        bool   `json:"strict,omitempty"`
+	After         string `json:"after,omitempty"`
+	IncludeCaught bool   `json:"includeCaught,omitempty"`
 }
 
 // jobResponse has the members of their responses.
@@ -163,21 +164,32 @@ func (j *Jobs[P, R]) Counts(ctx context.Context) (n JobCounts, _ error) {
 
 // Cancel cancels the unfinished jobs. Like Retry and Redrive, it leaves those alone that are enqueued meanwhile.
 func (j *Jobs[P, R]) Cancel(ctx context.Context) (JobChanges, error) {
-	return j.change(ctx, (*rest.ClientWithResponses).CancelJobsWithBody)
+	return j.change(ctx, (*rest.ClientWithResponses).CancelJobsWithBody, filterRequest{Strict: true})
 }
 
 // Retry ends the back-offs of the retrying jobs. It ends postponements only if the filter has the state postponed.
 func (j *Jobs[P, R]) Retry(ctx context.Context) (JobChanges, error) {
-	return j.change(ctx, (*rest.ClientWithResponses).RetryJobsWithBody)
+	return j.change(ctx, (*rest.ClientWithResponses).RetryJobsWithBody, filterRequest{Strict: true})
 }
 
-// Redrive runs the dead letters again.
+// Redrive runs the dead letters again, as [Job.Redrive] does. It keeps the children whose failure their parents have gone past.
 func (j *Jobs[P, R]) Redrive(ctx context.Context) (JobChanges, error) {
-	return j.change(ctx, (*rest.ClientWithResponses).RedriveJobsWithBody)
+	return j.RedriveWith(ctx, JobsRedriveOptions{})
 }
 
-func (j *Jobs[P, R]) change(ctx context.Context, route queryRoute) (n JobChanges, _ error) {
-	for step, err := range j.responses(ctx, route, filterRequest{Strict: true}) {
+// JobsRedriveOptions holds the options of [Jobs.RedriveWith].
+type JobsRedriveOptions struct {
+	// IncludeCaught also redrives the children whose parents have continued without them.
+	IncludeCaught bool
+}
+
+// RedriveWith is [Jobs.Redrive] with options.
+func (j *Jobs[P, R]) RedriveWith(ctx context.Context, o JobsRedriveOptions) (JobChanges, error) {
+	return j.change(ctx, (*rest.ClientWithResponses).RedriveJobsWithBody, filterRequest{Strict: true, IncludeCaught: o.IncludeCaught})
+}
+
+func (j *Jobs[P, R]) change(ctx context.Context, route queryRoute, r filterRequest) (n JobChanges, _ error) {
+	for step, err := range j.responses(ctx, route, r) {
 		if err != nil {
 			return n, err
 		}

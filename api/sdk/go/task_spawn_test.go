@@ -11,7 +11,6 @@ import (
 	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -94,10 +93,9 @@ func (f stepFixture) failedChildren(t *testing.T) {
 		return outputs, err
 	})
 	job := start(t, f.c, task, child)
-	requireFailure(t, job, rest.JobDeadLetter, `spawn "parts": 1 of 3 children have failed`)
+	requireFailure(t, job, rest.JobDeadLetter, fmt.Sprintf(`spawn "parts": 1 of 3 children have failed; the first, of task %q: declined`, child.Name()))
 	require.Equal(t, []string{"parts 2 1", `completed true "" true <nil>`, `dead_letter false "declined" true <nil>`, `completed true "" true <nil>`}, seen.all())
 	repaired.Store(true)
-	redrive(t, f.c, child)
 	redrive(t, f.c, task)
 	require.Equal(t, []int{1, 2, 3}, must(wait(t, job)))
 }
@@ -199,43 +197,28 @@ func (f stepFixture) crawl(t *testing.T) {
 	require.Equal(t, []string{"first"}, ran.all())
 }
 
-// add is called while a wait has suspended the job, and a step of the same group is still running.
-func (f stepFixture) addInErrgroup(t *testing.T) {
-	answered := make(chan struct{})
-	answer := sync.OnceFunc(func() { close(answered) })
-	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		next.ServeHTTP(w, r)
-		if strings.HasSuffix(r.URL.Path, "/journal/await") {
-			answer()
-		}
-	})
-	child := childTask(t, func(m regent.Message[int]) (int, error) { return m.Value, nil })
-	var task *regent.Task[int, []int]
-	task = stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+// A wait for children lets the spawns beside it end, but not that whose function is waiting for it.
+func (f stepFixture) waitsInsideSpawn(t *testing.T) {
+	child := childTask(t, ownPayload)
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) ([]int, error) {
 		return resultsOf[int](ctx)(child.SpawnFrom(ctx, "pages", func(add addFunc) error {
 			g, ctx := errgroup.WithContext(ctx)
-			started := make(chan struct{})
-			start := sync.OnceFunc(func() { close(started) })
-			g.Go(func() error {
-				defer start()
-				return errorOf(regent.Step(ctx, "ask", func(ctx context.Context) (bool, error) {
-					start()
-					<-answered
-					time.Sleep(600 * time.Millisecond) // lets add return, if it does so too early
-					return must(task.Job(f.c, m.Reference())).SendSignal(ctx, "answer", nil)
-				}))
-			})
-			<-started
-			g.Go(func() error { return errorOf(regent.WaitForSignal[any](ctx, "answer", 0)) })
-			g.Go(func() error {
-				<-answered
-				time.Sleep(300 * time.Millisecond)
-				return add(1, regent.EnqueueOptions{})
-			})
+			for i := range 3 {
+				g.Go(func() error {
+					outputs, err := resultsOf[int](ctx)(child.SpawnMany(ctx, fmt.Sprint("index ", i), []int{7}))
+					if err != nil {
+						return err
+					}
+					return add(outputs[0], regent.EnqueueOptions{})
+				})
+			}
 			return g.Wait()
 		}))
 	})
-	require.Equal(t, []int{1}, must(wait(t, start(t, c, task, child))))
+	job := start(t, f.c, task)
+	require.Eventually(t, func() bool { return must(job.Status(t.Context())).State == rest.JobRetrying }, 2*time.Minute, 20*time.Millisecond)
+	startWorker(t, f.c, quiet, child)
+	require.Equal(t, []int{7, 7, 7}, must(wait(t, job)))
 }
 
 // The first response to each chunk is lost.
@@ -340,7 +323,7 @@ func (f stepFixture) childrenInTurn(t *testing.T) {
 	require.Equal(t, []string{"0", "1", "1", "2"}, ran.all())
 }
 
-// Children have the ID of a sibling, and that of a job which has completed.
+// Children have the ID of a sibling, and that of a child of another spawn.
 func (f stepFixture) duplicateChildren(t *testing.T) {
 	child := childTask(t, ownPayload)
 	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (all []int, _ error) {
@@ -355,5 +338,5 @@ func (f stepFixture) duplicateChildren(t *testing.T) {
 		}
 		return all, nil
 	})
-	require.Equal(t, []int{1, 1, 1, 1}, must(wait(t, start(t, f.c, task, child))))
+	require.Equal(t, []int{1, 1, 3, 3}, must(wait(t, start(t, f.c, task, child))))
 }

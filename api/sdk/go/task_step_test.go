@@ -63,7 +63,9 @@ func TestStepsInUnusualSituations(t *testing.T) {
 	runStepTests(t, func(f stepFixture) map[string]func(*testing.T) {
 		return map[string]func(*testing.T){
 			"failed steps": f.failedSteps, "changed code": f.changedCode, "errgroup": f.errgroup, "late goroutines": f.lateGoroutines,
-			"two waits": f.twoWaits, "journal errors": f.journalErrors, "middleware": f.stepMiddleware, "refusal": f.refusal,
+			"two waits": f.twoWaits, "abandoned wait": f.abandonedWait, "final failure in an errgroup": f.failureInErrgroup,
+			"step options": f.stepOptions, "rewind": f.rewind, "cancel hook": f.cancelHook,
+			"journal errors": f.journalErrors, "middleware": f.stepMiddleware, "refusal": f.refusal,
 			"hook": f.hookWithSteps, "stop": f.stopBetweenSteps, "cancel": f.cancelBetweenSteps, "timeout": f.timeoutInStep,
 			"no requests": f.noRequestsWithoutSteps, "lost commit": f.lostCommit, "earlier record": f.earlierRecord,
 			"misused transactions": f.misusedTransactions, "encryption": f.encryptedSteps, "encrypted transactions": f.encryptedTransactions,
@@ -71,9 +73,9 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"failed children": f.failedChildren, "child timeout": f.childTimeout, "lost outputs": f.lostChildOutputs,
 			"interrupted spawn": f.interruptedSpawn, "crawl": f.crawl, "chunks": f.spawnChunks, "ignored add error": f.ignoredAddError,
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
-			"signal during a back-off": f.signalDuringBackoff, "wait in an errgroup": f.waitInErrgroup, "long journal": f.longJournal,
+			"signal during a back-off": f.signalDuringBackoff, "long journal": f.longJournal,
 			"mistyped signal": f.mistypedSignal, "step after a timeout": f.stepAfterTimeout,
-			"add in an errgroup": f.addInErrgroup, "slow return": f.slowReturn,
+			"waits inside a spawn": f.waitsInsideSpawn, "slow return": f.slowReturn,
 		}
 	})
 }
@@ -170,7 +172,7 @@ func (f stepFixture) replay(t *testing.T) {
 		})
 		if err != nil {
 			_, panicked := errors.AsType[*regent.PanicError](err)
-			seen.add(fmt.Sprint(panicked, " ", err))
+			seen.add(fmt.Sprint(panicked, errors.Is(err, regent.ErrSuspended)))
 			return 0, err
 		}
 		seen.add(fmt.Sprintf("%d %T %q", r.Number, r.Extra, r.Secret))
@@ -186,7 +188,7 @@ func (f stepFixture) replay(t *testing.T) {
 	awaitEntry(t, job, "go")
 	require.False(t, must(job.SendSignal(t.Context(), "go", nil)))
 	require.Equal(t, 1, must(wait(t, job)), "attempts count anew after a wait")
-	require.Equal(t, []string{"true panic: unreachable bank", `9007199254740993 float64 ""`, `9007199254740993 float64 ""`}, seen.all())
+	require.Equal(t, []string{"false true", `9007199254740993 float64 ""`, `9007199254740993 float64 ""`}, seen.all())
 	require.Equal(t, []string{"step charge completed", "signal_wait go completed", "signal go completed", "step ship completed"}, course(t, job))
 	k := keys.all()
 	require.Len(t, k, 3)
@@ -265,6 +267,9 @@ func (f stepFixture) misuse(t *testing.T) {
 				return nil
 			})
 		}},
+		{"StepRetryLimit must be from 0", func(ctx context.Context, _ regent.Message[int]) {
+			regent.Step(ctx, "outer", nothing, regent.StepRetryLimit(-1))
+		}},
 		{"StepKey needs the context", func(ctx context.Context, _ regent.Message[int]) { regent.StepKey(ctx) }},
 		{`the result of step "outer" cannot be encoded`, func(ctx context.Context, _ regent.Message[int]) {
 			regent.Step(ctx, "outer", func(context.Context) (chan int, error) { return make(chan int), nil })
@@ -302,6 +307,12 @@ func (f stepFixture) misuse(t *testing.T) {
 	detached := regent.NewTask(t.Name()+" detached", intOptions{Steps: true}, func(context.Context, regent.Message[int]) error {
 		return errorOf(ran.step(context.Background(), "detached", nil))
 	})
+	inGoroutine := regent.NewTask(t.Name()+" goroutine", intOptions{Steps: true}, func(context.Context, regent.Message[int]) error {
+		var g errgroup.Group
+		g.Go(func() error { return errorOf(ran.step(context.Background(), "in a goroutine", nil)) })
+		return g.Wait()
+	})
+	requireFailure(t, start(t, f.c, inGoroutine), rest.JobDeadLetter, "need the handler's context")
 	requireFailure(t, start(t, f.c, plain, task, detached), rest.JobDeadLetter, "need a task with the option Steps")
 	requireFailure(t, must(detached.Enqueue(t.Context(), f.c, 0)), rest.JobDeadLetter, "need the handler's context")
 	for i, c := range cases {
@@ -311,35 +322,6 @@ func (f stepFixture) misuse(t *testing.T) {
 		require.NotContains(t, course(t, job), "step outer completed", c.want)
 	}
 	require.Empty(t, ran.all())
-}
-
-func (f stepFixture) failedSteps(t *testing.T) {
-	var ran trail
-	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (string, error) {
-		_, err := ran.step(ctx, "card", fmt.Errorf("%w \xff\x00", errDeclined))
-		failed, replayed := errors.AsType[*regent.StepFailedError](err)
-		if replayed && m.Value == 1 {
-			return "", fmt.Errorf("pay: %w", err)
-		}
-		ran.step(ctx, "silent", errors.New(""))
-		ran.step(ctx, "invoice", nil)
-		if _, err := regent.WaitForSignal[any](ctx, "go", 0); err != nil {
-			return "", err
-		}
-		return failed.Name + ": " + failed.Text, nil
-	})
-	job := start(t, f.c, task)
-	awaitEntry(t, job, "go")
-	must(job.SendSignal(t.Context(), "go", nil))
-	require.Equal(t, "card: declined \uFFFD\uFFFD", must(wait(t, job)))
-	require.Equal(t, []string{"card", "silent", "invoice"}, ran.all())
-	require.Subset(t, course(t, job), []string{"step card failed", "step silent failed"})
-
-	job = must(task.Enqueue(t.Context(), f.c, 1))
-	awaitEntry(t, job, "go")
-	must(job.SendSignal(t.Context(), "go", nil))
-	requireFailure(t, job, rest.JobDeadLetter, `pay: step "card" has failed: declined`)
-	require.Equal(t, 1, must(job.Status(t.Context())).Attempts)
 }
 
 func (f stepFixture) changedCode(t *testing.T) {
@@ -377,95 +359,6 @@ func (f stepFixture) changedCode(t *testing.T) {
 	requireFailure(t, other, rest.JobDeadLetter, `the recorded result of step "a" cannot be decoded`)
 }
 
-// A step fails while one of its siblings succeeds after the group's context is canceled, and another fails because of that.
-func (f stepFixture) errgroup(t *testing.T) {
-	var ran trail
-	task := stepTask(t, intOptions{RetryLimit: new(1)}, func(ctx context.Context, m regent.Message[int]) (any, error) {
-		g, groupCtx := errgroup.WithContext(ctx)
-		var started sync.WaitGroup
-		isFirst := m.Attempt == 1
-		for _, name := range []string{"finishes", "gives up"} {
-			if isFirst {
-				started.Add(1)
-			}
-			g.Go(func() error {
-				return errorOf(regent.Step(groupCtx, name, func(ctx context.Context) (any, error) {
-					ran.add(name)
-					if isFirst {
-						started.Done()
-						<-ctx.Done()
-					}
-					if name == "finishes" {
-						return nil, nil
-					}
-					return nil, ctx.Err()
-				}))
-			})
-		}
-		g.Go(func() error {
-			if !isFirst {
-				return errorOf(ran.step(groupCtx, "fails", nil))
-			}
-			started.Wait()
-			return errorOf(ran.step(groupCtx, "fails", errDeclined))
-		})
-		if isFirst {
-			g.Go(func() error {
-				<-groupCtx.Done()
-				ran.step(groupCtx, "too late", nil)
-				return regent.Sleep(groupCtx, "too late", 0)
-			})
-		}
-		for i := range 20 {
-			g.Go(func() error { return errorOf(regent.Step(ctx, fmt.Sprint("other ", i), nothing)) })
-		}
-		return nil, g.Wait()
-	})
-	job := start(t, f.c, task)
-	must(wait(t, job))
-	require.ElementsMatch(t, []string{"finishes", "gives up", "fails", "gives up", "fails"}, ran.all())
-	require.Len(t, course(t, job), 23)
-}
-
-// The suspension cancels the group's context, and with it a step. That failure must not become final.
-// The step sends the signal, so the job would wait forever if the errgroup canceled the step, or if its failure were ignored.
-func (f stepFixture) waitInErrgroup(t *testing.T) {
-	var calls atomic.Int32
-	answered := make(chan struct{}, 10)
-	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
-		next.ServeHTTP(w, r)
-		if strings.HasSuffix(r.URL.Path, "/journal/await") {
-			answered <- struct{}{}
-		}
-	})
-	var task *regent.Task[int, int32]
-	task = stepTask(t, intOptions{RetryLimit: new(1)}, func(ctx context.Context, m regent.Message[int]) (value int32, _ error) {
-		g, ctx := errgroup.WithContext(ctx)
-		started := make(chan struct{})
-		start := sync.OnceFunc(func() { close(started) })
-		g.Go(func() error {
-			defer start()
-			return errorOf(regent.Step(ctx, "ask", func(ctx context.Context) (bool, error) {
-				start()
-				<-answered
-				time.Sleep(200 * time.Millisecond) // lets the wait return, if it does so too early
-				if calls.Add(1) == 1 {
-					return false, errDeclined
-				}
-				return must(task.Job(f.c, m.Reference())).SendSignal(ctx, "answer", calls.Load())
-			}))
-		})
-		g.Go(func() (err error) {
-			<-started
-			value, err = regent.WaitForSignal[int32](ctx, "answer", 0)
-			return err
-		})
-		err := g.Wait()
-		return value, err
-	})
-	require.EqualValues(t, 2, must(wait(t, start(t, c, task))))
-}
-
 // The step may have undone something, so a redrive must not take the path of a late signal.
 func (f stepFixture) stepAfterTimeout(t *testing.T) {
 	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
@@ -479,7 +372,7 @@ func (f stepFixture) stepAfterTimeout(t *testing.T) {
 	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
 	must(job.SendSignal(t.Context(), "go", nil))
 	redrive(t, f.c, task)
-	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
+	requireFailure(t, job, rest.JobDeadLetter, "later steps have run, so a redrive needs FromStep")
 }
 
 // A sleep counts from when the job reaches it, however long its steps and deferred calls then take.
@@ -576,7 +469,32 @@ func (f stepFixture) twoWaits(t *testing.T) {
 		}()
 		return nil, regent.Sleep(ctx, "nap", time.Hour)
 	})
-	requireFailure(t, start(t, c, task), rest.JobDeadLetter, `cannot wait for two things at once, and sleep "nap" is in progress`)
+	requireFailure(t, start(t, c, task), rest.JobDeadLetter, `the wait for signal "go" cannot begin while sleep "nap" is in progress`)
+}
+
+// The handler returns while its wait is in progress, or after another goroutine has received the suspension.
+func (f stepFixture) abandonedWait(t *testing.T) {
+	inRequest, returned := make(chan struct{}, 2), make(chan struct{}, 2)
+	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		if strings.HasSuffix(r.URL.Path, "/journal/await") {
+			inRequest <- struct{}{}
+			<-returned
+		}
+		next.ServeHTTP(w, r)
+	})
+	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) (any, error) {
+		var g sync.WaitGroup
+		g.Go(func() { regent.Sleep(ctx, "nap", time.Hour) })
+		<-inRequest
+		returned <- struct{}{}
+		if m.Value == 1 {
+			g.Wait()
+		}
+		return nil, nil
+	})
+	const want = `returned without the result of sleep "nap"`
+	requireFailure(t, start(t, c, task), rest.JobDeadLetter, want)
+	requireFailure(t, must(task.Enqueue(t.Context(), c, 1)), rest.JobDeadLetter, want)
 }
 
 func (f stepFixture) journalErrors(t *testing.T) {
@@ -699,13 +617,11 @@ func (f stepFixture) stopBetweenSteps(t *testing.T) {
 		stop()
 		ran.step(ctx, "a", nil)
 		ran.step(ctx, "b", nil)
-		ran.step(ctx, "fails", errDeclined)
-		ran.step(ctx, "fallback", nil)
-		ran.step(ctx, "c", nil)
+		ran.step(ctx, "fails", map[int]error{2: errDeclined}[len(ran.all())])
 		return nil, nil
 	})
 	job := must(task.Enqueue(t.Context(), f.c, 0))
-	for _, want := range [][]string{{"a"}, {"a", "b"}, {"a", "b", "fails", "fallback", "c"}} {
+	for _, want := range [][]string{{"a"}, {"a", "b"}, {"a", "b", "fails"}, {"a", "b", "fails", "fails"}} {
 		var ctx context.Context
 		ctx, stop = context.WithCancel(t.Context())
 		w := regent.NewWorker(f.c)
@@ -803,6 +719,12 @@ func (f stepFixture) noRequestsWithoutSteps(t *testing.T) {
 	require.Equal(t, []string{"open", "record", "await", "open"}, requests.all(), "a replay needs one request")
 }
 
+// directCall returns the context that a handler gets from Task.Call.
+func directCall(t *testing.T) context.Context {
+	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (context.Context, error) { return ctx, nil })
+	return must(task.Call(t.Context(), 0))
+}
+
 func TestStepsOutsideAJob(t *testing.T) {
 	t.Parallel()
 	var keys []string
@@ -818,11 +740,16 @@ func TestStepsOutsideAJob(t *testing.T) {
 	})
 	require.Equal(t, 7.0, must(task.Call(t.Context(), 7)), "the result passes through JSON")
 	require.ErrorContains(t, errorOf(task.Call(t.Context(), 0)), "regenttest.Capture")
-	require.ErrorContains(t, errorOf(task.Spawn(t.Context(), "a", 0)), "regenttest.Capture")
-	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "", nothing)), "name must have")
-	require.ErrorContains(t, errorOf(regent.Step(t.Context(), "a", func(ctx context.Context) (any, error) {
+	ctx := directCall(t)
+	require.ErrorContains(t, errorOf(task.Spawn(ctx, "a", 0)), "regenttest.Capture")
+	require.ErrorContains(t, errorOf(regent.Step(ctx, "", nothing)), "name must have")
+	require.ErrorContains(t, errorOf(regent.Step(ctx, "a", func(ctx context.Context) (any, error) {
 		return regent.Step(ctx, "b", nothing)
 	})), "a step cannot contain another step")
+	require.ErrorContains(t, errorOf(regent.Step(ctx, "a", func(context.Context) (any, error) {
+		return regent.StepKey(context.Background()), nil
+	})), "StepKey needs the context")
+	require.Equal(t, &regent.StepFailedError{Name: "a", Text: "declined"}, errorOf(new(trail).step(ctx, "a", errDeclined)))
 	require.Equal(t, keys[0], keys[1])
 	require.NotEqual(t, keys[0], keys[2])
 }

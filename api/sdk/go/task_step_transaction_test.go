@@ -36,36 +36,39 @@ func (f stepFixture) openSQL(t *testing.T) *sql.DB {
 func (f stepFixture) stepTransactions(t *testing.T) {
 	db := f.openSQL(t)
 	followUp, followUps := recordCalls(t.Name()+" follow-up", orderOptions{})
-	fault := func(attempt int) error {
-		if attempt == 2 {
+	var calls atomic.Int32
+	fault := func(call int) error {
+		if call%3 == 2 {
 			panic("in a transaction")
 		}
-		return map[int]error{1: errDeclined}[attempt]
+		return map[int]error{1: errDeclined}[call%3]
 	}
-	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) ([]int, error) {
+	task := stepTask(t, intOptions{RetryLimit: new(2)}, func(ctx context.Context, _ regent.Message[int]) ([]int, error) {
 		a, err := regent.StepPgx(ctx, "pgx", f.Pool, func(ctx context.Context, tx pgx.Tx) (int, error) {
+			call := int(calls.Add(1))
 			must(tx.Exec(ctx, insertEffect, t.Name(), "pgx"))
-			must(followUp.Enqueue(ctx, regent.WithinPgx(nil, tx), order{Number: m.Attempt}))
-			return m.Attempt, fault(m.Attempt)
+			must(followUp.Enqueue(ctx, regent.WithinPgx(nil, tx), order{Number: call}))
+			return call, fault(call)
 		})
 		if err != nil {
 			return nil, err
 		}
 		b, err := regent.StepSQL(ctx, "sql", db, func(ctx context.Context, tx *sql.Tx) (int, error) {
+			call := int(calls.Add(1))
 			must(tx.ExecContext(ctx, insertEffect, t.Name(), "sql"))
-			return m.Attempt, fault(m.Attempt - 2)
+			return call, fault(call)
 		})
-		if m.Attempt == 5 {
+		if err == nil && calls.Add(1) == 7 {
 			err = errDeclined
 		}
-		return []int{a, b, m.Attempt}, err
+		return []int{a, b}, err
 	})
-	require.Equal(t, []int{3, 5, 6}, must(wait(t, start(t, f.c, task, followUp))))
+	require.Equal(t, []int{3, 6}, must(wait(t, start(t, f.c, task, followUp))))
 	require.Equal(t, "pgx sql", f.effects(t))
 	require.EventuallyWithT(t, func(t *assert.CollectT) { require.Equal(t, []int{3}, followUps()) }, time.Minute, 20*time.Millisecond)
 	require.Zero(t, db.Stats().InUse)
 
-	require.Equal(t, 7, must(regent.StepSQL(t.Context(), "direct", db, func(ctx context.Context, tx *sql.Tx) (int, error) {
+	require.Equal(t, 7, must(regent.StepSQL(directCall(t), "direct", db, func(ctx context.Context, tx *sql.Tx) (int, error) {
 		return 7, errorOf(tx.ExecContext(ctx, insertEffect, t.Name(), "direct"))
 	})))
 	require.Equal(t, "direct pgx sql", f.effects(t), "outside a job, a step commits")
@@ -95,16 +98,17 @@ func (f stepFixture) lostCommit(t *testing.T) {
 	require.Equal(t, "paid", f.effects(t))
 }
 
-// While each step runs, an entry for it commits, as that of a frozen worker would.
+// An entry for each step commits after the run has read its journal, as that of a frozen worker would.
 func (f stepFixture) earlierRecord(t *testing.T) {
 	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[int]) ([]string, error) {
 		overtake := func(name string) error {
 			return errorOf(f.Pool.Exec(ctx, `SELECT queen.record_result_v1($1, $2, $3, $4, '"earlier"')`, m.PartitionID, m.Offset, m.LeaseID, name))
 		}
 		plain := must(regent.Step(ctx, "plain", func(context.Context) (string, error) { return "later", overtake("plain") }))
+		require.NoError(t, overtake("pay"))
 		paid, err := regent.StepSQL(ctx, "pay", f.openSQL(t), func(ctx context.Context, tx *sql.Tx) (string, error) {
 			must(tx.ExecContext(ctx, insertEffect, t.Name(), "paid twice"))
-			return "later", overtake("pay")
+			return "later", nil
 		})
 		return []string{plain, paid}, err
 	})

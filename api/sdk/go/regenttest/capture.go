@@ -61,7 +61,7 @@ type RunOptions struct {
 	// a wait time out once no earlier job is left to end it.
 	Scheduled bool
 	// OnError receives the errors of handlers, which then do not end the test. A failed job is retried at once as its task
-	// allows, and then becomes a dead letter, for which OnFailure runs.
+	// allows, and then becomes a dead letter, for which OnFailure runs. A test of a step's retries needs it too.
 	OnError func(error)
 }
 

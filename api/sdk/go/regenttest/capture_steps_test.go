@@ -8,11 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sync/errgroup"
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
@@ -26,33 +24,86 @@ var (
 
 func errorOf[T any](_ T, err error) error { return err }
 
-func TestCaptureContinuesASeriesOfStepsBesideAWait(t *testing.T) {
+func TestCaptureRetriesUndoesAndRewindsASaga(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) { // so that the machine's load cannot delay a replay
-		c, jobs := regenttest.Capture(t)
-		var ran []string
-		task := regent.NewTask("ask", withSteps, func(ctx context.Context, _ regent.Message[int]) error {
-			g, ctx := errgroup.WithContext(ctx)
-			g.Go(func() error {
-				for _, name := range []string{"a", "b", "c"} {
-					_, err := regent.Step(ctx, name, func(context.Context) (bool, error) {
-						time.Sleep(time.Second) // lets the wait suspend the job
-						ran = append(ran, name)
-						return true, nil
-					})
-					if err != nil {
-						return err
-					}
-				}
-				return nil
-			})
-			g.Go(func() error { return errorOf(regent.WaitForSignal[any](ctx, "answer", 0)) })
-			return g.Wait()
-		})
-		must(task.Enqueue(t.Context(), c, 1))
-		jobs.Run(t, task)
-		require.Equal(t, []string{"a", "b", "c"}, ran)
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	var ran, keys []string
+	failures := map[string]int{"hotel": 1, "car": 4, "undo-hotel": 1}
+	step := func(ctx context.Context, name string, options ...regent.StepOption) error {
+		return errorOf(regent.Step(ctx, name, func(ctx context.Context) (any, error) {
+			ran, failures[name] = append(ran, name), failures[name]-1
+			if name == "hotel" {
+				keys = append(keys, regent.StepKey(ctx))
+			}
+			if failures[name] >= 0 {
+				return nil, errors.New("sold out")
+			}
+			return nil, nil
+		}, options...))
+	}
+	task := regent.NewTask("trip", regent.TaskOptions[int]{Steps: true, RetryLimit: new(1)}, func(ctx context.Context, _ regent.Message[int]) error {
+		step(ctx, "hotel")
+		if err := step(ctx, "car", regent.StepRetryLimit(3)); err != nil {
+			step(ctx, "undo-hotel")
+			return err
+		}
+		return nil
 	})
+	job, o := must(task.Enqueue(ctx, c, 0)), regenttest.RunOptions{OnError: func(error) {}}
+	jobs.RunWith(t, o, task)
+	require.Equal(t, "hotel hotel car car car car undo-hotel undo-hotel", strings.Join(ran, " "))
+	require.ErrorContains(t, errorOf(job.Wait(ctx)), `step "car" has failed: sold out (later steps have run`)
+	require.Empty(t, must(job.Redrive(ctx, regent.JobRedriveOptions{DryRun: true})).Forgotten)
+	require.Len(t, must(job.Redrive(ctx, regent.JobRedriveOptions{FromStep: "hotel"})).Forgotten, 3)
+	ran = nil
+	require.Equal(t, 1, jobs.Run(t, task))
+	require.Equal(t, []string{"hotel", "car"}, ran)
+	require.Len(t, slices.Compact(keys), 2)
+}
+
+func TestCaptureRunsTheHookOfACancellation(t *testing.T) {
+	t.Parallel()
+	c, jobs := regenttest.Capture(t)
+	var released []string
+	task := regent.NewTask("trip", regent.TaskOptions[int]{Steps: true, OnCancel: func(ctx context.Context, c regent.Cancellation[int]) error {
+		released = append(released, fmt.Sprint(*c.Payload, " ", must(c.Job.Journal(ctx))[0].Name))
+		return nil
+	}}, func(ctx context.Context, _ regent.Message[int]) error { return regent.Sleep(ctx, "nap", time.Hour) })
+	must(must(task.Enqueue(t.Context(), c, 1)).Cancel(t.Context()))
+	job := must(task.Enqueue(t.Context(), c, 2))
+	jobs.Run(t, task)
+	must(job.Cancel(t.Context()))
+	jobs.Run(t, task)
+	jobs.Run(t, task)
+	require.Equal(t, []string{"2 nap"}, released, "a job without a journal has nothing to release")
+}
+
+func TestCaptureGivesEachParentItsOwnChildren(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	options := regent.TaskOptions[int]{Steps: true, UniqueBy: func(int) string { return "same" }}
+	child := regent.NewTaskWithOutput("child", options, func(ctx context.Context, m regent.Message[int]) (int, error) {
+		if m.Value == 3 {
+			return 0, regent.ErrDead
+		}
+		return m.Value, regent.Sleep(ctx, "nap", time.Hour)
+	})
+	parent := regent.NewTaskWithOutput("parent", withSteps, func(ctx context.Context, m regent.Message[int]) (int, error) {
+		output, _ := must(child.SpawnWith(ctx, "page", m.Value, regent.EnqueueOptions{ID: "page-0"})).Result(ctx, 0)
+		return output, nil
+	})
+	parents := must(parent.EnqueueMany(ctx, c, slices.Values([]int{1, 2, 3})))
+	jobs.Run(t, parent)
+	require.EqualValues(t, 2, must(child.Counts(ctx, c)).Pending, "they wait for the key")
+	jobs.RunWith(t, regenttest.RunOptions{Scheduled: true, OnError: func(error) {}}, parent)
+	for i, want := range []int{1, 2, 0} {
+		require.Equal(t, want, must(parents[i].Wait(ctx)))
+	}
+	failed := child.Jobs(c, regent.JobFilter{})
+	require.EqualValues(t, 1, must(failed.Redrive(ctx)).Kept)
+	require.EqualValues(t, 1, must(failed.RedriveWith(ctx, regent.JobsRedriveOptions{IncludeCaught: true})).Changed)
 }
 
 func TestCaptureReplaysStepsSignalsAndChildren(t *testing.T) {
@@ -160,9 +211,9 @@ func TestCaptureRetriesRedrivesAndCancelsJobsWithSteps(t *testing.T) {
 	jobs.RunWith(t, o, parent)
 	require.Len(t, failures, 2, "neither is retried")
 	failed, _ := errors.AsType[*regent.ChildFailedError](failures[1])
-	require.Equal(t, &regent.ChildFailedError{Name: "parts", Completed: 1, Failed: 1}, failed)
+	require.Equal(t, &regent.ChildFailedError{Name: "parts", Task: "child", Text: regent.ErrDead.Error(), Completed: 1, Failed: 1}, failed)
 	isBroken = false
-	must(c.Jobs(regent.JobFilter{States: []rest.JobState{rest.JobDeadLetter}}).Redrive(ctx))
+	must(job.Redrive(ctx, regent.JobRedriveOptions{}))
 	jobs.Run(t, parent)
 	require.Equal(t, []int{1, 2}, must(job.Wait(ctx)))
 	require.Equal(t, 2, readings)
@@ -189,7 +240,6 @@ func TestCaptureRefusesWhatTheServerRefusesOfSteps(t *testing.T) {
 		options regent.TaskOptions[int]
 		want    string
 	}{
-		{regent.TaskOptions[int]{Steps: true, OneRunPer: key}, "cannot wait"},
 		{regent.TaskOptions[int]{Steps: true, OrderBy: key}, "could never run"},
 		{regent.TaskOptions[int]{Steps: true, Unique: true}, "could never run"},
 		{regent.TaskOptions[int]{}, "need a task with the option Steps"},

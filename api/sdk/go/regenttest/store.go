@@ -63,7 +63,13 @@ type job struct {
 	// attempts leaves out the calls that were postponed.
 	attempts int32
 	cancel   context.CancelCauseFunc // of its latest call
-	parent   *job
+	// retryLimit is that of the task which has made its latest attempt.
+	retryLimit int32
+	parent     *job
+	// awaitsKey means that it is a child whose unique key another job has had so far.
+	awaitsKey bool
+	// hasCancelHook means that the job of its task's OnCancel has been enqueued.
+	hasCancelHook bool
 	*journal
 }
 
@@ -265,6 +271,8 @@ func (j *job) advance(now time.Time) {
 	}
 }
 
+func (j *job) isLastAttempt() bool { return j.attempts > j.retryLimit }
+
 func (j *job) isWaiting() bool {
 	return j.status.State == rest.JobScheduled || j.status.State == rest.JobPending || j.status.State == rest.JobRetrying
 }
@@ -286,12 +294,14 @@ func (j *job) end(state rest.JobState) {
 			other.shareEnd(j)
 		}
 	}
-	if state == rest.JobCanceled {
-		j.cancelChildren()
-	}
 }
 
 func (j *job) requestCancel() {
+	if j.state() != rest.JobCompleted {
+		for _, sp := range j.spawns {
+			sp.cancel()
+		}
+	}
 	if j.isRunning() {
 		j.status.State = rest.JobCanceling
 		j.cancel(regent.ErrJobCanceled)

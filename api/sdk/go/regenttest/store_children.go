@@ -12,10 +12,11 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// spawn has the children of one spawn, including the earlier jobs that stand for its duplicates.
+// spawn has the children of one spawn, with an element for each item. Items with equal IDs have the same child.
 type spawn struct {
 	task     string
 	children []*job
+	byID     map[string]*job
 	// stored counts the children with each ID or payload, and seen those that the parent's latest attempt has sent.
 	stored, seen map[item]int
 }
@@ -31,7 +32,7 @@ func (s *store) Spawn(chunk capture.Chunk) error {
 		if err := parent.journal.add(&rest.JournalEntry{Kind: "spawn", Name: chunk.Name, State: "started"}); err != nil {
 			return err
 		}
-		parent.spawns[chunk.Name] = &spawn{task: chunk.Queue, stored: map[item]int{}}
+		parent.spawns[chunk.Name] = &spawn{task: chunk.Queue, byID: map[string]*job{}, stored: map[item]int{}}
 	}
 	sp := parent.spawns[chunk.Name]
 	if chunk.IsFirst {
@@ -48,11 +49,14 @@ func (s *store) Spawn(chunk capture.Chunk) error {
 		if sp.seen[key]++; sp.seen[key] <= sp.stored[key] {
 			continue
 		}
-		child, err := s.enqueueChild(parent, c)
-		if err != nil {
-			return fmt.Errorf("spawn %q: %w", chunk.Name, err)
+		if key.id == "" || sp.byID[key.id] == nil {
+			child, err := s.enqueueChild(parent, c)
+			if err != nil {
+				return fmt.Errorf("spawn %q: %w", chunk.Name, err)
+			}
+			sp.byID[key.id] = child
 		}
-		sp.children = append(sp.children, child)
+		sp.children = append(sp.children, sp.byID[key.id])
 		sp.stored[key]++
 	}
 	if chunk.IsLast {
@@ -66,7 +70,7 @@ var errAncestorKey = errors.New("a child has the task and key of an unfinished a
 
 func (s *store) enqueueChild(parent *job, c capture.Job) (*job, error) {
 	o := c.Options.(regent.EnqueueOptions)
-	if c.Partition == "" && o.ID == "" {
+	if c.Partition == "" {
 		o.Priority = cmp.Or(o.Priority, parent.options.Priority)
 	}
 	headers := regent.Headers{"regent-parent": parent.status.Reference}
@@ -78,22 +82,37 @@ func (s *store) enqueueChild(parent *job, c capture.Job) (*job, error) {
 			return nil, errAncestorKey
 		}
 	}
-	child, duplicate := s.enqueue(c)
-	if !duplicate {
-		child.parent = parent
-	}
+	child := s.add(c.Task, c.Partition, "")
+	s.requests++
+	child.parent, child.key, child.request = parent, uniqueKey(c), s.requests
+	child.schedule(c, o)
+	s.claimKey(child)
 	return child, nil
 }
 
-// cancelChildren cancels the unfinished children of a job, except for duplicates.
-func (j *job) cancelChildren() {
-	for _, sp := range j.spawns {
-		for _, child := range sp.children {
-			if child.parent == j {
-				child.requestCancel()
-			}
+// claimKey gives a job its unique key, unless it must wait for another job that has it.
+func (s *store) claimKey(j *job) {
+	holder := s.holder(j)
+	j.awaitsKey = holder != nil && holder != j
+	if !j.awaitsKey {
+		s.byKey[j.key] = j
+	}
+}
+
+func (sp *spawn) cancel() {
+	for _, child := range sp.children {
+		child.requestCancel()
+	}
+}
+
+// firstError returns the error of the first child that has failed, or nil.
+func (sp *spawn) firstError() *string {
+	for _, child := range sp.children {
+		if child.hasEnded() && child.status.State != rest.JobCompleted {
+			return cmp.Or(child.status.LastError, new("it was canceled"))
 		}
 	}
+	return nil
 }
 
 func (sp *spawn) counts() rest.ChildCounts {

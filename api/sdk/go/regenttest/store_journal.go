@@ -1,6 +1,7 @@
 package regenttest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -28,6 +29,8 @@ type journal struct {
 	entries []*rest.JournalEntry
 	size    int
 	spawns  map[string]*spawn
+	// marked has the failures that a redrive forgets.
+	marked []*rest.JournalEntry
 	// awaiting is the wait that has postponed the job, until its next attempt.
 	awaiting *rest.JournalEntry
 	// hasNewWait means that the current attempt has begun that wait.
@@ -36,12 +39,14 @@ type journal struct {
 
 // journalRequest has the members of the requests of all routes under /journal, and of a signal.
 type journalRequest struct {
-	Offset     int64
-	Kind, Name string
-	Number     int32
-	Value      json.RawMessage
-	Error      *string
-	TimeoutMs  *int64
+	Offset           int64
+	Kind, Name       string
+	Number           int32
+	Value            json.RawMessage
+	Error, ErrorType *string
+	MayRetry         bool
+	RetryLimit       *int32
+	TimeoutMs        *int64
 }
 
 func (j *journal) entry(kind, name string, number int32) *rest.JournalEntry {
@@ -73,6 +78,16 @@ func (j *journal) add(e *rest.JournalEntry) error {
 	return nil
 }
 
+func (j *journal) remove(entries ...*rest.JournalEntry) {
+	j.entries = slices.DeleteFunc(j.entries, func(e *rest.JournalEntry) bool {
+		if slices.Contains(entries, e) {
+			j.size -= len(e.Value)
+			return true
+		}
+		return false
+	})
+}
+
 // answerJournal serves the routes open, record, await and reopen. The mutex must be held.
 func (s *store) answerJournal(action string, r *http.Request) (status int, body any) {
 	var request journalRequest
@@ -85,8 +100,9 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	}
 	switch action {
 	case "open":
+		j.marked = nil
 		ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
-			return e.Kind == "signal" || e.State == "waiting" || e.State == "started"
+			return e.Kind == "signal" || e.State == "waiting" || e.State == "started" || e.State == "retrying"
 		})
 		return http.StatusOK, map[string]any{"journalId": j.id, "entries": ended}
 	case "record":
@@ -94,26 +110,41 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	case "await":
 		return j.await(request)
 	default:
-		failed := j.entry(request.Kind, request.Name, request.Number)
-		j.entries = slices.DeleteFunc(j.entries, func(e *rest.JournalEntry) bool { return e == failed })
+		j.marked = append(j.marked, j.entry(request.Kind, request.Name, request.Number))
 		return http.StatusOK, nil
 	}
 }
 
 func (j *job) recordStep(request journalRequest) (status int, body any) {
-	e := &rest.JournalEntry{Kind: "step", Name: request.Name, State: "completed", Value: request.Value, Error: request.Error}
-	if e.Error != nil {
-		e.State = "failed"
+	e := &rest.JournalEntry{Kind: "step", Name: request.Name, State: "completed", Value: request.Value, Error: request.Error, ErrorType: request.ErrorType}
+	errors := int32(1)
+	if earlier := j.entry("step", e.Name, 0); earlier != nil {
+		errors += *earlier.Errors
+		j.remove(earlier)
+	}
+	response := rest.RecordResultResponse{}
+	hasRetries := errors <= *cmp.Or(request.RetryLimit, &j.retryLimit) && (request.RetryLimit != nil || !j.isLastAttempt())
+	switch {
+	case e.Error == nil:
+		j.attempts = 1
+	case request.MayRetry && hasRetries:
+		e.State, e.Errors, response.Retry = "retrying", &errors, new(true)
+		if request.RetryLimit != nil {
+			response.RetryAfterMs = new(int32)
+		}
+	default:
+		e.State, e.Errors, response.Failure, j.attempts = "failed", &errors, e, 1
 	}
 	if err := j.journal.add(e); err != nil {
 		return refusal(http.StatusRequestEntityTooLarge, "QN413", err.Error())
 	}
-	return http.StatusOK, nil
+	j.status.Attempts, response.LastAttempt = new(j.attempts), new(j.isLastAttempt())
+	return http.StatusOK, response
 }
 
 func (j *job) await(request journalRequest) (status int, body any) {
-	if j.OneRunPer {
-		return refusal(http.StatusBadRequest, "QN400", "a job of a task with OneRunPer cannot wait, because a newer job would replace it")
+	if sp := j.spawns[request.Name]; request.Kind == "child_wait" && j.Ordered && sp.task == j.Task && sp.counts().Unfinished > 0 {
+		return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job cannot wait for the children %q, because they are jobs of its own ordered task", request.Name))
 	}
 	e := j.entry(request.Kind, request.Name, request.Number)
 	isNew := e == nil
@@ -131,6 +162,9 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	}
 	if e.State, e.Value = j.outcomeOf(e); e.State != "waiting" {
 		e.EndedAt = new(time.Now())
+		if e.Kind == "child_wait" && e.State == "completed" {
+			e.Error = j.spawns[e.Name].firstError()
+		}
 		return http.StatusOK, map[string]any{"entry": e}
 	}
 	j.awaiting, j.hasNewWait = e, isNew
@@ -139,23 +173,26 @@ func (j *job) await(request journalRequest) (status int, body any) {
 		delay = min(delay, time.Until(*e.Until))
 	}
 	response := map[string]any{"entry": e, "postponeMs": delay.Milliseconds()}
-	if e.Kind == "sleep" { // it ends without any step, and a test may have thousands
+	if e.Kind == "sleep" { // a test may have thousands
 		return http.StatusOK, response
 	}
-	// As in a worker, other goroutines must have time to replay their steps and start a new one, which this wait may need.
+	// As in a worker, other goroutines must have time to begin their spawns, or a call that may not overlap this wait.
 	return http.StatusOK, slowResponse(response)
 }
 
 // outcomeOf returns the state and value that a wait has now.
 func (j *journal) outcomeOf(wait *rest.JournalEntry) (state string, value json.RawMessage) {
+	isLate := func(t *time.Time) bool { return wait.Until != nil && t.After(*wait.Until) && t.After(wait.CreatedAt) }
 	switch wait.Kind {
 	case "signal_wait":
-		if signal := j.entry("signal", wait.Name, 0); signal != nil {
+		if signal := j.entry("signal", wait.Name, 0); signal != nil && !isLate(&signal.CreatedAt) {
 			return "completed", signal.Value
 		}
 	case "child_wait":
-		if n := j.spawns[wait.Name].counts(); n.Unfinished == 0 {
-			return "completed", fmt.Appendf(nil, `{"completed":%d,"failed":%d}`, n.Completed, n.Failed)
+		sp := j.spawns[wait.Name]
+		if n := sp.counts(); n.Unfinished == 0 && !slices.ContainsFunc(sp.children, func(c *job) bool { return isLate(c.status.FinishedAt) }) {
+			value, _ = json.Marshal(n)
+			return "completed", value
 		}
 	}
 	switch {

@@ -14,7 +14,10 @@ import (
 
 // A query is the body of a request for the jobs that match a filter. It is applied as the stored functions in
 // 096_job_search do.
-type query struct{ Queue, State, Match, Error, Partition, ID, UniqueKey string }
+type query struct {
+	Queue, State, Match, Error, Partition, ID, UniqueKey string
+	IncludeCaught                                        bool
+}
 
 var changedStates = map[string][]string{
 	"cancel": {"scheduled", "pending", "running", "retrying", "postponed"}, "retry": {"retrying", "postponed"}, "redrive": {"dead_letter"},
@@ -50,7 +53,7 @@ func (s *store) changeAll(action string, q query, found []*job) (status int, bod
 			return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("state must be %s, not %q", strings.Join(states, " or "), state))
 		}
 	}
-	if q == (query{}) {
+	if q == (query{IncludeCaught: q.IncludeCaught}) {
 		return refusal(http.StatusBadRequest, "QN400", "a change of the jobs of all tasks needs a filter, such as task or state")
 	}
 	if action == "retry" && q.State == "" {
@@ -58,7 +61,7 @@ func (s *store) changeAll(action string, q query, found []*job) (status int, bod
 	}
 	var n regent.JobChanges
 	for _, j := range found {
-		if !slices.Contains(states, j.listedState()) {
+		if !slices.Contains(states, j.listedState()) || action == "retry" && j.awaiting != nil {
 			continue
 		}
 		n.Matched++
@@ -68,22 +71,15 @@ func (s *store) changeAll(action string, q query, found []*job) (status int, bod
 				n.Canceling++
 			}
 		case s.holder(j) != nil:
-			n.Kept, n.Reason = n.Kept+1, "an unfinished job has its unique key"
+			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, keyIsHeld)
+		case j.isCaught() && !q.IncludeCaught:
+			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, "its parent has continued without it")
 		default:
-			s.redrive(j)
+			s.redrive(j, len(j.entries))
 		}
 	}
 	n.Changed = n.Matched - n.Kept
 	return http.StatusOK, n
-}
-
-// redrive makes a dead letter a new pending job.
-func (s *store) redrive(j *job) {
-	old, options := j.status, j.options
-	j.status = rest.Job{Reference: old.Reference, Queue: old.Queue, Partition: old.Partition, TransactionID: old.TransactionID}
-	j.schedule(j.Job, regent.EnqueueOptions{})
-	s.requests++
-	j.options, j.attempts, j.skipped, j.request, s.byKey[j.key] = options, 0, nil, s.requests, j
 }
 
 func (j *job) listedState() string {

@@ -45,6 +45,9 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 		if action == "signals" || action == "journal" || action == "children" {
 			return s.find(reference).answerAboutSteps(action, r)
 		}
+		if action == "redrive" {
+			return s.answerRedrive(s.find(reference), r)
+		}
 		status := s.control(reference, action)
 		if j := s.find(reference); j != nil && status.State == rest.JobRetrying {
 			status.Postponed = new(j.isPostponed)
@@ -70,12 +73,12 @@ func (s *store) control(reference, action string) rest.Job {
 	switch {
 	case j == nil:
 		return rest.Job{Reference: reference, State: rest.JobUnknown}
-	case j.hasEnded():
 	case action == "cancel":
 		j.requestCancel()
-	case action == "retry" && j.status.State == rest.JobRetrying:
+	case action == "retry" && j.state() == rest.JobRetrying && j.awaiting == nil:
 		j.due, j.status.RunAt = time.Now(), nil
 	}
+	j.advance(time.Now())
 	return j.status
 }
 

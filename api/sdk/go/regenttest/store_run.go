@@ -108,6 +108,11 @@ func (r *run) nextRound() (due []*job) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.addChildTasks()
+	for _, j := range r.jobs {
+		if j.status.State == rest.JobCanceled && j.hasEntries() && !j.hasCancelHook {
+			j.hasCancelHook = r.enqueueHook(j, ".on_cancel", regent.Headers{})
+		}
+	}
 	var later []*job
 	for _, j := range r.jobs {
 		if r.mayStart(j) && j.due.After(time.Now()) {
@@ -167,7 +172,10 @@ func (r *run) mayStart(j *job) bool {
 
 // isHeldBack reports whether another job of its key must end first, or will run instead. The mutex must be held.
 func (r *run) isHeldBack(j *job) bool {
-	if p := r.predecessors[j.key]; p != j && p.holds(j.key) {
+	if j.awaitsKey {
+		r.claimKey(j)
+	}
+	if p := r.predecessors[j.key]; j.awaitsKey || p != j && p.holds(j.key) {
 		return true
 	}
 	isOrdered := r.tasks[j.Task].Definition.Ordered
@@ -207,7 +215,7 @@ func (r *run) attempt(ctx context.Context, j *job) bool {
 		return false
 	}
 	ack, err := task.Call(ctx, m)
-	switch failed := r.record(j, m, ack); {
+	switch failed := r.record(j, ack); {
 	case failed && r.OnError != nil:
 		r.OnError(err)
 	case failed:
@@ -237,12 +245,12 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 			return !other.waitsWith(j) || byPlace(j, other) < 0 && other.DebounceKey == ""
 		})
 	}
-	j.attempts++
+	j.attempts, j.retryLimit = j.attempts+1, *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))
 	j.cancel, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
 	m = rest.PoppedMessage{
 		ID: uuid.New(), TransactionID: j.status.TransactionID, Data: j.Payload, CreatedAt: j.due, Offset: new(j.offset),
 		Partition: j.status.Partition, PartitionID: uuid.New(), ConsumerGroup: queueMode, LeaseID: capture.LeaseID, DeliveryAttempt: int64(j.attempts),
-		LastAttempt: new(j.attempts > *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))), HasJournal: new(j.hasEntries()),
+		LastAttempt: new(j.isLastAttempt()), HasJournal: new(j.hasEntries()),
 	}
 	if j.options.Headers != nil {
 		m.Headers = new(maps.Clone(j.options.Headers))
@@ -251,7 +259,7 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 }
 
 // record applies the result of an attempt, and reports whether it is a failure. ack is nil after a success.
-func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bool) {
+func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	j.isPostponed = ack != nil && ack.Error == nil
@@ -267,7 +275,7 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 		j.end(rest.JobCanceled)
 		return false
 	case j.awaiting != nil:
-		r.suspend(j, ack)
+		r.suspend(j)
 		return false
 	case ack.Error == nil:
 		j.attempts--
@@ -276,43 +284,43 @@ func (r *run) record(j *job, m rest.PoppedMessage, ack *rest.AckItem) (failed bo
 		return false
 	}
 	j.status.State, j.status.LastError = rest.JobRetrying, ack.Error
-	if *ack.Status == "dlq" || *m.LastAttempt {
+	if *ack.Status == "retry" { // the error of a step with its own limit
+		j.attempts--
+	} else if *ack.Status == "dlq" || j.isLastAttempt() {
 		j.end(rest.JobDeadLetter)
 		j.status.DeadLetterID = new(uuid.NewString())
-		r.reportFailure(j)
+		r.enqueueHook(j, ".on_failure", regent.Headers{"regent-failure-error": *j.status.LastError, "regent-failure-dead-letter": *j.status.DeadLetterID})
 	}
 	return true
 }
 
-// suspend postpones a job until its wait ends, unless the ack asks for a replay at once. The mutex must be held.
-func (r *run) suspend(j *job, ack *rest.AckItem) {
+// suspend postpones a job until its wait ends. The mutex must be held.
+func (r *run) suspend(j *job) {
 	j.attempts--
 	if j.hasNewWait {
 		j.attempts = 0
 	}
 	j.due = *cmp.Or(j.awaiting.Until, new(time.Now().Add(longestPostponement)))
-	if *cmp.Or(ack.RetryAfterMs, new(int32)) == 0 {
-		j.due = time.Now()
-	}
 	j.status.State, j.status.RunAt, j.status.Attempts = rest.JobRetrying, new(j.due), new(j.attempts)
 	if r.suspensions[j]++; r.suspensions[j] > maxRounds {
 		r.fail(fmt.Errorf("a job of task %q still waits after %d waits", j.Task, maxRounds))
 	}
 }
 
-// reportFailure enqueues the job for the failure hook of a dead letter's task, if it has one. The mutex must be held.
-func (r *run) reportFailure(j *job) {
-	if hook, exists := r.tasks[j.Task+".on_failure"]; exists {
-		headers := regent.Headers{
-			"regent-failure-error": *j.status.LastError, "regent-failure-reference": j.status.Reference, "regent-failure-dead-letter": *j.status.DeadLetterID,
-		}
-		for name, value := range j.options.Headers {
-			if !strings.HasPrefix(name, "regent-") {
-				headers[name] = value
-			}
-		}
-		r.add(hook.Name, "", "").schedule(capture.Job{Task: hook.Name, Payload: j.Payload}, regent.EnqueueOptions{Headers: headers})
+// enqueueHook enqueues a job for a hook of j's task, and reports whether that has the hook. The mutex must be held.
+func (r *run) enqueueHook(j *job, suffix string, headers regent.Headers) bool {
+	hook, exists := r.tasks[j.Task+suffix]
+	if !exists {
+		return false
 	}
+	headers["regent-failure-reference"] = j.status.Reference
+	for name, value := range j.options.Headers {
+		if !strings.HasPrefix(name, "regent-") {
+			headers[name] = value
+		}
+	}
+	r.add(hook.Name, "", "").schedule(capture.Job{Task: hook.Name, Payload: j.Payload}, regent.EnqueueOptions{Headers: headers})
+	return true
 }
 
 // Await implements capture.Store. Nothing else runs while a handler waits, so it must run the job itself.

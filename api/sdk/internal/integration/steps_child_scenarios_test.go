@@ -195,7 +195,7 @@ var childScenarios = []stepScenario{
 		second := c.run(spawnFrom("plain", "pages", page("second"), page("equal id")), resultsOf("pages"),
 			spawnFrom("plain", "more", page("third")), resultsOf("more"))
 		require.JSONEq(c, `["third"]`, string(second.ends("completed").Output))
-		require.Equal(c, []any{"second"}, second.valuesOf("pages")[0])
+		require.Equal(c, []any{"second", "second"}, second.valuesOf("pages")[0])
 	}},
 	{"a child of a unique task is a job of its own, which starts when the key is free", func(c *stepCase) {
 		holder := c.newJob("unique", waitForSignal("go")).enqueue()

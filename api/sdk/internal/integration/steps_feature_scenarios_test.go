@@ -1,11 +1,15 @@
 package integration
 
 import (
+	"log/slog"
+	"net/http"
 	"os/exec"
 	"strings"
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api"
+	"regent.local/regent/api/regentserver"
 	"regent.local/regent/api/wire"
 )
 
@@ -122,6 +126,24 @@ var stepFeatureScenarios = []stepScenario{
 	{"handler middleware sees a wait as a postponement", func(c *stepCase) {
 		c.newJob("observed", sleep("nap")).enqueue().completes(` | nap`)
 		require.Positive(c, c.env.shared.count("say", "postponed"))
+	}},
+	{"a job whose journal the server cannot decrypt waits, and uses no attempt", func(c *stepCase) {
+		keyless := must(regentserver.Start(c.Context(), regentserver.Options{DSN: c.db.DSN, Logger: slog.New(slog.DiscardHandler),
+			Configure: func(cfg *api.Config) { cfg.PoolSize, cfg.EncryptionKey = 2, strings.Repeat("6b", 32) }}))
+		defer func() { require.NoError(c, keyless.Close()) }()
+		c.exec(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}')`)
+		j := c.newJob("secret")
+		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			if j.runCount() == 3 {
+				server = keyless.Handler("")
+			}
+			server.ServeHTTP(w, r)
+		}), plainStep("a", value("classified")), failTimes("flaky", 2))
+		j.enqueue()
+		c.eventually("the postponement", func() bool { return j.runCount() > 3 || j.runCount() == 3 && j.status().State != "running" })
+		c.request("POST", "/jobs/"+j.reference()+"/retry", struct{}{}, nil)
+		j.ends("completed")
+		require.Equal(c, 4, j.runCount(), "the third run was the last attempt")
 	}},
 	{"an encrypted queue stores no value as plain text", func(c *stepCase) {
 		c.exec(`SELECT queen.configure_queue_v1('secret', '{"encryptionEnabled": true}')`)

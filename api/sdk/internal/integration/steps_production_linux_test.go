@@ -42,13 +42,15 @@ type production struct {
 	}
 	workers   []*exec.Cmd // one for each of languages
 	documents []string
+	trips     []*productionTrip
 	faults    map[string]int
 	// isDeployed gives new documents the second version of the code.
 	isDeployed bool
 }
 
 // TestStepsInProduction checks that through kills and freezes of workers, a kill of a server, a crash of PostgreSQL and a
-// deployment, each step with a transaction commits once, each item has one child, and every parent completes.
+// deployment, each step with a transaction commits once, each item has one child, every parent completes, a rewound saga
+// books again, and the hook of a canceled one sees all of its bookings.
 func TestStepsInProduction(t *testing.T) {
 	dbtest.Long(t)
 	requireTools(t, &node, &python)
@@ -70,6 +72,7 @@ func TestStepsInProduction(t *testing.T) {
 	p.during("deployments", p.deploy)
 	p.approveAll()
 	p.checkTotals()
+	p.checkTrips()
 }
 
 func newProduction(t *testing.T) *production {
@@ -100,7 +103,7 @@ func newProduction(t *testing.T) *production {
 		p.startWorker(i)
 	}
 	// So many kills could make a job seem to cause them.
-	p.exec(`SELECT queen.configure_queue_v1(name, '{"maxDeliveries": 100}') FROM unnest('{documents,pages}'::text[]) name`)
+	p.exec(`SELECT queen.configure_queue_v1(name, '{"maxDeliveries": 100}') FROM unnest('{documents,pages,trips,trips.on_cancel}'::text[]) name`)
 	return p
 }
 
@@ -122,7 +125,8 @@ func (p *production) startServer(i int) {
 func (p *production) startWorker(i int) {
 	p.language, p.url = languages[i], "http://"+p.servers[i%2].address
 	p.start(workerConfig{Program: "scripts", Scripts: p.scriptsURL, Database: p.databaseURL(), LeaseMs: int(productionLease.Milliseconds()),
-		ScriptTasks: []scriptTask{{Name: "documents", Steps: true, RetryLimit: 100, Concurrency: 4}, {Name: "pages", Steps: true, RetryLimit: 100, Concurrency: 6}}})
+		ScriptTasks: []scriptTask{{Name: "documents", Steps: true, RetryLimit: 100, Concurrency: 4}, {Name: "pages", Steps: true, RetryLimit: 100, Concurrency: 6},
+			{Name: "trips", Steps: true, RetryLimit: 100, Concurrency: 2, CancelHook: true}}})
 	p.workers[i] = p.worker
 	p.awaitQuery(fmt.Sprintf(`SELECT name FROM queen.workers WHERE name LIKE '%%:%d'`, p.worker.Process.Pid))
 }
@@ -152,8 +156,10 @@ func documentScript(document string, isDeployed bool) []op {
 // during causes a fault while new documents are in progress.
 func (p *production) during(fault string, cause func()) {
 	p.addDocuments(10)
+	p.addTrips(2)
 	p.awaitQuery(`SELECT '' FROM pg_stat_activity WHERE state = 'idle in transaction' AND query LIKE 'INSERT INTO effects%'`)
 	time.Sleep(time.Duration(rand.IntN(600)) * time.Millisecond)
+	p.changeTrips()
 	cause()
 	p.faults[fault]++
 }
@@ -233,15 +239,16 @@ func (p *production) number(sql string) int {
 }
 
 func (p *production) checkTotals() {
-	const unfinished = `SELECT concat_ws(' ', payload, state, last_error, queen.explain_job_v1(reference)) FROM queen.jobs WHERE state <> 'completed'`
-	for began := time.Now(); p.number(`SELECT count(*) FROM queen.jobs WHERE state <> 'completed'`) > 0; time.Sleep(time.Second) {
-		require.Empty(p, p.deadLetters())
+	const jobs = ` FROM queen.jobs WHERE state <> 'completed' AND (task, state) <> ('trips', 'canceled')`
+	const unfinished = `SELECT concat_ws(' ', payload, state, last_error, queen.explain_job_v1(reference))` + jobs
+	for began := time.Now(); !p.changeTrips() || p.number(`SELECT count(*)`+jobs) > 0; time.Sleep(time.Second) {
+		require.Empty(p, p.query(unfinished+` AND state = 'dead_letter' AND task <> 'trips'`))
 		if time.Since(began) > 3*waitLimit {
 			p.Fatalf("these jobs have not ended:\n%s", strings.Join(p.query(unfinished), "\n"))
 		}
 	}
 	documents := len(p.documents)
-	require.Empty(p, p.query(`SELECT job || ' ' || effect FROM effects GROUP BY job, effect HAVING count(*) > 1`), "steps that have committed twice")
+	require.Empty(p, p.query(`SELECT job || ' ' || effect FROM effects WHERE job LIKE 'document%' GROUP BY job, effect HAVING count(*) > 1`), "steps that have committed twice")
 	for effect, want := range map[string]int{"reserve": documents, "crawl": documents, "publish": documents, "scan": documents * pagesPerDocument} {
 		require.Equal(p, want, p.number(`SELECT count(*) FROM effects WHERE effect = '`+effect+`'`), "the commits of %s", effect)
 	}
@@ -261,7 +268,7 @@ func (p *production) checkTotals() {
 			transactions += s.(*script).count(name)
 		}
 	}
-	commits := p.number(`SELECT count(*) FROM effects`)
+	commits := p.number(`SELECT count(*) FROM effects WHERE job LIKE 'document%'`)
 	require.Greater(p, transactions, commits, "no fault has interrupted a step")
 	p.Logf("faults: %v", p.faults)
 	p.Logf("%d parents and %d children completed in %d runs; %d steps with a transaction began %d times and each committed once; %d other steps ran %d times",

@@ -32,7 +32,7 @@ var (
 	part     = regent.NewTaskWithOutput(queue+"-part", regent.TaskOptions[int]{Unique: true}, double)
 	assemble = regent.NewTaskWithOutput(queue+"-assemble", regent.TaskOptions[[]int]{Steps: true}, spawnParts)
 
-	errNoInsurer = errors.New("no insurer")
+	errNoInsurer = fmt.Errorf("%w: no insurer", regent.ErrDead)
 	finishing    atomic.Bool
 	recording    sync.Mutex
 	runs         []string
@@ -86,7 +86,7 @@ func fulfill(ctx context.Context, m regent.Message[string]) (string, error) {
 	failure := "unrecorded"
 	err = step(ctx, "insure", errNoInsurer)
 	if failed, ok := errors.AsType[*regent.StepFailedError](err); ok {
-		failure = strings.Replace(failed.Text, "no insurer", "uninsured", 1)
+		failure = strings.Replace(failed.Text[max(strings.Index(failed.Text, "no insurer"), 0):], "no insurer", "uninsured", 1)
 	} else if !errors.Is(err, errNoInsurer) {
 		return "", err
 	}

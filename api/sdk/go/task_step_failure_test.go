@@ -1,0 +1,151 @@
+package regent_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
+)
+
+func TestOptionsThatStepsExcludeOrNeed(t *testing.T) {
+	t.Parallel()
+	require.PanicsWithError(t, `regent: task "a": the option OnCancel needs Steps`, func() {
+		regent.NewTask("a", intOptions{OnCancel: func(context.Context, regent.Cancellation[int]) error { return nil }}, nil)
+	})
+	defer func() { require.ErrorContains(t, recover().(error), "Steps cannot be combined with OneRunPer") }()
+	regent.NewTask("a", intOptions{Steps: true, OneRunPer: strconv.Itoa}, nil)
+}
+
+func (f stepFixture) failedSteps(t *testing.T) {
+	var ran, seen trail
+	o := intOptions{RetryOn: func(err error) bool { return !errors.Is(err, strconv.ErrSyntax) }}
+	task := stepTask(t, o, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		for name, err := range map[string]error{"card": fmt.Errorf("%w \xff\x00", errorOf(strconv.Atoi("x"))), "silent": errors.Join(regent.ErrDead)} {
+			failed, _ := errors.AsType[*regent.StepFailedError](errorOf(ran.step(ctx, name, err)))
+			if name == "card" {
+				seen.add(fmt.Sprint(failed.Name, " ", failed.ErrorType, " ", failed.Text, " ", errors.Is(failed, strconv.ErrSyntax)))
+			}
+		}
+		if _, err := regent.WaitForSignal[any](ctx, "go", 0); err != nil {
+			return nil, err
+		}
+		return regent.Step(ctx, "last", func(context.Context) (any, error) { panic("broken") }, regent.StepRetryLimit(0))
+	})
+	job := start(t, f.c, task)
+	awaitEntry(t, job, "go")
+	must(job.SendSignal(t.Context(), "go", nil))
+	requireFailure(t, job, rest.JobDeadLetter, `step "last" has failed: panic: broken`)
+	const card = "card strconv.NumError strconv.Atoi: parsing \"x\": invalid syntax \uFFFD\uFFFD false"
+	require.Equal(t, []string{card, card}, seen.all())
+	require.ElementsMatch(t, []string{"card", "silent"}, ran.all())
+	require.Contains(t, f.query(t, `SELECT d::text FROM queen.log_dlq d WHERE error LIKE '%step "last"%'`), "task_step_failure_test.go", "the stack trace")
+}
+
+// Postpone uses no retry, and RetryAfter has its own delay, also in a step with a limit.
+func (f stepFixture) stepOptions(t *testing.T) {
+	var calls atomic.Int32
+	job := start(t, f.c, stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		regent.Step(ctx, "a", func(context.Context) (any, error) {
+			return nil, []error{regent.Postpone(0), regent.Postpone(0), regent.RetryAfter(time.Hour, errDeclined), nil}[calls.Add(1)-1]
+		}, regent.StepRetryLimit(1))
+		return nil, nil
+	}))
+	require.Eventually(t, func() bool { return must(job.Status(t.Context())).LastError == "declined" }, 2*time.Minute, 20*time.Millisecond)
+	require.WithinDuration(t, time.Now().Add(time.Hour), must(job.Status(t.Context())).RunAt, 10*time.Minute)
+	must(job.Retry(t.Context()))
+	must(wait(t, job))
+	require.EqualValues(t, 4, calls.Load())
+}
+
+func (f stepFixture) errgroup(t *testing.T) {
+	f.failBesideAStep(t, errDeclined, "fails", "slow", "fails")
+}
+
+func (f stepFixture) failureInErrgroup(t *testing.T) {
+	f.failBesideAStep(t, regent.ErrDead, "fails", "slow")
+}
+
+// failBesideAStep checks that a step's error does not make an errgroup cancel the step that runs beside it.
+func (f stepFixture) failBesideAStep(t *testing.T, failure error, want ...string) {
+	var ran trail
+	started, recorded := make(chan struct{}), make(chan struct{})
+	record := sync.OnceFunc(func() { close(recorded) })
+	c := f.through(t, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		next.ServeHTTP(w, r)
+		if strings.HasSuffix(r.URL.Path, "/journal/record") {
+			record()
+		}
+	})
+	job := start(t, c, stepTask(t, intOptions{RetryLimit: new(1)}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		g, ctx := errgroup.WithContext(ctx)
+		g.Go(func() error {
+			return errorOf(regent.Step(ctx, "slow", func(ctx context.Context) (any, error) {
+				close(started)
+				<-recorded
+				time.Sleep(200 * time.Millisecond) // lets the other step return, if it does so too early
+				ran.add("slow")
+				return nil, ctx.Err()
+			}))
+		})
+		g.Go(func() error {
+			<-started
+			return errorOf(ran.step(ctx, "fails", map[int]error{0: failure}[len(ran.all())]))
+		})
+		return g.Wait() != nil, nil
+	}))
+	require.Equal(t, failure == regent.ErrDead, must(wait(t, job)))
+	require.Equal(t, want, ran.all())
+	require.Contains(t, course(t, job), "step slow completed")
+}
+
+func (f stepFixture) rewind(t *testing.T) {
+	ctx := t.Context()
+	var ran trail
+	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+		ran.step(ctx, "a", nil)
+		ran.step(ctx, "b", nil)
+		return regent.WaitForSignal[int](ctx, "go", 0)
+	}))
+	awaitEntry(t, job, "go")
+	requireStatus(t, http.StatusConflict, errorOf(job.Redrive(ctx, regent.JobRedriveOptions{})))
+	must(job.SendSignal(ctx, "go", "seven"))
+	requireFailure(t, job, rest.JobDeadLetter, "cannot be decoded")
+	plan := must(job.Redrive(ctx, regent.JobRedriveOptions{FromStep: "b", DryRun: true}))
+	require.Equal(t, []string{"a", "b"}, []string{plan.Kept[0].Name, plan.Forgotten[0].Name})
+	require.Equal(t, rest.JobDeadLetter, must(job.Status(ctx)).State)
+
+	must(job.Redrive(ctx, regent.JobRedriveOptions{}))
+	require.False(t, must(job.SendSignal(ctx, "go", 7)), "a signal of the wrong type can be sent again")
+	require.Equal(t, 7, must(wait(t, job)))
+	require.Equal(t, []string{"a", "b"}, ran.all())
+}
+
+func (f stepFixture) cancelHook(t *testing.T) {
+	released := make(chan string, 10)
+	o := intOptions{OnCancel: func(ctx context.Context, c regent.Cancellation[int]) error {
+		entries, err := c.Job.Journal(ctx)
+		released <- fmt.Sprint(*c.Payload, c.Headers, " ", string(entries[0].Value))
+		return err
+	}}
+	task := stepTask(t, o, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		new(trail).step(ctx, "hotel", nil)
+		return regent.WaitForSignal[any](ctx, "go", 0)
+	})
+	startWorker(t, f.c, quiet, task)
+	job := must(task.EnqueueWith(t.Context(), f.c, 7, regent.EnqueueOptions{Headers: regent.Headers{"own": "yes"}}))
+	awaitEntry(t, job, "go")
+	must(job.Cancel(t.Context()))
+	require.Equal(t, `7 map[own:yes] "hotel"`, <-released)
+}
