@@ -187,10 +187,12 @@ func (s *supervisor) declare(name, warningMessage string, logger *slog.Logger, o
 	}
 }
 
-// hasSeveralQueues counts a task and its hook as one.
+// hasSeveralQueues counts a task and its hooks as one.
 func (s *supervisor) hasSeveralQueues() bool {
-	first := strings.TrimSuffix(s.consumers[0].queue, hookSuffix)
-	return slices.ContainsFunc(s.consumers, func(r registration) bool { return strings.TrimSuffix(r.queue, hookSuffix) != first })
+	taskOf := func(r registration) string {
+		return strings.TrimSuffix(strings.TrimSuffix(r.queue, failureHookSuffix), cancelHookSuffix)
+	}
+	return slices.ContainsFunc(s.consumers, func(r registration) bool { return taskOf(r) != taskOf(s.consumers[0]) })
 }
 
 func (s *supervisor) consume(r registration) {

@@ -18,6 +18,7 @@ const sequentialForm = "a wait cannot run beside other calls; finish them first,
 // runCall is a step, wait or spawn that is in progress.
 type runCall struct {
 	entryKey
+	// goroutine is slow to find, so a call has it only if it begins during a stream, is one, or suspends the run.
 	goroutine goroutine
 	// isStream means that it is a spawn which calls a function of the application.
 	isStream bool
@@ -41,12 +42,12 @@ func (c *runCall) mayOverlap(other *runCall) bool {
 	isForChildren := func(c *runCall) bool {
 		return c.kind == kindSpawn || c.kind == kindChildWait || c.kind == kindStep && c.isInSpawn
 	}
-	return c.goroutine == other.goroutine || !c.isWait() && !other.isWait() || isForChildren(c) && isForChildren(other)
+	return c.isInSpawn && c.goroutine == other.goroutine || !c.isWait() && !other.isWait() || isForChildren(c) && isForChildren(other)
 }
 
 // enter begins a call. Unless it returns an error, the caller must call leave.
 func (r *jobRun) enter(kind, name string, isStream bool) (*runCall, error) {
-	c := &runCall{entryKey: entryKey{kind: kind, name: name}, goroutine: currentGoroutine(), isStream: isStream, ended: make(chan struct{})}
+	c := &runCall{entryKey: entryKey{kind: kind, name: name}, isStream: isStream, ended: make(chan struct{})}
 	if err := r.admit(c); err != nil {
 		return nil, err
 	}
@@ -74,7 +75,10 @@ func (r *jobRun) admit(c *runCall) error {
 	if c.number > 0 && c.kind != kindSignalWait && c.kind != kindChildWait {
 		return r.stopLocked(misuse("the name %q is used for more than one %s; in a loop, add a number to it", c.name, c.kind))
 	}
-	c.isInSpawn = slices.ContainsFunc(r.calls, func(other *runCall) bool { return other.goroutine == c.goroutine })
+	if c.isStream || slices.ContainsFunc(r.calls, func(other *runCall) bool { return other.isStream }) {
+		c.goroutine = currentGoroutine()
+		c.isInSpawn = slices.ContainsFunc(r.calls, func(other *runCall) bool { return other.goroutine == c.goroutine })
+	}
 	for _, other := range r.calls {
 		if !c.mayOverlap(other) {
 			return r.stopLocked(misuse("%v cannot begin while %v is in progress: %s", c.entryKey, other.entryKey, sequentialForm))
@@ -126,6 +130,9 @@ func (r *jobRun) awaitSteps(ctx context.Context, err error) {
 // awaitSpawns lets the spawns end that run beside a wait for children. It leaves out those that may themselves be waiting for
 // that wait: a spawn whose function is in a wait, or may have started the wait's goroutine.
 func (r *jobRun) awaitSpawns(ctx context.Context, wait *runCall) {
+	r.mu.Lock()
+	wait.goroutine = currentGoroutine()
+	r.mu.Unlock()
 	r.awaitCalls(ctx, func(c *runCall) bool {
 		if !c.isStream {
 			return c.kind == kindSpawn
