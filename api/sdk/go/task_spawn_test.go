@@ -216,7 +216,7 @@ func (f stepFixture) waitsInsideSpawn(t *testing.T) {
 		}))
 	})
 	job := start(t, f.c, task)
-	require.Eventually(t, func() bool { return must(job.Status(t.Context())).State == rest.JobRetrying }, 2*time.Minute, 20*time.Millisecond)
+	require.Eventually(t, func() bool { return must(job.Status(t.Context())).State == regent.JobPostponed }, 2*time.Minute, 20*time.Millisecond)
 	startWorker(t, f.c, quiet, child)
 	require.Equal(t, []int{7, 7, 7}, must(wait(t, job)))
 }

@@ -98,7 +98,7 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 		return entry, s.retry(err, response.RetryAfterMs)
 	}
 	if response.Failure != nil {
-		w.Logger.Warn("regent: step has failed for good", "error", err, "step", s.name, "job", r.message().TransactionID)
+		w.Logger.Warn("regent: step has failed for good", append(w.messageAttrs(r.message()), "step", s.name, "error", err)...)
 		s.stack = stackText(err)
 	}
 	r.noteRecorded(response)

@@ -5,7 +5,6 @@ import (
 	"log"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -17,7 +16,6 @@ import (
 
 	"regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/regenttest"
-	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/db/dbtest"
 )
 
@@ -156,7 +154,7 @@ func TestTheKeyDefaultIsAKey(t *testing.T) {
 	}
 	for _, key := range keys {
 		var found []string
-		for job, err := range task.Jobs(ctx, c, regent.JobFilter{Key: key}) {
+		for job, err := range task.Jobs(c, regent.JobFilter{Key: key}).All(ctx) {
 			require.NoError(t, err)
 			found = append(found, job.Key)
 		}
