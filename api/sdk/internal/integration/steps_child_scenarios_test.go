@@ -172,7 +172,7 @@ var childScenarios = []stepScenario{
 	{"a cancellation reaches the children of a job that is in a long step", func(c *stepCase) {
 		gate, open := c.gate("gate")
 		child := c.newJob("flow", waitForSignal("never"))
-		j := c.run(spawn("flow", "part", child.name), plainStep("long", gate))
+		j := c.run(spawn("flow", "part", child.name), plainStep("long", gate), plainStep("next"))
 		j.children("part", child)
 		j.reaches("gate")
 		j.cancel()

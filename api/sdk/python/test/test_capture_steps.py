@@ -133,7 +133,7 @@ class Captured(unittest.TestCase):
     def test_an_id_identifies_an_item_only_within_its_spawn(self) -> None:
         child = self.task(lambda text: text, "child")
         task = self.task(lambda text: child.spawn_many("pages", [child.prepare(text, id="page-0")] * 2).results())
-        self.assertEqual([job.wait() for job in task.enqueue_many(["a", "b"])], [["a"], ["b"]])
+        self.assertEqual([job.wait() for job in task.enqueue_many(["a", "b"])], [["a", "a"], ["b", "b"]])
 
     def test_wait_runs_a_tree_with_failures_and_an_interrupted_spawn(self) -> None:
         def items() -> Iterator[int]:

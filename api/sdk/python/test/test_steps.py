@@ -759,9 +759,9 @@ class Async(StepsCase):
 
         cases = {
             "use await astep": blocks,
-            "signal 'b' began while sleep 'a' was in progress": waits_twice,
-            "step 'b' began while sleep 'a'": wait_first,
-            "sleep 'a' began while step 'b'": step_first,
+            "signal 'b' cannot begin while sleep 'a' is in progress": waits_twice,
+            "step 'b' cannot begin while sleep 'a'": wait_first,
+            "sleep 'a' cannot begin while step 'b'": step_first,
             "returned without the result of sleep 'race'": races,
             "returned without the result of sleep 'forgotten'": forgets,
         }

@@ -40,7 +40,7 @@ Entry = dict[str, Any]
 _WAITS = ("sleep", "signal_wait", "child_wait")
 _REPEATABLE = ("signal_wait", "child_wait")
 _SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of"}
-_SEQUENTIAL = "finish one before the other begins, as in: await astep(...); await asleep(...)"
+_SEQUENTIAL = "a wait must be alone: finish one before the other begins, as in await astep(...); await asleep(...)"
 _UNDECRYPTABLE_DELAY = 10
 
 
@@ -162,7 +162,7 @@ class Run:
                 self.refuse(f"the name {name!r} is used for more than one {kind}; in a loop, add a number to it")
             for other, other_role in others:
                 if not ({role, other_role} <= {"step", "spawn"} or {role, other_role} <= {"child_wait", "spawn"}):
-                    self.refuse(f"a wait must be alone, but {key} began while {other} was in progress; {_SEQUENTIAL}")
+                    self.refuse(f"{key} cannot begin while {other} is in progress, because {_SEQUENTIAL}")
             yield key
         finally:
             _current_spawns.reset(token)
@@ -275,9 +275,7 @@ class Run:
                 return  # a cancellation or an exit must not wait
             if error is None and not self._step_error and (key := min(self._unanswered.copy(), default=None)):
                 with contextlib.suppress(Exception):
-                    self.refuse(
-                        f"a wait must be alone, but the function returned without the result of {key}; await it"
-                    )
+                    self.refuse(f"the function has returned without the result of {key}: await it before returning")
             yield from self.finish_calls()
             self.verdict = self._ending(any(isinstance(each, Exception) for each in leaves))
             if self.verdict is not None:
@@ -310,8 +308,8 @@ class Run:
             if cause:
                 failure.__cause__ = cause
             if key not in self._latest_failures:
-                remedy = "the job has gone past this failure, so a redrive needs from_step"
-                failure.args = (f"{failure.args[0]}; {remedy}", *failure.args[1:])
+                remedy = "later steps have run, so a redrive needs from_step"
+                failure.args = (f"{failure.args[0]} ({remedy})", *failure.args[1:])
         recorded = next((each for each in leaves if isinstance(each, RecordedFailure)), None)
         if not isinstance(error, Postpone) and self.retries.verdict(recorded or error, self.message) != "retry":
             keys = dict.fromkeys(self._latest_failures)

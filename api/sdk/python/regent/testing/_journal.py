@@ -27,8 +27,8 @@ class Spawn:
         self.enqueued = collections.Counter[str]()  # how many children each item has
         self.read = collections.Counter[str]()  # how often the latest run has sent it
 
-    def is_new(self, item: str, is_id: bool) -> bool:
-        self.read[item] = 1 if is_id else self.read[item] + 1
+    def is_new(self, item: str) -> bool:
+        self.read[item] += 1
         if is_new := self.read[item] > self.enqueued[item]:
             self.enqueued[item] += 1
         return is_new

@@ -67,7 +67,7 @@ class MemoryLink(Link):
             if not body["position"]:
                 spawn.read.clear()
             for job, sent, item in zip(jobs, body["jobs"], items_of(body), strict=True):
-                if spawn.is_new(item, is_id="transactionId" in sent and "items" not in body):
+                if spawn.is_new(item):
                     self._add_child(spawn, task, job, sent)
             entry["state"] = "completed" if body["last"] else "started"
 
@@ -78,11 +78,12 @@ class MemoryLink(Link):
         sent = sent | {"headers": sent.get("headers", {}) | {"regent-parent": parent.reference}}
         if "transactionId" in sent:
             sent["transactionId"] = f"{spawn.id}:{sent['transactionId']}"
-        # No job makes a child a duplicate.
-        child = self._memory.find(
-            self._memory._add(task._plain, dataclasses.replace(job, unique=False), sent).reference
-        )
+        # Only an earlier item with its id makes a child a duplicate.
+        stored = self._memory._add(task._plain, dataclasses.replace(job, unique=False), sent)
+        child = self._memory.find(stored.reference)
         assert child
+        if stored.duplicate:
+            return spawn.children.append(child)
         child._key = unique_key(job)
         holder = self._memory._holder(child)
         if any(a._is_unfinished() and (a is holder or a in self._memory.same_key(child)) for a in _line(parent)):
