@@ -13,7 +13,7 @@ import { mayRetry } from '../worker/task-failure.js';
 import { DatabaseJournal } from './journal.js';
 import { toTaskMessage, type TaskMessage } from './message.js';
 import { Progress } from './progress.js';
-import type { StepJob } from './step-run.js';
+import type { StepJob } from './step-execution.js';
 import { StepDelivery, type StepHandler } from './steps.js';
 import { encodeHandlerValue } from './values.js';
 

@@ -1,62 +1,22 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
-import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Watched } from '../core/chain.js';
 import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf } from '../core/errors.js';
 import { Postpone } from '../core/outcome.js';
-import { hasStatus, sleep } from '../core/retry.js';
+import { hasStatus } from '../core/retry.js';
 import type { Delivered } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
-import { databaseMessage, isConflict, type Transactor } from '../sql/transactions.js';
 import type { StepRetry } from '../worker/lease.js';
 import { forbidOwnAck } from '../worker/own-ack.js';
 import { CallsInProgress, isWait, type Call } from './calls-in-progress.js';
 import { isUndecryptable, type EntryKey, type Journal, type WaitLimit } from './journal.js';
-import { describeError, StepFailed, Suspended } from './step-errors.js';
+import { StepFailed, Suspended } from './step-errors.js';
+import { currentStep, StepExecution, type Step, type StepJob, type StepResult, type Stop } from './step-execution.js';
 import { expectRejections } from './stray-rejections.js';
-import { encodeEntryValue } from './values.js';
 
-/** How often a step's transaction is repeated after a serialization failure or a deadlock. */
-const MAX_REPEATS = 20;
 /** How long a job waits for a server that can decrypt its journal. */
 const UNDECRYPTABLE_MS = 10_000;
-
-/** What a run needs of the worker that has its job. */
-export interface StepJob {
-  journal: Journal;
-  /** Reports whether the worker is stopping, and would like to give the job back. */
-  isStopping(): boolean;
-  /** Is isStopping after an error, and waits briefly for a signal that may have caused it. */
-  isAboutToStop(error: unknown): Promise<boolean>;
-  isLeaseLost(): boolean;
-  /** Applies the task's option retryOn. */
-  mayRetry(error: unknown): Promise<boolean>;
-  /** Tells the worker that the job's attempts count from 1 again. */
-  restartAttempts(lastAttempt: boolean): void;
-  log(text: string, step: string, error: unknown): void;
-  /** Tells the worker that the job has been canceled, which aborts the signal of its message. */
-  cancel(): void;
-}
-
-/** A step whose arguments have been checked. Without a transactor, call gets no transaction. */
-export interface Step {
-  name: string;
-  transactor?: Transactor;
-  retryLimit?: number;
-  call(key: string, transaction?: unknown): unknown;
-}
-
-type Result = Pick<JournalEntry, 'state' | 'value' | 'error' | 'errorType'> & { cause?: unknown };
-
-/** Why a run cannot complete its job. error is what its calls throw. */
-type Stop = { error: unknown } & (
-  | { source: 'function' }
-  | { source: 'run' } // it has been misused, or has lost its journal or its job
-  | { source: 'wait'; resumeAt: number }
-  | { source: 'step'; cause: unknown; retry?: StepRetry }
-);
 
 /** A recorded failure that the function has received. */
 interface Failure {
@@ -67,16 +27,6 @@ interface Failure {
   isSuperseded?: boolean;
 }
 
-/** The call of a step's function. Its asynchronous context can outlast it, for example in a timer. */
-interface StepScope {
-  run: StepRun;
-  name: string;
-  hasEnded: boolean;
-  misuse?: DeadLetter;
-}
-
-const currentStep = new AsyncLocalStorage<StepScope>();
-
 /**
  * One call of a job's function, from its top. It answers steps, waits and spawns from the journal, or else executes and records them.
  *
@@ -85,15 +35,16 @@ const currentStep = new AsyncLocalStorage<StepScope>();
  * already running are still recorded.
  */
 export class StepRun {
-  private stopped?: Stop;
-  private message?: Delivered<unknown>;
+  message?: Delivered<unknown>;
   /** The signal of the message. It is kept here, because the worker forgets it when it abandons a handler. */
-  private signal?: AbortSignal;
+  signal?: AbortSignal;
+  /** It is set before the first step. */
+  journalId = '';
+  private stopped?: Stop;
   /** While it is settling, the function has ended, but calls that it has made are still running. */
   private phase: 'calling' | 'settling' | 'ended' = 'calling';
   /** The entries that had ended at the first call, by keyOf. */
   private opening?: Promise<Map<string, JournalEntry>>;
-  private journalId = '';
   /** How often each kind and name has been used. */
   private readonly uses = new Map<string, number>();
   /** The promises that the function has received, and those that it has derived from them. */
@@ -177,6 +128,17 @@ export class StepRun {
     if (this.job?.isLeaseLost()) this.stop({ source: 'run', error: new LeaseLost('lease lost before the next step') });
   }
 
+  /** Throws if an error is not the step's own, or if the run can no longer record it. */
+  throwIfBroken(error: unknown): void {
+    if (this.reasons.has(error) || this.stopped?.source === 'run') throw this.stopped!.error;
+  }
+
+  /** Follows the end of a step. */
+  restartAttempts(lastAttempt = false): void {
+    Object.assign(this.message!, { attempt: 1, lastAttempt });
+    this.job!.restartAttempts(lastAttempt);
+  }
+
   /** Makes a request to the journal. Any error stops the run. */
   async request<R>(send: (journal: Journal) => Promise<R>): Promise<R> {
     try {
@@ -193,7 +155,7 @@ export class StepRun {
   /** Resolves to the value of a step, which it executes unless it is recorded. */
   async step(step: Step): Promise<unknown> {
     const call = this.enter('step', step.name);
-    const result: Result = await this.calls.run(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
+    const result: StepResult = await this.calls.run(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
     if (result.state !== 'failed') return result.value ?? null;
     return this.raise(new StepFailed(step.name, result.error ?? '', result.errorType), call.key, result.cause);
   }
@@ -263,102 +225,11 @@ export class StepRun {
     return entry.state === 'waiting' ? this.suspend(`the job waits for ${JSON.stringify(key.name)}`, postponeMs) : entry;
   }
 
-  private async executeStep(step: Step): Promise<Result> {
+  private executeStep(step: Step): Promise<StepResult> {
     this.throwIfStopped();
     if (this.hasExecutedStep && this.job!.isStopping()) this.suspend('the worker is stopping', 0);
     this.hasExecutedStep = true;
-    try {
-      return step.transactor ? await this.executeInTransaction(step, step.transactor) : await this.record(step.name, await this.callStep(step));
-    } catch (error) {
-      return this.recordError(step, error);
-    }
-  }
-
-  private async record(name: string, text: string): Promise<Result> {
-    const { earlier, lastAttempt } = await this.request((journal) => journal.record(name, { text }));
-    this.restartAttempts(lastAttempt);
-    return earlier ?? completed(text);
-  }
-
-  /** Returns the entry of a step that has failed for good. Otherwise it stops the run. */
-  private async recordError({ name, retryLimit }: Step, cause: unknown): Promise<Result> {
-    const job = this.job!;
-    const reason = `step ${JSON.stringify(name)} has failed, and the attempt ends`;
-    if (this.reasons.has(cause) || this.stopped?.source === 'run') throw this.stopped!.error;
-    if (cause instanceof Postpone) this.suspend(`step ${JSON.stringify(name)} has postponed the job`, cause.delayMs);
-    const mayRetry = !(cause instanceof DeadLetter) && (await job.mayRetry(cause));
-    const mayBeFinal = !mayRetry || retryLimit !== undefined || this.message?.lastAttempt;
-    if (cause instanceof DeadLetter && job.isStopping()) this.suspend('the worker is stopping', 0);
-    if (this.signal?.aborted || job.isLeaseLost() || (mayBeFinal ? await job.isAboutToStop(cause) : job.isStopping())) {
-      this.stop({ source: 'step', error: new Suspended(reason), cause });
-    }
-    const response = await this.request((journal) => journal.record(name, { ...describeError(cause), mayRetry, retryLimit }));
-    if (response.retry) this.stop({ source: 'step', error: new Suspended(reason), cause, retry: { afterMs: response.retryAfterMs } });
-    this.restartAttempts(response.lastAttempt);
-    return response.earlier ?? { ...response.failure!, cause };
-  }
-
-  private restartAttempts(lastAttempt = false): void {
-    Object.assign(this.message!, { attempt: 1, lastAttempt });
-    this.job!.restartAttempts(lastAttempt);
-  }
-
-  private async executeInTransaction(step: Step, transactor: Transactor): Promise<Result> {
-    const { name } = step;
-    const job = this.job!;
-    const what = `step ${JSON.stringify(name)}`;
-    const find = async () => {
-      const { entries, lastAttempt } = await this.request((journal) => journal.open(name));
-      if (entries.length > 0) this.restartAttempts(lastAttempt);
-      return entries.at(0);
-    };
-    let text: string | undefined;
-    /** The error of one of Regent's own statements. */
-    let ownError: unknown;
-    const noteOwn = (error: unknown): never => {
-      throw (ownError = error);
-    };
-    const callback = async (transaction: unknown) => {
-      text = ownError = undefined; // the application's method may repeat the callback too
-      const finish = await this.checked(`the transaction of ${what}`, () => job.journal.within?.(transaction))?.(name).catch(noteOwn);
-      const result = await this.callStep(step, transaction);
-      if (await finish?.(result).catch(noteOwn)) job.cancel();
-      text = result;
-    };
-    for (let repeats = 0; ; repeats++) {
-      try {
-        await transactor.run(callback);
-        break;
-      } catch (error) {
-        if (this.stopped?.source === 'run') throw this.stopped.error;
-        if (isConflict(error) && repeats < MAX_REPEATS && (await sleep(Math.random() * Math.min(5 * 2 ** repeats, 250), this.signal))) continue;
-        // Another run may have been first, or the error may have come after the commit.
-        const entry = await find();
-        if (entry && text !== undefined) job.log('step has committed, but its transaction has thrown an error', name, error);
-        if (entry) return entry;
-        const refusal = databaseMessage(ownError, ['QN400', 'QN413']);
-        if (refusal) this.misuse(refusal);
-        if (databaseMessage(ownError, ['QN409', '55P03'])) this.stop({ source: 'run', error });
-        throw error;
-      }
-    }
-    if (text !== undefined && !job.journal.within) return this.record(name, text);
-    // The application's method may have made only a savepoint, which no other session can see.
-    const result = text === undefined || transactor.isCustom || this.message!.attempt > 1 ? await find() : completed(text);
-    return result ?? this.misuse(`${what} has not committed with its result; its function must not commit or roll back, `
-      + 'and transaction must await its callback and commit, outside any other transaction');
-  }
-
-  /** Calls the function of a step, and returns its result as JSON. */
-  private async callStep(step: Step, transaction?: unknown): Promise<string> {
-    const scope: StepScope = { run: this, name: step.name, hasEnded: false };
-    try {
-      const value = await currentStep.run(scope, async () => await step.call(stepKey(this.journalId, step.name), transaction));
-      if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded
-      return this.checked(`the result of step ${JSON.stringify(step.name)} cannot be stored`, () => encodeEntryValue(value, 'result'));
-    } finally {
-      scope.hasEnded = true;
-    }
+    return new StepExecution(this, this.job!, step).result();
   }
 
   /** Passes a recorded failure to the function. */
@@ -370,7 +241,8 @@ export class StepRun {
     throw error;
   }
 
-  private suspend(reason: string, delayMs: number): never {
+  /** Stops the run, and postpones its job. */
+  suspend(reason: string, delayMs: number): never {
     return this.stop({ source: 'wait', error: new Suspended(reason), resumeAt: performance.now() + delayMs });
   }
 
@@ -383,7 +255,7 @@ export class StepRun {
   }
 
   /** The first reason counts, except that an error takes precedence over a wait. */
-  private stop(stop: Stop): never {
+  stop(stop: Stop): never {
     if (!this.stopped || this.stopped.source === 'wait') this.stopped = stop;
     this.reasons.add(stop.error);
     expectRejections(stop.error);
@@ -403,16 +275,4 @@ function keyOf({ kind, name, number = 0 }: { kind: string; name: string; number?
 
 function describe({ kind, name }: EntryKey): string {
   return `${kind === 'signal_wait' ? 'the wait for the signal' : kind === 'child_wait' ? 'the wait for the children of' : kind} ${JSON.stringify(name)}`;
-}
-
-function completed(text: string): Result {
-  return { state: 'completed', value: JSON.parse(text) as unknown };
-}
-
-/** Returns the UUID version 5 of a name in the namespace of a journal. */
-function stepKey(journalId: string, name: string): string {
-  const hash = createHash('sha1').update(journalId.replaceAll('-', ''), 'hex').update(name).digest();
-  hash[6] = (hash[6] & 0x0f) | 0x50;
-  hash[8] = (hash[8] & 0x3f) | 0x80;
-  return hash.toString('hex', 0, 16).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }

@@ -10,7 +10,8 @@ import type { WaitLimit } from './journal.js';
 import type { TaskMessage } from './message.js';
 import { MAX_INTEGER, requireKnown, whole } from './options.js';
 import { describeError, SignalTimeout, StepFailed } from './step-errors.js';
-import { StepRun, type Step, type StepJob } from './step-run.js';
+import type { Step, StepJob } from './step-execution.js';
+import { StepRun } from './step-run.js';
 import { encodeEntryValue, type Json } from './values.js';
 
 /** What a value of type R is after it has been stored in a journal: its JSON form, with null for undefined. */

@@ -11,7 +11,7 @@ import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-st
 import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
-import type { StepJob } from '../tasks/step-run.js';
+import type { StepJob } from '../tasks/step-execution.js';
 import { StepDelivery } from '../tasks/steps.js';
 import { registrationOf, type AnyTask, type TaskRegistration } from '../tasks/task.js';
 import { message } from '../tasks/unleased-message.js';
