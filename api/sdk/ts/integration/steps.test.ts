@@ -276,7 +276,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     await task.jobs({ state: 'dead_letter' }).redrive();
     const patient = client();
     patient.task(name, {}, () => void ran.push('patient'));
-    await working(patient, () => until(job, ({ state, lastError }) => state === 'postponed' && /has recorded steps/.test(lastError ?? '')));
+    await working(patient, () => until(job, ({ state, lastError }) => state === 'retrying' && /has recorded steps/.test(lastError ?? '')));
     await job.retry();
     await working(second, () => job.wait());
     assert.deepEqual(ran, ['a', 'b', 'gone', 'new', 'z']);
@@ -306,12 +306,12 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(ran, ['flaky', 'slow', 'flaky']);
   });
 
-  void test('a step that fails for good in allSettled or in a helper ends neither the process nor the job, also in a replay', async () => {
+  void test('a step that fails for good and is awaited later does not end the job, also in a replay', async () => {
     const regent = client();
     const task = regent.task(randomUUID(), STEPS, async (_: void, { step, sleep: nap }) => {
-      const helper = (async () => await step('a', () => fail('no'), { retryLimit: 0 }))();
+      const failing = step('a', () => fail('no'), { retryLimit: 0 });
       await step('slow', () => sleep(200));
-      const [{ status }] = await Promise.allSettled([helper]);
+      const [{ status }] = await Promise.allSettled([failing]);
       await nap('nap', 50);
       return status;
     });
@@ -358,13 +358,16 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.match(logged.join(), /handler failed .* Error: attempt 1$/);
   });
 
-  void test('a wait in a helper that is awaited later does not end the process, but another rejection still does', () => {
+  void test('a wait or a failed step in a helper that is awaited later does not end the process, but another rejection still does', () => {
     const program = `
       import { setTimeout as sleep } from 'node:timers/promises';
       import { Regent } from 'regent-client';
       import { capture } from 'regent-client/testing';
       const regent = new Regent('http://localhost');
       const task = regent.task('t', { steps: true }, async (_, message) => {
+        const failing = (async () => { await message.step('a', () => { throw new Error('no'); }, { retryLimit: 0 }); })();
+        await sleep(20);
+        await failing.catch(() => {});
         const helper = (async () => { await message.sleep('nap', 1e6); })();
         await sleep(20);
         await helper;

@@ -229,8 +229,8 @@ export class MemoryStore implements JobStore {
   /** Stores a child of one of this task's jobs. */
   async enqueueChild(parent: MemoryJob, { queue, store }: ChildTask, encoded: EncodedJob): Promise<MemoryJob> {
     if (!(store instanceof MemoryStore)) throw refuse(400, `task ${JSON.stringify(queue)} belongs to a client that is not captured`);
-    const { partition, transactionId, headers } = encoded.members;
-    const priority = (partition ?? transactionId) === undefined ? parent.encoded.members.headers?.['regent-priority'] : undefined;
+    const { partition, headers } = encoded.members;
+    const priority = partition === undefined ? parent.encoded.members.headers?.['regent-priority'] : undefined;
     const members = { ...encoded.members, headers: { ...(priority && { 'regent-priority': priority }), ...headers, 'regent-parent': parent.reference } };
     const key = uniqueKeyOf(encoded);
     for (let ancestor: MemoryJob | undefined = parent; ancestor; ancestor = ancestor.parent) {
