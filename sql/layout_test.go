@@ -15,6 +15,10 @@ import (
 // messagePath lists the folders of push, pop and ack, and of their shared helpers.
 var messagePath = []string{"000_lib", "015_log", "018_partition_choice", "020_push", "025_limits", "030_pop", "040_ack"}
 
+// upwardCalls lists the functions of higher folders that a push calls, and only for a job with an id of its own. That id is taken
+// until its job has ended, and moves a delayed job.
+var upwardCalls = []string{"_is_unfinished_job", "_move_scheduled"}
+
 var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
@@ -71,7 +75,7 @@ func TestMessagePathCallsNoHigherFolder(t *testing.T) {
 			continue
 		}
 		for _, name := range f.calls {
-			if folderOf[name] > f.folder {
+			if folderOf[name] > f.folder && !slices.Contains(upwardCalls, name) {
 				t.Errorf("%s calls %s, which is defined in the higher folder %s", f.path, name, folderOf[name])
 			}
 		}

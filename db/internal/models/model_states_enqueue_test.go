@@ -280,7 +280,8 @@ func (r *statesRun) replacementOf(j *enqueued) *storedMessage {
 	}
 	for _, m := range slices.Backward(r.logs[j.partition]) {
 		p := m.in(r.main)
-		firesLater := j.heldAt == 0 && m.job.due >= j.due // so it was not stored yet
+		firesTogether := j.heldAt == 0 || j.heldAt < r.now && m.storedAt == r.now
+		firesLater := firesTogether && m.job.due >= j.due // so it was not stored yet
 		isBefore := j.message == nil && !firesLater || j.message != nil && m.offset < j.message.offset
 		if isBefore && m.job.number > j.number && m.requested == m.offset && !m.deleted && !r.isCanceled(p) && (p.ending == nil || p.ending.state != "skipped") {
 			return m

@@ -37,16 +37,6 @@ LANGUAGE sql VOLATILE AS $$
     SELECT CASE WHEN p_window_seconds > 0 THEN clock_timestamp() - make_interval(secs => p_window_seconds::float8) ELSE 'infinity' END
 $$;
 
--- Reports whether the job that was stored at an offset has yet to end, as that message or after a redrive.
-CREATE OR REPLACE FUNCTION queen._is_unfinished_job(p_queue_id uuid, p_partition_id uuid, p_offset bigint) RETURNS boolean
-LANGUAGE plpgsql STABLE STRICT
-SET enable_sort = on AS $$
-BEGIN
-    RETURN EXISTS (
-        SELECT FROM queen._message_jobs(p_partition_id, p_offset, NULL, coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'), clock_timestamp()) j
-        WHERE j.state IN ('pending', 'running', 'retrying', 'canceling'));
-END $$;
-
 /*
  * Returns the job that one with an id would repeat: it was stored from p_since on, or is unfinished. A deleted partition forgets
  * its ids. The function is inlined.

@@ -1,4 +1,15 @@
--- A delayed job has taken its id too. A later job with that id replaces it, whether that is delayed or not.
+-- An id is taken until its job has ended; see 020_push/job_ids.sql. That includes a delayed job, which a later job with its id
+-- replaces, whether that is delayed or not.
+
+-- Reports whether the job that was stored at an offset has yet to end, as that message or after a redrive.
+CREATE OR REPLACE FUNCTION queen._is_unfinished_job(p_queue_id uuid, p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT
+SET enable_sort = on AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM queen._message_jobs(p_partition_id, p_offset, NULL, coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'), clock_timestamp()) j
+        WHERE j.state IN ('pending', 'running', 'retrying', 'canceling'));
+END $$;
 
 -- Returns what precedes the id in the key of a delayed job's timer. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_key_prefix(p_partition text) RETURNS text
