@@ -96,8 +96,8 @@ func (f stepFixture) signalDuringBackoff(t *testing.T) {
 	})
 	startWorker(t, f.c, quiet, task)
 	jobs := must(task.EnqueueMany(t.Context(), f.c, slices.Values([]int{0, 1, 2})))
-	for _, job := range jobs {
-		awaitState(t, job, regent.JobPostponed)
+	for i, job := range jobs {
+		awaitState(t, job, []rest.JobState{rest.JobRetrying, regent.JobPostponed, regent.JobPostponed}[i])
 		must(job.SendSignal(t.Context(), "go", nil))
 	}
 	must(wait(t, jobs[2]))

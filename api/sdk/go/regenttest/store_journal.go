@@ -110,7 +110,11 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	case "await":
 		return j.await(request)
 	default:
-		j.marked = append(j.marked, j.entry(request.Kind, request.Name, request.Number))
+		e := j.entry(request.Kind, request.Name, request.Number)
+		j.marked = append(j.marked, e)
+		if e.Kind == "signal_wait" && e.State == "completed" {
+			j.marked = append(j.marked, j.entry("signal", e.Name, 0))
+		}
 		return http.StatusOK, nil
 	}
 }
@@ -244,7 +248,9 @@ func (j *job) signal(r *http.Request) (status int, body any) {
 	if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
 		return refusal(http.StatusBadRequest, "QN400", err.Error())
 	}
-	if j.entry("signal", request.Name, 0) != nil {
+	if earlier := j.entry("signal", request.Name, 0); j.state() == rest.JobDeadLetter && slices.Contains(j.marked, earlier) {
+		j.remove(earlier) // it has the wrong type
+	} else if earlier != nil {
 		return http.StatusOK, rest.SignalResponse{Duplicate: true}
 	}
 	if state := j.state(); state == rest.JobCompleted || state == rest.JobCanceled {

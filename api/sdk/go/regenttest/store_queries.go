@@ -75,7 +75,7 @@ func (s *store) changeAll(action string, q query, found []*job) (status int, bod
 		case j.isCaught() && !q.IncludeCaught:
 			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, "its parent has continued without it")
 		default:
-			s.redrive(j, len(j.entries))
+			s.redrive(j, "")
 		}
 	}
 	n.Changed = n.Matched - n.Kept

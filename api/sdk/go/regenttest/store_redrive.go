@@ -31,14 +31,11 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 	case s.holder(j) != nil:
 		return refusal(http.StatusConflict, "QN409", keyIsHeld)
 	}
-	from := len(j.entries)
-	if request.FromStep != "" {
-		from = slices.IndexFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Name == request.FromStep && e.Kind != "signal" })
+	isNamed := func(e *rest.JournalEntry) bool { return e.Name == request.FromStep && e.Kind != "signal" }
+	if request.FromStep != "" && !slices.ContainsFunc(j.entries, isNamed) {
+		return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job has no step, wait or spawn %q", request.FromStep))
 	}
-	if from < 0 {
-		return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("the job's journal has no step, wait or spawn %q", request.FromStep))
-	}
-	response, forgotten := rest.RedriveJobResponse{}, j.forgotten(from)
+	response, forgotten := rest.RedriveJobResponse{}, j.forgotten(request.FromStep)
 	for i, e := range j.listEntries() {
 		if slices.Contains(forgotten, j.entries[i]) {
 			response.Forgotten = append(response.Forgotten, e)
@@ -47,26 +44,32 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 		}
 	}
 	if !request.DryRun {
-		s.redrive(j, from)
+		s.redrive(j, request.FromStep)
 	}
 	return http.StatusOK, response
 }
 
-// forgotten returns the entries that a redrive deletes: the marked ones, with a signal of the wrong type, and all from an index on.
-func (j *journal) forgotten(from int) []*rest.JournalEntry {
-	entries := slices.Concat(j.entries[from:], j.marked)
-	for _, e := range j.marked {
-		if e.Kind == "signal_wait" && e.State == "completed" {
-			entries = append(entries, j.entry("signal", e.Name, 0))
+// forgotten returns the entries that a redrive deletes, or a rewind to a step unless that is empty.
+func (j *journal) forgotten(fromStep string) (entries []*rest.JournalEntry) {
+	isLater := false
+	for _, e := range j.entries {
+		isLater = isLater || e.Name == fromStep && e.Kind != "signal"
+		if isLater || e.Name == fromStep || e.State == "retrying" || slices.Contains(j.marked, e) {
+			entries = append(entries, e)
+		}
+	}
+	for _, e := range j.entries { // a wait cannot outlast its signal
+		if e.Kind == "signal_wait" && e.State == "completed" && slices.Contains(entries, j.entry("signal", e.Name, 0)) {
+			entries = append(entries, e)
 		}
 	}
 	return entries
 }
 
-// redrive makes a dead letter a new pending job, which keeps no entry from an index on.
-func (s *store) redrive(j *job, from int) {
-	forgotten := j.forgotten(from)
-	if from < len(j.entries) {
+// redrive makes a dead letter a new pending job.
+func (s *store) redrive(j *job, fromStep string) {
+	forgotten := j.forgotten(fromStep)
+	if fromStep != "" {
 		j.id = uuid.New()
 	}
 	for _, e := range forgotten {
@@ -75,12 +78,19 @@ func (s *store) redrive(j *job, from int) {
 			delete(j.spawns, e.Name)
 		}
 	}
-	for _, e := range j.marked {
+	for _, e := range forgotten {
 		if e.Kind == "child_wait" && j.spawns[e.Name] != nil {
 			s.redriveChildren(j.spawns[e.Name])
 		}
 	}
 	j.remove(forgotten...)
+	for _, e := range j.entries { // a spawn must read its items again if a forgotten call was among them
+		if e.Kind == "spawn" && e.EndedAt != nil && slices.ContainsFunc(forgotten, func(f *rest.JournalEntry) bool {
+			return f.Kind != "signal" && f.CreatedAt.After(e.CreatedAt) && f.CreatedAt.Before(*e.EndedAt)
+		}) {
+			e.State, e.EndedAt = "started", nil
+		}
+	}
 	old, options := j.status, j.options
 	j.status = rest.Job{Reference: old.Reference, Queue: old.Queue, Partition: old.Partition, TransactionID: old.TransactionID}
 	j.schedule(j.Job, regent.EnqueueOptions{})
@@ -92,7 +102,7 @@ func (s *store) redrive(j *job, from int) {
 func (s *store) redriveChildren(sp *spawn) {
 	for _, child := range sp.children {
 		if child.state() == rest.JobDeadLetter || child.status.Expired != nil {
-			s.redrive(child, len(child.entries))
+			s.redrive(child, "")
 		}
 	}
 }
