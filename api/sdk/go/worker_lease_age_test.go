@@ -30,7 +30,7 @@ func TestAJobThatExpiresInTheWorkerIsReleased(t *testing.T) {
 		waited    time.Duration
 		runs      bool
 	}{
-		"expired": {past, 1, time.Second, false}, "not yet": {future, 1, time.Second, true}, "started before": {past, 2, time.Second, true},
+		"expired": {past, 1, time.Second, false}, "not yet": {future, 1, time.Second, true}, "a retry": {past, 2, time.Second, false},
 		"just checked by the server": {past, 1, -time.Hour, true}, "not a time": {"soon", 1, time.Second, true},
 	} {
 		ran := false
