@@ -1,6 +1,7 @@
 package httpapi_test
 
 import (
+	"crypto/rand"
 	"net/http"
 	"regexp"
 	"strings"
@@ -33,7 +34,7 @@ var jobRoutes = map[string]string{
 	"push":        `{"items":[{"queue":"q","payload":1MORE}]}`,
 	"jobs":        `{"queue":"q","jobs":[{"payload":1MORE}]}`,
 	"enqueue":     `{"queue":"q","jobs":[{"payload":1MORE}]}`,
-	"timers":      `{"operations":[{"op":"schedule","queue":"q","timerKey":"k","delayMs":60000,"payload":"MQ=="MORE}]}`,
+	"timers":      `{"operations":[{"op":"schedule","queue":"q","timerKey":"KEY","delayMs":60000,"payload":"MQ=="MORE}]}`,
 	"transaction": `{"operations":[{"type":"push","items":[{"queue":"q","payload":1MORE}]}]}`,
 }
 
@@ -46,7 +47,7 @@ func TestEveryRouteAppliesTheRulesOfATask(t *testing.T) {
 			t.Parallel()
 			ts := apitest.NewServer(t)
 			send := func(route, more string) wire.Job {
-				answer := string(ts.Post("/api/v1/"+route, strings.Replace(jobRoutes[route], "MORE", more, 1)).Body)
+				answer := string(ts.Post("/api/v1/"+route, strings.NewReplacer("MORE", more, "KEY", rand.Text()).Replace(jobRoutes[route])).Body)
 				require.Regexp(t, referenceMember, answer)
 				return jobOf(ts, referenceMember.FindStringSubmatch(answer)[1])
 			}

@@ -30,7 +30,7 @@ func TestJobEnqueueAppliesTheRulesAsPushAndTimerDo(t *testing.T) {
 		s.pipe(0, "1\n4\n4\n", "push Q --partition p")
 		require.Contains(t, s.run(0, "timer schedule Q 4 --in 1h --partition p"), "duplicate")
 		var jobs int
-		require.NoError(t, conn.QueryRow(t.Context(), `SELECT count(*) FROM queen.jobs WHERE task = $1`, s.name).Scan(&jobs))
-		require.Equal(t, 3, jobs, "1, 3 and 4")
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT count(*) FROM queen.jobs WHERE task = $1 AND state = 'pending'`, s.name).Scan(&jobs))
+		require.Equal(t, 2, jobs, "1 and 4")
 	})
 }

@@ -15,6 +15,7 @@ DECLARE
     v_payloads text[] := p_payloads::text[];
     v_partitions text[] := coalesce(p_partitions, '{Default}');
     v_headers text[] := queen._headers_texts(p_headers, coalesce(v_items, 0));
+    v_tenant uuid := queen._current_tenant();
     v_rules jsonb;
     v_counts integer[];
     v_starts integer[] := '{0}'::integer[];
@@ -41,23 +42,23 @@ BEGIN
         RETURN NEXT queen._push_one(p_queue, p_payloads[1], v_partitions[1], p_transaction_ids[1], p_keys[1], p_headers[1]);
         RETURN;
     ELSIF v_headers IS NOT NULL THEN
-        PERFORM queen._check_priorities(queen._current_tenant(), array_fill(p_queue, ARRAY[cardinality(v_partitions)]),
+        PERFORM queen._check_priorities(v_tenant, array_fill(p_queue, ARRAY[cardinality(v_partitions)]),
             v_partitions, array_fill(v_items / cardinality(v_partitions), ARRAY[cardinality(v_partitions)]), v_headers);
     END IF;
 
     v_timeout := queen._limit_lock_wait();
-    SELECT m.rules INTO v_rules FROM queen._message_rules(queen._current_tenant(), ARRAY[p_queue]) m;
+    SELECT m.rules INTO v_rules FROM queen._message_rules(v_tenant, ARRAY[p_queue]) m;
     IF v_rules <> '{}' THEN
         p_partitions := CASE WHEN cardinality(v_partitions) = 1 THEN array_fill(v_partitions[1], ARRAY[v_items]) ELSE v_partitions END;
         IF EXISTS (SELECT FROM unnest(p_partitions, v_headers) u (name, headers) WHERE queen._needs_rules(v_rules, u.name, u.headers)) THEN
-            RETURN QUERY SELECT * FROM queen._push_as_jobs(queen._current_tenant(), p_queue, v_rules, v_payloads, p_partitions,
+            RETURN QUERY SELECT * FROM queen._push_as_jobs(v_tenant, p_queue, v_rules, v_payloads, p_partitions,
                 p_transaction_ids, p_keys, v_headers);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             RETURN;
         END IF;
     END IF;
     IF v_partitions[1] COLLATE "C" = ALL (v_partitions) THEN
-        v_rows := queen._push_partition(queen._current_tenant(), p_queue, v_partitions[1], v_payloads,
+        v_rows := queen._push_partition(v_tenant, p_queue, v_partitions[1], v_payloads,
             p_transaction_ids, p_keys, p_headers => v_headers);
     ELSE
         SELECT array_agg(s.item), array_agg(s.name) FILTER (WHERE s.first), array_agg(s.size) FILTER (WHERE s.first)
@@ -77,7 +78,7 @@ BEGIN
         v_starts := 0 || queen._running_sums(v_counts);
         v_rows := queen._push(array_fill(p_queue, ARRAY[cardinality(v_counts)]), v_partitions, v_counts,
             queen._pick(v_payloads, v_order), queen._pick(p_transaction_ids, v_order), queen._pick(p_keys, v_order),
-            NULL, false, queen._current_tenant(), NULL, NULL, NULL, queen._pick(v_headers, v_order));
+            NULL, false, v_tenant, NULL, NULL, NULL, queen._pick(v_headers, v_order));
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 

@@ -106,7 +106,7 @@ func TestNoPlaintextOfAnEncryptedTaskReachesPostgreSQL(t *testing.T) {
 			isMessage := regexp.MustCompile(`/(push|timers|transaction|cycle)$`).MatchString(route) // which a unique task would refuse
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+"/definition", fmt.Sprintf(`{"retryLimit":0,"jobs":{"unique":%t}}`, !isMessage))
 			ts.Do("PUT", "/api/v1/resources/queues/"+queue+".on_failure/definition", `{}`)
-			reference := ts.PushOne(queue, "Default", `"visible"`).Reference
+			reference := ts.Push(apitest.Items(`{"queue":"` + queue + `","payload":"visible","applyDefinition":false}`))[0].Reference
 			held := ts.Take(queue, "").Messages[0]
 			ts.Exec(`SELECT queen.configure_queue_v1($1, '{"encryptionEnabled":true}', 'merge')`, queue)
 			fill := strings.NewReplacer("QUEUE", queue, "{queue}", queue, "{name}", "n", "{reference}", reference, "MARK", mark, "HASH", plainHash(mark),
