@@ -179,3 +179,40 @@ func TestJobWithoutJournalMakesNoRequestForIt(t *testing.T) {
 	require.Len(t, panel.elements("data-absent"), 1)
 	require.Empty(t, panel.elements("data-live"))
 }
+
+func TestOperatorRewindsAJob(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("trips")
+	for _, name := range []string{"quote", "hotel", "undo"} {
+		r.journal("record", object{"name": name})
+	}
+	require.NotContains(t, s.text(address), "Rewind")
+	r.ack(object{"status": "dlq"})
+	require.Regexp(t, "Repeat from quote hotel undo", s.follow(s.get(address), "Rewind").text())
+	preview := s.get(strings.Replace(address, "job", "rewind-job", 1) + "&step=hotel")
+	require.Regexp(t, "Step quote Kept Step hotel Forgotten Step undo Forgotten", preview.text())
+	require.Contains(t, s.text(address), "Step undo")
+	s.ok(s.submit(preview))
+	require.NotContains(t, s.text(address), "Step hotel")
+	require.Equal(t, http.StatusConflict, s.submit(preview).Code)
+}
+
+func TestBulkRedriveOffersCaughtChildren(t *testing.T) {
+	s := newSite(t)
+	r, _ := s.start("trips")
+	for name, dialog := range map[string]string{"cars": "redrive-jobs?task=cars", "buses": "redrive?queue=buses"} {
+		r.spawn(name, 1, "sold out", "dlq")
+		r.journal("await", object{"kind": "child_wait", "name": name})
+		require.Contains(t, s.submit(s.get(dialog)).text(), "continued without")
+		require.Regexp(t, "(Redriven|Moved) 1", s.submit(s.get(dialog), "caught", "include").text())
+	}
+}
+
+func TestRetryLeavesAWaitingJobUnchanged(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("orders")
+	r.suspend(object{"kind": "signal_wait", "name": "approved"})
+	require.Equal(t, http.StatusConflict, s.submit(s.get(strings.Replace(address, "job", "retry-job", 1))).Code)
+	require.Contains(t, s.text(strings.Replace(address, "job?reference", "retry-jobs?selected=true&id", 1)), "No selected job")
+	require.Contains(t, s.submit(s.get("retry-jobs?task=orders&state=postponed")).text(), "Unchanged 1")
+}

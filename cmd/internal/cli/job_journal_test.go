@@ -124,3 +124,47 @@ func TestJobSignal(t *testing.T) {
 		require.Contains(t, s.run(1, "job signal Q late"), "completed")
 	})
 }
+
+func TestJobRedriveRewinds(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		_, message, lease := s.startWithSteps()
+		for _, name := range []string{"quote", "hotel", "undo"} {
+			s.post("journal/record", lease, object{"name": name})
+		}
+		require.Contains(t, s.run(1, "job redrive Q"), "only a dead letter")
+		s.pipe(0, message, "ack - --status dlq")
+		require.Contains(t, s.run(1, "job redrive Q --from-step car"), `no step, wait or spawn "car"`)
+		require.Contains(t, s.run(1, "job redrive --task Q --from-step hotel --yes"), "applies to one job")
+		require.Contains(t, s.run(1, "job redrive Q --error x"), "apply to many jobs")
+		const entries = `^EFFECT .*\nkept .* quote .*\nforgotten .* hotel .*\nforgotten .* undo .*\n`
+		require.Regexp(t, entries+"nothing was changed", s.run(0, "job redrive Q --from-step hotel --dry-run -o table"))
+		require.Regexp(t, entries+"the job is redriven", s.run(0, "job redrive --queue Q --id Q --from-step hotel -o table"))
+		require.NotContains(t, s.run(0, "job journal Q -o table"), "hotel")
+	})
+}
+
+func TestRedriveLeavesOutCaughtChildren(t *testing.T) {
+	eachBackend(t, func(s session) {
+		_, _, lease := s.startWithSteps()
+		for name, redrive := range map[string]string{"car": "job redrive --task Q-car --yes", "bus": "dlq redrive Q-bus --yes"} {
+			s.post("resources/queues/" + s.name + "-" + name + "/definition")
+			s.post("journal/spawn", lease, object{"name": name, "queue": s.name + "-" + name, "position": 0, "last": true, "jobs": []object{{"payload": 1}}})
+			s.post("journal/await", lease, object{"kind": "child_wait", "name": name, "timeoutMs": 0})
+			s.pipe(0, s.run(0, "pop Q-"+name+" -o ndjson"), "ack - --status dlq")
+			require.Contains(s.t, s.run(1, redrive), "its parent has continued without it")
+			s.run(0, redrive+" --include-caught")
+			s.run(4, redrive)
+		}
+	})
+}
+
+func TestJobRetryLeavesAWaitUnchanged(t *testing.T) {
+	eachBackend(t, func(s session) {
+		_, message, lease := s.startWithSteps()
+		s.post("journal/await", lease, object{"kind": "signal_wait", "name": "approved"})
+		s.pipe(0, message, "ack - --status retry --retry-after 1h")
+		require.Contains(s.t, s.run(4, "job retry Q"), `unchanged, because it waits for signal "approved"`)
+		require.Contains(s.t, s.run(0, "job retry --task Q --yes -o table"), "0 jobs made ready")
+	})
+}

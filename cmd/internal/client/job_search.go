@@ -45,7 +45,7 @@ func (c *HTTP) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequ
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
-		ExcludePostponed: &r.ExcludePostponed, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
+		ExcludePostponed: &r.ExcludePostponed, IncludeCaught: &r.IncludeCaught, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
 	body, err := c.Call(ctx, stepPolicy(action, r), func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx, responseGrace)
 		switch action {

@@ -111,6 +111,7 @@ var pairChanges = []pairChange{
 
 	{name: "a redrive", sql: `SELECT queen.redrive_dead_letters_step_v1('q')`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q"}')`, repeats: is("failed"), traits: storesPayload},
+	{name: "a redrive by reference", sql: `SELECT queen.redrive_job_v1(reference) FROM jobs WHERE name = 'failed'`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by id", sql: `SELECT queen.replay_dead_letter_v1(id) FROM letter`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by message", sql: `SELECT queen.retry_message_v1(partition_id, transaction_id) FROM letter`, repeats: is("failed"), traits: storesPayload},
 

@@ -32,6 +32,7 @@ func (r *pairsRun) runningJob() *progress {
 			continue
 		}
 		r.exec(`SELECT queen.retry_jobs_step_v1('{"queue": "q"}')`)
+		r.retryWaiting()
 		for _, m := range r.messages() {
 			m.in(r.main).postponedUntil = 0
 		}
@@ -90,6 +91,14 @@ func (r *pairsRun) redriveAll() {
 			r.note("redrive %s: %s %s", l.progress, result, reason)
 		}
 		redrive(`redrive_dead_letters_step_v1('q', p_from => d.failed_at, p_max_rows => 1)`)
+		if result == "caught" {
+			excuse(r.t, "Caught children")
+			require.True(r.t, r.mayBeCaught(l.job), "no parent has continued without %s", l.progress)
+			if redrive(`replay_dead_letter_v1(d.id)`); result == "moved" {
+				r.recordMoved(l, partition)
+			}
+			continue
+		}
 		isCanceled := len(l.canceled) > 0 && !l.deleted && r.isCanceled(l.in(r.main))
 		isReplaced := r.hasNewerRequest(l.storedMessage) || r.hasCompletedNewer(l.storedMessage)
 		if !isReplaced && strings.Contains(reason, "redrive it by its id") {
@@ -114,14 +123,19 @@ func (r *pairsRun) redriveAll() {
 			require.Contains(r.t, reason, "an unfinished job has its unique key")
 			continue
 		}
-		r.readLog(partition)
-		moved := r.logs[partition][len(r.logs[partition])-1]
-		r.checkRedrivenKey(l.key, result, moved)
-		if l.key != "" {
-			require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, $2, $3)`, partition, moved.id, moved.offset).Scan(&r.holders[l.key].reference))
-		}
-		r.recordRedrive(slices.Index(r.letters, l), moved, true)
+		r.recordMoved(l, partition)
 	}
+}
+
+// recordMoved follows a dead letter to the end of a partition.
+func (r *pairsRun) recordMoved(l letter, partition string) {
+	r.readLog(partition)
+	moved := r.logs[partition][len(r.logs[partition])-1]
+	r.checkRedrivenKey(l.key, "moved", moved)
+	if l.key != "" {
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.reference_v1('q', $1, $2, $3)`, partition, moved.id, moved.offset).Scan(&r.holders[l.key].reference))
+	}
+	r.recordRedrive(slices.Index(r.letters, l), moved, true)
 }
 
 // hasCompletedNewer reports whether a later job with the one_run_per key of a message has completed.

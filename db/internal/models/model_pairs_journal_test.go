@@ -22,6 +22,10 @@ type jobJournal struct {
 	step   string // the value of its only step
 	waits  []*jobWait
 	spawns []*jobSpawn
+	// beforeStep counts the waits and spawns, and the signals of all jobs, that are older than the step.
+	beforeStep struct{ waits, spawns, signals int }
+	formerIDs  []string    // from before its rewinds
+	forgotten  []*enqueued // the children of the spawns that those have forgotten
 }
 
 type jobWait struct {
@@ -41,7 +45,7 @@ type jobSpawn struct {
 
 type sentSignal struct {
 	to          *enqueued
-	name, value string
+	name, value string // value is empty once a rewind has forgotten it
 }
 
 type journalEntry struct {
@@ -75,6 +79,10 @@ func (r *pairsRun) openJournal(p *progress) *jobJournal {
 		journal = &jobJournal{id: opened.JournalID}
 		r.journals[p.job] = journal
 	}
+	if journal.id == "" {
+		require.NotContains(r.t, journal.formerIDs, opened.JournalID, "%s has kept its keys in a rewind", p)
+		journal.id = opened.JournalID
+	}
 	require.Equal(r.t, journal.id, opened.JournalID, "the keys of %s have changed", p)
 	var want, got []string
 	if journal.step != "" {
@@ -95,7 +103,7 @@ func (r *pairsRun) openJournal(p *progress) *jobJournal {
 	return journal
 }
 
-func (j jobJournal) hasEntries() bool { return j.step != "" || j.waits != nil || j.spawns != nil }
+func (j jobJournal) hasEntries() bool { return j.step != "" || len(j.waits)+len(j.spawns) > 0 }
 
 // replay checks the journal and the signals of a job that a worker has, and asks how its waits have ended.
 func (r *pairsRun) replay(p *progress) {
@@ -129,6 +137,70 @@ func (r *pairsRun) recordStep() {
 	}
 	require.NoError(r.t, err)
 	journal.step = value
+	journal.beforeStep.waits, journal.beforeStep.spawns, journal.beforeStep.signals = len(journal.waits), len(journal.spawns), len(r.signals)
+}
+
+// rewind makes a dead letter of a job that has its step, and redrives it from there. A refusal must leave the journal as it is.
+func (r *pairsRun) rewind() {
+	r.recordStep()
+	p := r.runningJob()
+	r.acknowledgeAs(p, "dlq", nil)
+	i := slices.IndexFunc(r.letters, func(l letter) bool { return l.storedMessage == p.storedMessage })
+	if i < 0 {
+		return // it has been canceled
+	}
+	l, journal := r.letters[i], r.journals[p.job]
+	_, err := r.conn.Exec(r.ctx, `SELECT queen.redrive_job_v1(queen.reference_v1('q', $1, $2, $3), 'step')`, p.partition, p.id, p.offset)
+	r.note("rewind %s: %v", p, err)
+	if err != nil {
+		require.Equal(r.t, "QN409", enginetest.SQLState(err))
+		require.True(r.t, r.hasNewerRequest(l.storedMessage) || r.holderOf(l.key) != nil, "%s is not rewound", p)
+		return
+	}
+	var partition string
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen._partition_name(x.partition_id) FROM queen.log_redrives x
+		WHERE x.origin_partition_id = $1 AND x.origin_offset = $2`, p.partitionID, p.offset).Scan(&partition))
+	r.recordMoved(l, partition)
+	for _, s := range journal.spawns[journal.beforeStep.spawns:] {
+		for _, child := range s.children {
+			if journal.forgotten = append(journal.forgotten, child); r.childState(child) == "unfinished" {
+				r.cancelJob(child, "")
+			}
+		}
+	}
+	for i := journal.beforeStep.signals; i < len(r.signals); i++ {
+		if recipient(r.signals[i].to) == p.job {
+			r.signals[i].value = ""
+		}
+	}
+	journal.waits, journal.spawns = journal.waits[:journal.beforeStep.waits], journal.spawns[:journal.beforeStep.spawns]
+	journal.formerIDs, journal.id, journal.step = append(journal.formerIDs, journal.id), "", ""
+}
+
+// mayBeCaught reports whether a job descends from one that has seen its wait end, has forgotten its spawn, or has been canceled or deleted.
+func (r *pairsRun) mayBeCaught(child *enqueued) bool {
+	for parent, journal := range r.journals {
+		if slices.Contains(journal.forgotten, child) {
+			return true
+		}
+		for _, s := range journal.spawns {
+			if slices.Contains(s.children, child) && (r.mayBeCaught(parent) ||
+				slices.Contains([]string{"canceling", "canceled", "unknown"}, r.expect(parent, r.main).states[0]) ||
+				slices.ContainsFunc(journal.waits, func(w *jobWait) bool { return w.spawn == s && w.hasEnded })) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// retryWaiting ends the postponement of the jobs that sleep or wait, which a bulk retry leaves out.
+func (r *pairsRun) retryWaiting() {
+	for _, j := range r.jobs {
+		if len(r.journalOf(j).waits) > 0 {
+			r.exec(`SELECT queen.retry_job_v1($1)`, j.reference)
+		}
+	}
 }
 
 // suspend lets a running job begin a wait, and postpones it.
@@ -201,7 +273,7 @@ func recipient(j *enqueued) *enqueued {
 func (r *pairsRun) signalsOf(j *enqueued) map[string]string {
 	signals := map[string]string{}
 	for _, s := range r.signals {
-		if recipient(s.to) == j && signals[s.name] == "" {
+		if recipient(s.to) == j && s.value != "" && signals[s.name] == "" {
 			signals[s.name] = s.value
 		}
 	}

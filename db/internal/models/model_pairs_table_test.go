@@ -96,6 +96,7 @@ var pairEvents = []pairEvent{
 	{"is canceled in bulk", "", (*pairsRun).cancelAll},
 	{"is redriven", "", func(r *pairsRun) { r.deadLetter(); r.redriveAll() }},
 	{"is redriven after a change", "", func(r *pairsRun) { r.deadLetter(); r.request("off"); r.redriveAll() }},
+	{"is rewound", "", (*pairsRun).rewind},
 	{"is moved", "", (*pairsRun).move},
 	{"is enqueued again", "", (*pairsRun).repeat},
 	{"is requested while it runs", "", (*pairsRun).requestDuringRun},
