@@ -59,11 +59,20 @@ BEGIN
         OFFSET 0) c;
 END $$;
 
--- Forgets what a redrive of dead letters forgets. The caller holds them.
+/*
+ * Forgets what a redrive of dead letters forgets.
+ *
+ * Locks:     the caller holds the dead letters. The entries, SKIP LOCKED, because a worker that hangs in a step can hold one.
+ */
 CREATE OR REPLACE FUNCTION queen._forget_failures(p_ids uuid[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    PERFORM queen._forget_entries(queen._entries_to_forget(k.partition_id, k."offset", NULL))
+    PERFORM queen._forget_entries(ARRAY(
+        SELECT f FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", NULL)) f
+        WHERE (
+            SELECT true FROM queen.job_journal x
+            WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name AND x.number = f.number
+            FOR UPDATE SKIP LOCKED)))
     FROM unnest(p_ids) u (id)
     CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" >= 0) IS TRUE OFFSET 0) d
     CROSS JOIN LATERAL queen._journal_of(d.partition_id, d."offset") k

@@ -117,6 +117,17 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.await('fan', 'child_wait', 'parts'), 'completed {"completed" : 3, "failed" : 0}', 'counts');
 END $$;
 
+-- The ids of a forgotten spawn's items do not make its new children duplicates.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('named');
+BEGIN
+    FOR i IN 1..2 LOOP
+        PERFORM pg_temp.is(pg_temp.spawn('named', 'page', '{1}', '{"transactionId": "first"}'), 1, 'spawn'), pg_temp.is(pg_temp.run_all('page'), '1', 'child');
+        PERFORM pg_temp.end_job('named', 0, 'dlq'), pg_temp.rewind(v_ref, 'parts'), pg_temp.take('named');
+    END LOOP;
+END $$;
+
 -- A bulk retry leaves a job that waits unchanged, and ends a postponement of any other kind.
 DO $$
 DECLARE

@@ -1,0 +1,44 @@
+package races
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/db/internal/enginetest"
+)
+
+const beginStep = `SELECT (queen.begin_step_v1(h.id, h.at, h.lease, 'car') IS NOT NULL)::text FROM held h`
+
+// A bulk redrive holds partitions, so it must not wait for a worker that hangs in the step whose errors it forgets.
+func TestRedriveDoesNotWaitForAHungStep(t *testing.T) {
+	r := newJournalRace(t, `{}`)
+	r.Exec(`SELECT queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Exec(`SELECT queen.log_record_result_v1(h.id, h.at, h.lease, 'car', 'null', 'sold out', p_may_retry => true) FROM held h`)
+	r.A.Exec(t, `BEGIN`)
+	r.Wants(r.A, beginStep, "true")
+	r.Exec(`SELECT queen.ack_v1(h.id, ARRAY[h.txn], h.lease, NULL, 'dlq') FROM held h`)
+	r.B.Exec(t, `SET statement_timeout = '1 min'`)
+	r.Wants(r.B, `SELECT s.result FROM queen.redrive_dead_letters_step_v1('q') s`, "moved")
+	r.A.Exec(t, `ROLLBACK`)
+}
+
+// The cancellation cannot see the job's first step, whose transaction commits later.
+func TestCancelHookFollowsAnUncommittedFirstStep(t *testing.T) {
+	const hooks = `SELECT count(*) FROM queen.log_timers WHERE queue = 'q.on_cancel'`
+	r := newJournalRace(t, `{}`)
+	r.Exec(`SELECT queen.define_job_queue_v1('q.on_cancel'), queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Exec(`SELECT queen.log_open_journal_v1(h.id, h.at, h.lease) FROM held h`)
+	r.A.Exec(t, `BEGIN`)
+	r.Wants(r.A, `SELECT queen.record_result_v1(h.id, h.at, h.lease, 'car', '1')::text FROM held h`, "false")
+	r.Wants(r.B, `SELECT j.state FROM held h, queen.cancel_job_v1(h.reference) j`, "canceling")
+	runChecks(r)
+	r.A.Exec(t, `COMMIT`)
+	runChecks(r)
+	require.Zero(t, enginetest.Scalar[int](t, r.DB, hooks))
+	r.Wants(r.A, postponeJob, "true")
+	runChecks(r)
+	require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))
+}
