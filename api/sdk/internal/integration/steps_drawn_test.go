@@ -1,0 +1,287 @@
+package integration
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sync/errgroup"
+
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db/dbtest"
+)
+
+// TestModelOfSteps runs drawn programs with a failure, a cancellation, a redrive or a worker's stop before and inside each
+// call. The effects must be those of some run without replays. A dead letter is then repaired and rewound, and must run afresh.
+//
+//test:slow
+func TestModelOfSteps(t *testing.T) {
+	prepareLanguages()
+	t.Parallel()
+	for n, l := range languages {
+		t.Run(l.name, func(t *testing.T) {
+			t.Parallel()
+			requireTools(t, l.tools)
+			env := newStepEnvironment(t, l)
+			for _, seed := range programSeeds(t, n) {
+				t.Run(fmt.Sprint(seed), func(t *testing.T) { env.runDrawn(t, drawProgram(seed)) })
+			}
+		})
+	}
+}
+
+// programSeeds gives each language other programs, unless the seeds are new or given.
+func programSeeds(t *testing.T, language int) []uint64 {
+	if dbtest.IsExploring() || os.Getenv("REGENT_MODEL_SEED") != "" {
+		return modelSeeds(t)
+	}
+	return []uint64{uint64(2*language + 1), uint64(2*language + 2)}
+}
+
+func (env *stepEnvironment) runDrawn(t *testing.T, program statement) {
+	t.Log(program)
+	var points []string
+	for _, s := range program.all() {
+		if s.name != "" {
+			points = append(points, "before "+s.name)
+		}
+		if s.kind == "step" || s.kind == "transaction" {
+			points = append(points, "inside "+s.name)
+		}
+	}
+	points = append(points, "before end")
+	var cases errgroup.Group
+	cases.SetLimit(12)
+	for _, point := range points {
+		for _, event := range []string{"failure", "cancellation", "redrive"} {
+			cases.Go(func() error {
+				t.Run(event+" "+point, func(t *testing.T) { startDrawn(env.newCase(t), program, event, point, nil).check() })
+				return nil
+			})
+		}
+	}
+	_ = cases.Wait()
+	for some := range slices.Chunk(points, 12) { // each holds a slot, and perhaps a connection
+		t.Run("stop "+some[0]+" and later", func(t *testing.T) { env.stopAt(t, program, some) })
+	}
+}
+
+// stopAt stops the worker while it has a job at each point that the program reaches.
+func (env *stepEnvironment) stopAt(t *testing.T, program statement, points []string) {
+	c, stopping := env.newCase(t), make(chan struct{})
+	proceed := sync.OnceFunc(func() { close(stopping) })
+	defer proceed()
+	jobs := mapped(points, func(point string) *drawnJob { return startDrawn(c, program, "stop", point, stopping) })
+	for _, j := range jobs {
+		c.eventually(j.point, func() bool { return j.hasHappened.Load() || j.hasEnded() })
+	}
+	stops := strings.Count(env.shared.output.String(), "stopping")
+	env.shared.terminate()
+	c.eventually("the worker's stop", func() bool { return strings.Count(env.shared.output.String(), "stopping") > stops })
+	proceed()
+	env.shared.requireExit(0)
+	env.startWorker(env.shared, sharedTasks...)
+	for _, j := range jobs {
+		j.check()
+	}
+}
+
+// A drawnJob runs a program with one event at one point.
+type drawnJob struct {
+	*scriptedJob
+	program      statement
+	event, point string
+	stopping     <-chan struct{}
+
+	hasHappened, isRepaired atomic.Bool
+	hooks                   atomic.Int32
+
+	ledgerMu sync.Mutex
+	ledger   []string // the steps and children that have succeeded
+}
+
+func startDrawn(c *stepCase, program statement, event, point string, stopping <-chan struct{}) *drawnJob {
+	j := &drawnJob{scriptedJob: c.newJob("hooked"), program: program, event: event, point: point, stopping: stopping}
+	j.replace(append(j.calls(program), j.at("before end"), value(nil))...)
+	c.namedJob("hooked", j.name+"/cancel", do("hook", j.checkHook))
+	j.enqueue()
+	return j
+}
+
+func (j *drawnJob) at(point string) op {
+	if point != j.point {
+		return value(nil)
+	}
+	return ask(point, func(int) []op {
+		if j.isRepaired.Load() || j.hasHappened.Swap(true) {
+			return nil
+		}
+		switch j.event {
+		case "failure":
+			return []op{fail("it has failed once")}
+		case "redrive":
+			return []op{dead("it needs a redrive")}
+		case "cancellation":
+			j.cancel()
+		case "stop":
+			<-j.stopping
+		}
+		return nil
+	})
+}
+
+// effect fails as the statement says, or else adds it to the ledger.
+func (j *drawnJob) effect(s statement) op {
+	return ask("effect "+s.name, func(n int) []op {
+		if !j.isRepaired.Load() && (s.broken || n <= s.flaky) {
+			return []op{fail(s.name + " has failed")}
+		}
+		j.ledgerMu.Lock()
+		defer j.ledgerMu.Unlock()
+		j.ledger = append(j.ledger, s.name)
+		return nil
+	})
+}
+
+func (j *drawnJob) callsOf(statements []statement) []op {
+	return append(slices.Concat(mapped(statements, j.calls)...), value(nil))
+}
+
+func (j *drawnJob) calls(s statement) []op {
+	before, inside := j.at("before "+s.name), j.at("inside "+s.name)
+	switch s.kind {
+	case "series":
+		return j.callsOf(s.body)
+	case "try":
+		return []op{{Do: "try", Calls: j.callsOf(s.body), Handler: j.callsOf(s.handler), Rethrow: s.rethrow}}
+	case "together":
+		return []op{together(mapped(s.body, func(branch statement) op { return series("branch "+branch.String(), j.calls(branch)...) })...)}
+	case "step":
+		return []op{before, {Do: "step", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{inside, j.effect(s)}}}
+	case "transaction":
+		return []op{before, {Do: "transaction", Name: s.name, RetryLimit: s.retryLimit, Calls: []op{write(s.name), inside, j.effect(s)}}}
+	case "child":
+		return []op{before, spawn("plain", s.name, j.c.newJob("plain", j.effect(s)).name), resultOf(s.name)}
+	case "sleep":
+		return []op{before, sleep(s.name).withMs(100)}
+	case "timeout":
+		return []op{before, waitForSignal(s.name).withMs(100)}
+	}
+	return []op{before, waitForSignal(s.name)}
+}
+
+// hasEnded also sends the signal for which the job waits.
+func (j *drawnJob) hasEnded() bool {
+	job := j.explained()
+	if job.Details != nil && job.Details.Awaiting != nil {
+		name := job.Details.Awaiting.Name
+		if slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.kind == "signal" && s.name == name }) {
+			j.c.request("POST", "/jobs/"+j.reference()+"/signals", map[string]any{"name": name}, nil) // it may have been canceled meanwhile
+		}
+	}
+	return slices.Contains([]string{"completed", "dead_letter", "canceled"}, job.State)
+}
+
+func (j *drawnJob) end() wire.Job {
+	j.c.eventually("the end of "+j.name+", with its event "+j.point, j.hasEnded)
+	return j.status()
+}
+
+func (j *drawnJob) effectsSoFar() []string {
+	j.ledgerMu.Lock()
+	defer j.ledgerMu.Unlock()
+	return slices.Clone(j.ledger)
+}
+
+func (j *drawnJob) journal() (entries []wire.JournalEntry) {
+	var page wire.JournalPage
+	j.c.request("GET", "/jobs/"+j.reference()+"/journal", nil, &page)
+	return page.Entries
+}
+
+// checkHook runs in the cancellation hook, which must find each step that has had an effect.
+func (j *drawnJob) checkHook() {
+	entries := j.journal()
+	for _, name := range j.effectsSoFar() {
+		assert.True(j.c, slices.ContainsFunc(entries, func(e wire.JournalEntry) bool { return e.Name == name && (e.State == "completed" || e.Kind == "spawn") }),
+			"the hook does not find %s", name)
+	}
+	j.hooks.Add(1)
+}
+
+func (j *drawnJob) check() {
+	job := j.end()
+	if j.event == "redrive" && job.State == "dead_letter" {
+		j.redrive()
+		job = j.end()
+	}
+	if job.State == "canceled" && slices.ContainsFunc(j.journal(), func(e wire.JournalEntry) bool { return e.Kind != "signal" }) {
+		j.c.eventually("the hook", func() bool { return j.hooks.Load() > 0 })
+	}
+	earlier := j.effectsSoFar()
+	j.requirePlainRun(job, earlier)
+	if job.State == "dead_letter" {
+		j.isRepaired.Store(true)
+		j.rewind("n1")
+		job = j.end()
+		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
+	}
+	require.LessOrEqual(j.c, j.hooks.Load(), int32(1))
+	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool {
+		return !slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.name == name && s.kind == "transaction" })
+	})
+	if job.State != "canceled" { // which can roll back a transaction whose function has returned
+		require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
+	}
+}
+
+// refusedWait matches the error for a handler that waits while a branch is still running, because another has failed.
+var refusedWait = regexp.MustCompile(`is in progress`)
+
+func (j *drawnJob) requirePlainRun(job wire.Job, effects []string) {
+	run := &plainRun{effects: effects, mayFail: j.mayFail}
+	ending, _ := run.follow(j.program, -1)
+	about := fmt.Sprintf("%s %s: %s with %v and the error %q", j.event, j.point, job.State, effects, *orEmpty(job.LastError))
+	require.Empty(j.c, run.faults, about)
+	require.ElementsMatch(j.c, run.explained, effects, about)
+	switch {
+	case job.State == "canceled":
+		require.Equal(j.c, "cancellation", j.event, about)
+	case job.State == "dead_letter" && refusedWait.MatchString(*job.LastError):
+	default:
+		require.Equal(j.c, map[string]string{"completed": "completed", "dead_letter": "failed"}[job.State], ending, about)
+	}
+}
+
+func orEmpty(text *string) *string {
+	if text == nil {
+		return new("")
+	}
+	return text
+}
+
+func (j *drawnJob) mayFail(s statement) bool {
+	if j.isRepaired.Load() {
+		return false
+	}
+	errors, limit := s.flaky, 2
+	if s.retryLimit != nil {
+		limit = *s.retryLimit
+	}
+	if j.point == "inside "+s.name {
+		// A redrive repeats the step, unless a later one has begun since its failure.
+		if j.event == "redrive" && !slices.ContainsFunc(j.program.body, func(top statement) bool { return top.name == s.name }) {
+			return true
+		} else if j.event == "failure" {
+			errors++
+		}
+	}
+	return s.broken || errors > limit
+}
