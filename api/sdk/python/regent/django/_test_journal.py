@@ -107,5 +107,6 @@ def skip_ahead(tasks: list[BaseTask[Any, Any]]) -> bool:
         execute(query(_END_WAITS, waits=waits))
     for task in tasks:
         if any(wait["queue"] == task.name for wait in waits):  # its other jobs replay too, and wait again
-            Jobs[Any, Any](DjangoScope(regent, {task.name: task}, task.name), {"state": "postponed"}).retry()
+            for job in Jobs[Any, Any](DjangoScope(regent, {task.name: task}, task.name), {"state": "postponed"}):
+                job.retry()  # the query's own retry leaves out a job that waits
     return bool(delayed or waits)

@@ -276,7 +276,7 @@ class Memory:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
         if action == "cancel" and job._is_unfinished():
             job._cancel()
-        elif action == "retry" and job.state == "retrying":
+        elif action == "retry" and job.state == "retrying" and not job._journal.waiting:
             job._due = datetime.now(UTC)
         elif action == "redrive" and job.state == "dead_letter" and not self._holder(job):
             self._redrive(job)
