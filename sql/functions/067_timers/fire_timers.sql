@@ -21,7 +21,11 @@ DECLARE
     r_out queen.timer_fire_row;
 BEGIN
     SELECT d.timers, d.more INTO v_timers, r_out.more FROM queen._lock_due_timers(p_tenant_id, p_limit, p_now) d;
-    v_timers := queen._settle_debounced(p_tenant_id, queen._settle_held_keys(p_tenant_id, v_timers, p_now), p_now);
+    IF EXISTS (
+        SELECT FROM queen.log_timers t
+        WHERE t.ctid = ANY (v_timers) AND (queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)) THEN
+        v_timers := queen._settle_debounced(p_tenant_id, queen._settle_held_keys(p_tenant_id, v_timers, p_now), p_now);
+    END IF;
     IF v_timers IS NULL THEN
         RETURN;
     END IF;

@@ -56,11 +56,6 @@ DECLARE
     v_offset bigint;
     v_removed tid[] := '{}';
 BEGIN
-    IF NOT EXISTS (
-        SELECT FROM queen.log_timers t
-        WHERE t.ctid = ANY (p_timers) AND (queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)) THEN
-        RETURN p_timers;
-    END IF;
     -- A loop, because each job has one of several fates.
     FOR r IN
         SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
