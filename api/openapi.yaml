@@ -2005,7 +2005,7 @@ components:
     EnqueuedJob:
       properties:
         canceling:
-          description: It is a duplicate of a running job that has been canceled, so its work will not be done.
+          description: It repeats the id of a running job that has been canceled, so its work will not be done.
           type: boolean
         duplicate:
           description: Whether its id or unique key was taken. reference and transactionId are then those of the first job.
@@ -5213,7 +5213,7 @@ components:
             - string
             - "null"
         transactionId:
-          description: Jobs with the same id, partition and priority are stored once within the deduplication window. A delayed job replaces one with its id that is still scheduled.
+          description: Jobs with the same id are stored once within the deduplication window, and while the first is unfinished, unless they name different partitions. One that is still scheduled is replaced.
           examples:
             - welcome-7
           type:

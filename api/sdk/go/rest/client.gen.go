@@ -2185,7 +2185,7 @@ type EnqueueResponse struct {
 
 // EnqueuedJob defines model for EnqueuedJob.
 type EnqueuedJob struct {
-	// Canceling It is a duplicate of a running job that has been canceled, so its work will not be done.
+	// Canceling It repeats the id of a running job that has been canceled, so its work will not be done.
 	Canceling *bool `json:"canceling,omitempty"`
 
 	// Duplicate Whether its id or unique key was taken. reference and transactionId are then those of the first job.
@@ -4260,7 +4260,7 @@ type NewJob struct {
 	// Example: high
 	Priority *string `json:"priority,omitempty"`
 
-	// TransactionID Jobs with the same id, partition and priority are stored once within the deduplication window. A delayed job replaces one with its id that is still scheduled.
+	// TransactionID Jobs with the same id are stored once within the deduplication window, and while the first is unfinished, unless they name different partitions. One that is still scheduled is replaced.
 	//
 	// Example: welcome-7
 	TransactionID *string `json:"transactionId,omitempty"`

@@ -1194,7 +1194,7 @@ export type EnqueueResponse = {
 
 export type EnqueuedJob = {
     /**
-     * It is a duplicate of a running job that has been canceled, so its work will not be done.
+     * It repeats the id of a running job that has been canceled, so its work will not be done.
      */
     canceling?: boolean;
     /**
@@ -3344,7 +3344,7 @@ export type NewJob = {
      */
     priority?: string | null;
     /**
-     * Jobs with the same id, partition and priority are stored once within the deduplication window. A delayed job replaces one with its id that is still scheduled.
+     * Jobs with the same id are stored once within the deduplication window, and while the first is unfinished, unless they name different partitions. One that is still scheduled is replaced.
      */
     transactionId?: string | null;
     /**

@@ -23,8 +23,8 @@ class NewJob:
         headers (Any | Unset): The server sets regent-unique-key and regent-expires-at, and drops them here.
         partition (None | str | Unset): Defaults to Default.
         priority (None | str | Unset): high, normal or low. It needs an unordered queue, and no partition.
-        transaction_id (None | str | Unset): Jobs with the same id, partition and priority are stored once within the
-            deduplication window. A delayed job replaces one with its id that is still scheduled.
+        transaction_id (None | str | Unset): Jobs with the same id are stored once within the deduplication window, and
+            while the first is unfinished, unless they name different partitions. One that is still scheduled is replaced.
         unique (bool | Unset): Makes the job a duplicate while a unique job with an equal payload is unfinished.
         unique_key (None | str | Unset): Like unique, with this key in place of the payload. It has at most 1024 bytes.
             An encrypted queue stores a keyed hash of it.
