@@ -46,12 +46,12 @@ class Rollouts(Case):
 
         with self.working(), self.assertNoLogs("regent", "WARNING"):
             job = new.enqueue("fax")
-            eventually(lambda: job.status().state == "postponed")
+            eventually(lambda: job.status().state == "retrying")
             self.assertRegex(job.status().last_error or "", "^waiting for a worker .*: the payload cannot be decoded")
             with self.working(newer):
                 self.assertEqual(job.wait(PATIENCE), 1)
             job = new.enqueue("fax")  # it gets a token only if the refusals have returned theirs
-            eventually(lambda: job.status().state == "postponed")
+            eventually(lambda: job.status().state == "retrying")
         self.database.execute("UPDATE queen.log_open_messages SET refused_at = refused_at - interval '10 minutes'")
         with self.working(), self.assertLogs("regent", "ERROR"):
             self.assertRaisesRegex(JobFailed, "dead_letter.* is the payload cannot be decoded", job.wait, PATIENCE)
