@@ -1,7 +1,6 @@
 // Steps, waits and children in unit tests. These need no server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { ChildFailed, ChildTimeout, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepMessage } from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { states, toArray } from './support.js';
