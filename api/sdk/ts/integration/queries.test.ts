@@ -80,10 +80,11 @@ for (const isCaptured of [false, true]) {
     void test('find returns the newest job, and watch follows it to its end', async () => {
       const { regent, settle, name } = setUp();
       const task = regent.task(name, {}, (number: number) => number + 1);
-      await task.enqueue(1, { id: 'order-17', uniqueKey: 'a' });
+      await task.enqueue(1, { id: 'order-16', uniqueKey: 'a' });
       await settle(task, { completed: 1 });
       assert.equal((await task.find({ uniqueKey: 'a' }))?.payload, 1);
-      await task.enqueue(2, { id: 'order-17', priority: 'low' });
+      await task.enqueue(2, { id: 'order-17', uniqueKey: 'a', priority: 'low' });
+      assert.equal((await task.find({ uniqueKey: 'a' }))?.payload, 2);
       const found = (await task.find({ id: 'order-17' }))!;
       assert.deepEqual([found.payload, found.priority], [2, 'low']);
       await assert.rejects(all(found.watch({ timeoutMs: 0 })), WaitTimeout);

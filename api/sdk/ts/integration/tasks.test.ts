@@ -282,7 +282,7 @@ await describe('tasks', { concurrency: 4 }, () => {
     await assert.rejects(task.enqueue({ at: 'soon' }), /the payload does not match the schema: at: /);
     await assert.rejects(regent.task(randomUUID(), { schema: z.date() }, () => {}).enqueue(new Date()), /does not match the schema/);
     const job = await task.enqueue({ at: '1970-01-01T00:00:01Z' });
-    const [foreign] = await regent.push(task.name, { value: { at: 1 } });
+    const [foreign] = await regent.push(task.name, { value: { at: 1 }, partition: '1970' });
     await working(regent, async () => {
       assert.deepEqual(await job.wait(), [1000, '1970']);
       await assert.rejects(task.job(foreign.reference ?? '').wait(), failed('dead_letter', /cannot be decoded: at: /));
