@@ -106,6 +106,7 @@ def _run_due(tasks: list[BaseTask[Any, Any]], has_steps: bool) -> int:
         _fire_timers()
         if has_steps:
             check_jobs()
+            _fire_timers()  # a check enqueues a hook's job as a timer
         results = [_run(task, message) for task in tasks for message in _pop(task)]
         if not results:
             return succeeded
