@@ -211,6 +211,13 @@ func (r *pairsRun) suspend(p *progress, w *jobWait) {
 		require.Equal(r.t, "QN400", enginetest.SQLState(err), "%s may wait although a newer job would replace it", p)
 		return
 	}
+	var isOrdered bool
+	require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT ordered FROM queen.queues WHERE name = 'q' AND deleted_at IS NULL`).Scan(&isOrdered))
+	if w.kind == "child_wait" && isOrdered {
+		err := r.callWithLease(p, "log_await_entry_v1", `, p_kind => $5, p_name => $6`, new(any), w.kind, w.name)
+		require.Equal(r.t, "QN400", enginetest.SQLState(err), "%s may wait for children of its own ordered task", p)
+		return
+	}
 	journal.waits = append(journal.waits, w)
 	delay := min(r.await(p, w), pairsPostponement)
 	p.attempts, p.lastError = 0, ""              // they count anew

@@ -279,6 +279,10 @@ func (r *pairsRun) checkCleanup() {
 	require.True(r.t, !r.code.hasHook || r.hooks == letters, "on_failure has %d jobs for %d dead letters", r.hooks, letters)
 	r.applyRetention()
 	r.exec(`SELECT queen.delete_dead_letter_v1(id) FROM queen.log_dlq; SELECT queen.log_forget_groups_step_v1()`)
+	if len(r.journals) > 0 { // a dead letter has kept its expired children
+		r.runDueChecks()
+		r.applyRetention()
+	}
 	r.checkNothingIsLeft()
 	r.checkNoJournalIsLeft()
 }

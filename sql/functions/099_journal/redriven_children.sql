@@ -24,7 +24,8 @@ BEGIN
         k.due_at := now() + interval '1 day';
     END IF;
     SELECT * INTO c FROM queen.job_children x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
-    IF k.redriven OR c.state = 'canceled' AND c.error IS NOT NULL THEN
+    IF k.redriven OR (CASE WHEN c.state = 'canceled' AND c.error IS NOT NULL -- only an expiry leaves an error
+        THEN (queen._latest_status(k.partition_id, k."offset")).state NOT IN ('completed', 'canceled') END) THEN
         j := (SELECT queen._job_status(o.tenant_id, c.reference, NULL) FROM queen._journal_owner(k.partition_id, k."offset") o);
     END IF;
     k.cancels := false;
