@@ -240,14 +240,15 @@ class Jobs(Case):
         self.assertRaisesRegex(RegentError, "regent migrate up", asyncio.run, push())
 
     def test_sql_applies_the_rules_that_the_task_has_stored(self) -> None:
-        self.regent.task(self.name, unique=True)(ignore).enqueue(1)
+        task = self.regent.task(self.name, unique=True)(ignore)
+        task.enqueue(1)
         with self.database.transaction():
             self.regent.task(f"{self.name} keyed", order_by=str)(ignore).using(within=self.database).enqueue(1)
         sql = "SELECT duplicate FROM queen.enqueue_v2(%s, '1')"
         self.assertEqual(self.database.execute(sql, [self.name]).fetchone(), (True,))
         self.assertRaisesRegex(psycopg.Error, "partition", self.database.execute, sql, [f"{self.name} keyed"])
         self.assertEqual(self.regent.timers(self.name).schedule("k", 1, delay=3600).status, "duplicate")
-        self.regent.task(self.name, unique=True)(ignore).enqueue(2, delay=3600)
+        task.enqueue(2, delay=3600)
         with self.database.transaction():
             [pushed] = self.regent.within(self.database).push(self.name, Item(2))
         self.assertEqual((pushed.status, self.regent.job_status(pushed.reference).state), ("duplicate", "scheduled"))
@@ -255,7 +256,7 @@ class Jobs(Case):
     def test_only_the_calls_of_a_task_keep_their_options(self) -> None:
         self.regent.task(self.name, order_by=str)(ignore).enqueue(1)
         self.assertRaisesRegex(RegentError, "partition is required", self.regent.push, self.name, Item(1))
-        older = self.regent.task(self.name)(ignore)
+        older = self.enterContext(Regent(URL)).task(self.name)(ignore)
         older.set_schedule("own", "@yearly", args=[4])
         states = [job.status().state for job in (older.enqueue(2), older.enqueue(3, delay=3600))]
         self.assertEqual(states, ["pending", "scheduled"])
