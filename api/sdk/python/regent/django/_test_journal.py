@@ -93,7 +93,9 @@ class DatabaseLink(Link):
 
 def check_jobs() -> None:
     """Copy the results of children, wake the jobs whose waits are over, and cancel the children of canceled ones."""
-    with in_transaction():
+    with in_transaction() as connection, connection.cursor() as cursor:
+        for mode in "IMMEDIATE", "DEFERRED":  # a cancellation requests its checks at the commit, which a TestCase lacks
+            cursor.execute(f"SET CONSTRAINTS queen.log_cancellations_apply {mode}")
         execute(query(_LOCK_CHECKS, name="job_checks"))
         while execute(query(_CHECK, rows=1000)):
             pass
