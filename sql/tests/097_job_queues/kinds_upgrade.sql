@@ -1,0 +1,23 @@
+-- The migration gives each existing queue its kind. This applies it again to queues as release 8 has left them.
+BEGIN;
+SELECT queen.define_job_queue_v1('defined'), queen.ensure_job_queue_v1('shared'), queen.configure_queue_v1('configured'),
+    queen.configure_queue_v1('topic', '{"numberedPartitions": 1}'), queen.configure_queue_v1('compacted', '{"cleanupPolicy": "compact"}'),
+    queen.log_restore_v1('restored', 'file', 0, 1, '{Default}', '{1}', '{1}', '{a}', NULL, NULL, NULL);
+SELECT FROM unnest('{pushed,enqueued,shared}'::text[]) q, queen.push_v2(q, '1');
+UPDATE queen.queues SET awaits_task = name IN ('enqueued', 'restored'), records_completions = name = 'defined';
+UPDATE queen.queue_definitions SET created_queue = false WHERE queue = 'shared';
+DROP FUNCTION queen._mark_task CASCADE;
+ALTER TABLE queen.queues DROP COLUMN kind CASCADE;
+\ir ../../migrations/00113_queue_kinds.sql
+DO $$
+DECLARE
+    v_kinds jsonb := (SELECT jsonb_object_agg(name, kind) FROM queen.queues WHERE deleted_at IS NULL);
+BEGIN
+    ASSERT v_kinds = '{"defined": "task", "shared": "task", "enqueued": "task", "pushed": "log", "topic": "log", "compacted": "log",
+        "configured": "undecided", "restored": "undecided"}', v_kinds;
+    ASSERT ARRAY(SELECT q.name::text FROM queen.consumer_groups_metadata m JOIN queen.queues q ON q.id = m.queue_id ORDER BY 1)
+        = '{defined,enqueued,shared}', 'every task is subscribed';
+    UPDATE queen.queues SET records_completions = true WHERE name = 'configured';
+    ASSERT (SELECT kind = 'task' FROM queen.queues WHERE name = 'configured'), 'release 8 defines a task before its functions are replaced';
+END $$;
+ROLLBACK;
