@@ -33,7 +33,7 @@ func (f taskFixture) rollout(t *testing.T) {
 			func(_ context.Context, m regent.Message[string]) (int, error) { return m.Attempt, nil })
 		stop := startWorker(t, f.c, slog.New(slog.NewTextHandler(log, nil)), old)
 		job := must(current.Enqueue(t.Context(), f.c, "a"))
-		awaitState(t, job, regent.JobPostponed)
+		awaitState(t, job, rest.JobRetrying)
 		require.Contains(t, must(job.Status(t.Context())).LastError, "waiting for a worker that understands the job: the payload cannot be decoded")
 		stopCurrent := startWorker(t, f.c, quiet, current)
 		require.Equal(t, 1, must(wait(t, job)), "no attempt was counted")
@@ -41,7 +41,7 @@ func (f taskFixture) rollout(t *testing.T) {
 		require.NotContains(t, log.String(), "level=ERROR")
 
 		job = must(current.Enqueue(t.Context(), f.c, "a"))
-		awaitState(t, job, regent.JobPostponed)
+		awaitState(t, job, rest.JobRetrying)
 		stop()
 		for _, table := range []string{"log_consumers", "log_open_messages"} {
 			must(f.Pool.Exec(t.Context(), `UPDATE queen.`+table+` SET refused_at = refused_at - interval '10 minutes' WHERE partition_id IN (
