@@ -468,6 +468,7 @@ class Jobs(Case):
             return "done"
 
         worker.add(finish)
+        self.database.execute("SELECT queen.ensure_job_queue_v1(%s)", [self.name])
         [result] = self.regent.push(self.name, Item(1))
         worker.run(stop=stop)
         self.assertEqual(self.regent.job_status(result.reference).output, "done")
