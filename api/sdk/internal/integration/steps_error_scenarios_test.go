@@ -1,8 +1,12 @@
 package integration
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
+	"path"
 
 	"github.com/stretchr/testify/require"
 )
@@ -122,12 +126,18 @@ var stepErrorScenarios = []stepScenario{
 		j.completes(`(a) gate flaky | (a) gate flaky a`)
 	}},
 	{"an error after a lost lease is not final", func(c *stepCase) {
-		gate, open := c.gate("gate")
-		j := c.newJob("ordered", try(plainStep("a", onRun("first", 1, gate, dead("no")))).except(note("undo"))).enqueue()
-		j.reaches("gate")
-		c.expireLeasesWhere(fmt.Sprintf(`lease IN (SELECT worker_id FROM queen.log_consumers WHERE partition_id = '%s')`, *j.status().PartitionID))
-		open()
-		j.ends("completed")
-		require.Equal(c, []int{2, 0}, mapped([]string{"(a)", "undo"}, j.count))
+		// An expired lease can still record until another has taken its job, so the request gets a lease that is not the job's.
+		j := c.newJob("flow")
+		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			if j.runCount() == 1 && path.Base(r.URL.Path) == "record" {
+				var request map[string]any
+				check(json.NewDecoder(r.Body).Decode(&request))
+				request["leaseId"] = "an earlier lease"
+				body := must(json.Marshal(request))
+				r.Body, r.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+			}
+			server.ServeHTTP(w, r)
+		}), try(plainStep("a", onRun("first", 1, dead("no")))).except(note("undo")))
+		j.enqueue().completes(`start (a) first | start (a) first a`)
 	}},
 }
