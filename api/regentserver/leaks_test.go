@@ -118,7 +118,9 @@ func TestEncryptedPayloadsLeaveNoTrace(t *testing.T) {
 	serverLog, spool := &apitest.LogBuffer{}, t.TempDir()
 	log := slog.New(slog.NewTextHandler(serverLog, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	server := start(t, Options{DSN: postgres.DSN(), Migrate: true, Logger: log,
-		Configure: func(c *api.Config) { c.EncryptionKey, c.BufferDir, c.BufferSkipOrdered = apitest.KeyA, spool, new(false) }})
+		Configure: func(c *api.Config) {
+			c.EncryptionKey, c.BufferDir, c.BufferSkipOrdered = apitest.KeyA, spool, new(false)
+		}})
 	web := httptest.NewServer(server.Handler(""))
 	t.Cleanup(web.Close)
 
