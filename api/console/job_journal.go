@@ -45,11 +45,15 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 	entry := ui.Entry{Key: fmt.Sprint(e.Kind, " ", e.Number, " ", e.Name), Kind: cmp.Or(entryKinds[e.Kind], e.Kind), Name: e.Name, At: e.CreatedAt, Tone: ui.Accent}
 	switch {
 	case e.State == "failed":
-		entry.Tone, entry.Summary, entry.Body = ui.Danger, ui.Badge(ui.Danger, "Failed"), failureExcerpt(orZero(e.Error))
+		entry.Tone, entry.Summary = ui.Danger, ui.Badge(ui.Danger, "Failed")
 	case e.State == "timed_out":
 		entry.Tone, entry.Summary = ui.Warning, ui.Join(ui.Badge(ui.Warning, "Timed out"), waitDuration(e))
 	case e.State != "completed" && !isUnfinished(j):
 		entry.Tone, entry.Open, entry.Summary = ui.Neutral, true, ui.Badge(ui.Neutral, "Interrupted")
+	case e.State == "retrying":
+		entry.Tone, entry.Open, entry.Summary = ui.Warning, true, ui.Badge(ui.Warning, "Retrying")
+	case e.State == "started" && e.Kind == "step":
+		entry.Tone, entry.Summary = ui.Danger, ui.Badge(ui.Danger, "Committed without a result")
 	case e.State == "started":
 		entry.Open, entry.Summary = true, ui.Badge(ui.Accent, "Enqueueing")
 	case e.State == "waiting":
@@ -62,6 +66,9 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 		entry.Summary = waitDuration(e)
 	default:
 		entry.Body = valueExcerpt(e.Value, e.Encrypted)
+	}
+	if e.Kind == "step" && e.Error != nil {
+		entry.Body = failureExcerpt(*e.Error)
 	}
 	return entry
 }

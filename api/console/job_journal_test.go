@@ -114,6 +114,15 @@ func TestJobPageShowsItsJournal(t *testing.T) {
 	require.NotContains(t, s.text(address), "Waits for")
 }
 
+func TestJournalShowsAStepThatIsBeingRetried(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("trips")
+	r.journal("record", object{"name": "car", "error": "sold out", "mayRetry": true})
+	require.Regexp(t, "Step car Retrying .*sold out", s.text(address))
+	r.ack(object{"status": "dlq"})
+	require.Regexp(t, "Step car Interrupted .*sold out", s.text(address))
+}
+
 func TestJournalAndChildrenArePaged(t *testing.T) {
 	s := newSite(t)
 	r, address := s.start("crawl")

@@ -146,6 +146,32 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	require.True(t, apitest.DecodeOK[wire.JournalPage](t, keyless.Get("/api/v1/jobs/"+reference+"/journal")).Entries[1].Encrypted)
 }
 
+func TestErrorsInAnEncryptedJournal(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))
+	reference, m := startJob(ts)
+	ts.SetEncryption("q", true)
+	ts.SetEncryption("child", true)
+	long := apitest.Quote(strings.Repeat("secret ", 1000))
+	require.True(t, apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","mayRetry":true,"error":`+long)).Retry)
+	failure := apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"b","error":`+long)).Failure
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, `,"name":"parts","queue":"child","position":0,"last":true,"jobs":[{"payload":1}]`))
+	ackJob(ts, ts.Take("child", "").Messages[0], `"status":"dlq","error":`+long)
+	ts.FireTimers()
+	wait := apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"child_wait","name":"parts"`)).Entry
+	require.JSONEq(t, `{"completed":0,"failed":1,"task":"child"}`, string(wait.Value))
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.job_journal e WHERE e::text LIKE '%secret%'`))
+
+	entries := apitest.DecodeOK[wire.JournalPage](t, ts.Get("/api/v1/jobs/"+reference+"/journal")).Entries
+	for _, e := range []wire.JournalEntry{entries[0], *failure, wait} {
+		require.True(t, strings.HasPrefix(*e.Error, "secret secret"), *e.Error)
+		require.False(t, e.Encrypted)
+	}
+	require.Subset(t, apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, "")).Entries, []wire.JournalEntry{*failure, wait})
+	keyless := apitest.NewServerOn(t, ts.DB)
+	require.Equal(t, http.StatusServiceUnavailable, postJournal(keyless, "await", m, `,"kind":"child_wait","name":"parts"`).Status)
+}
+
 func TestOnlyErrorsOfEncryptedQueuesNeedAKey(t *testing.T) {
 	t.Parallel()
 	quoted := "no such user: [encrypted:" + strings.Repeat("A", 40) + "]" // anybody can put that into a payload

@@ -35,11 +35,11 @@ BEGIN
     END IF;
     v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
     SELECT json_build_object(
-        'kept', coalesce(json_agg(e.document ORDER BY e.position, e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
-        'forgotten', coalesce(json_agg(e.document ORDER BY e.position, e.created_at) FILTER (WHERE e.is_forgotten), '[]'))
+        'kept', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
+        'forgotten', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE e.is_forgotten), '[]'))
     INTO v_result
     FROM (
-        SELECT x.position, x.created_at, (x.kind, x.name, x.number) IN (SELECT f.kind, f.name, f.number FROM unnest(v_forgotten) f) AS is_forgotten,
+        SELECT x.created_at, (x.kind, x.name, x.number) IN (SELECT f.kind, f.name, f.number FROM unnest(v_forgotten) f) AS is_forgotten,
             queen._entry_document(x, CASE WHEN x.kind = 'spawn' THEN (
                 SELECT to_json(c) FROM queen._child_counts(x.partition_id, x."offset", x.name) c) END) AS document
         FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0

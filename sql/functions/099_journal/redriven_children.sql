@@ -95,10 +95,12 @@ BEGIN
     DELETE FROM queen.log_redrives x WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset"
     RETURNING x.partition_id INTO v_partition_id;
     PERFORM queen._move_signals(queen._journal_of(j.partition_id, j."offset"), 0, ROW(v_partition_id, r."offset"), 0);
-    -- _check_child makes a dead letter unfinished again.
+    -- _check_child makes a dead letter unfinished again. Items with the same id watch the same job.
     UPDATE queen.job_children x
     SET reference = queen._encode_reference(r.queue, r.partition, 'dlq:' || v_id, r."offset", NULL),
         state = CASE WHEN x.state = 'canceled' THEN 'dead_letter' ELSE x.state END
-    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item;
+    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = ANY (c.item || ARRAY(
+        SELECT w.item FROM queen._watchers(j.partition_id, j."offset", j."offset") w
+        WHERE (w.partition_id, w."offset", w.name) = (c.partition_id, c."offset", c.name)));
     RETURN r;
 END $$;

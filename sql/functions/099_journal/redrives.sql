@@ -10,23 +10,26 @@ CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offse
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_from integer;
+    v_since timestamptz; -- for a step that has committed by itself, and so has no position
 BEGIN
     IF p_from_step IS NOT NULL THEN
-        v_from := (
-            SELECT min(e.position) FROM queen.job_journal e
-            WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C" AND e.kind <> 'signal');
-        IF v_from IS NULL THEN
+        SELECT min(e.position) FILTER (WHERE e.position > 0), min(e.created_at) FILTER (WHERE e.position = 0) INTO v_from, v_since
+        FROM queen.job_journal e
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C" AND e.kind <> 'signal';
+        IF v_from IS NULL AND v_since IS NULL THEN
             PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
         END IF;
     END IF;
     RETURN ARRAY(
+        -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
-            SELECT x AS entry, x.kind, x.name, x.state, (x.reopened OR x.state = 'retrying' OR x.position >= v_from
+            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.position >= v_from OR x.created_at >= v_since
+                OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
             FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset
         )
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
-        SELECT e.entry FROM entries e
+        SELECT f FROM entries e CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, e.kind, e.name, e.number) f
         WHERE e.is_forgotten
            OR e.kind = 'signal_wait' AND e.state = 'completed' AND e.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
 END $$;

@@ -48,6 +48,18 @@ BEGIN
     PERFORM pg_temp.is((SELECT count(*) FROM queen.list_dead_letters_v1('brief')), 0::bigint, 'dead letters');
 END $$;
 
+-- Items with the same id go on sharing their child when that is enqueued again.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('twins');
+BEGIN
+    PERFORM pg_temp.spawn('twins', 'twin', '{1,1}', '{"expiresMs": 60000, "transactionId": "a"}'), pg_temp.pass('1 hour'), pg_temp.run_all('twin');
+    PERFORM pg_temp.fail_parent('twins'), pg_temp.redrive(v_ref), pg_temp.run_checks();
+    PERFORM pg_temp.is((SELECT count(*) FROM queen.jobs j WHERE j.task = 'twin' AND j.state = 'pending'), 1::bigint, 'jobs');
+    PERFORM pg_temp.take('twin'), pg_temp.return('twin', 1, '10'), pg_temp.run_checks(), pg_temp.take('twins');
+    PERFORM pg_temp.is(pg_temp.await('twins', 'child_wait', 'parts'), 'completed {"completed" : 2, "failed" : 0}', 'counts');
+END $$;
+
 -- A child whose unique key is taken runs when that is free, and none runs for a parent that has been canceled meanwhile.
 DO $$
 DECLARE
@@ -64,6 +76,17 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.run_all(q || ' child'), CASE q WHEN 'patient' THEN '1' ELSE '' END, q);
     END LOOP;
     PERFORM pg_temp.is(queen.redrive_jobs_step_v1('{"task": "canceled child"}') ->> 'kept', '1', 'the child of a canceled parent');
+END $$;
+
+-- A child that runs again follows its parent's cancellation, although an earlier one has passed it.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('twice');
+BEGIN
+    PERFORM pg_temp.spawn('twice', 'again', '{1}'), pg_temp.take('again'), pg_temp.end_job('again', 1, 'dlq'), pg_temp.fail_parent('twice');
+    PERFORM pg_temp.cancel_job(v_ref), pg_temp.run_checks(), pg_temp.redrive(v_ref), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'unfinished', 'redriven'), pg_temp.cancel_job(v_ref), pg_temp.run_checks();
+    PERFORM pg_temp.is(pg_temp.children(v_ref), 'canceled', 'canceled');
 END $$;
 
 -- A bulk redrive leaves out the descendants whose failure is caught, also when the parent has been deleted.

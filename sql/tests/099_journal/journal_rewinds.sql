@@ -87,6 +87,19 @@ BEGIN
     PERFORM pg_temp.is((SELECT count(DISTINCT i) FROM unnest(v_ids) i), 3::bigint, 'keys');
 END $$;
 
+-- A step whose function has committed by itself has no position. Only a rewind forgets it, and that keeps the earlier steps.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('commits');
+BEGIN
+    PERFORM pg_temp.step('commits', 'charge'), pg_temp.step('commits', 'hotel');
+    PERFORM queen.begin_step_v1(h.partition_id, h.at, h.lease_id, 'car') FROM held h WHERE h.queue = 'commits';
+    PERFORM pg_temp.step('commits', 'beside'), pg_temp.end_job('commits', 0, 'dlq');
+    PERFORM pg_temp.is(pg_temp.rewind(v_ref, NULL, true), 'charge hotel car beside|', 'a redrive');
+    PERFORM pg_temp.is(pg_temp.rewind(v_ref, 'hotel', true), 'charge|hotel car beside', 'an earlier step');
+    PERFORM pg_temp.is(pg_temp.rewind(v_ref, 'car'), 'charge hotel|car beside', 'the step itself');
+END $$;
+
 -- A rewind whose redrive is refused forgets nothing.
 DO $$
 DECLARE

@@ -72,6 +72,10 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.entries(queen.get_journal_v1(v_ref)), 's1:completed=1 s2:completed=1 s3:completed=1 s4:completed=1 '
             'car:failed undo:completed=1 patient:failed once:failed rejected:failed own:retrying last:failed pay:completed=7', q);
         PERFORM pg_temp.is(left(pg_temp.refusal(format('SELECT pg_temp.fail(%L, ''x'', -1)', q)), 16), 'QN400 retryLimit', q);
+
+        -- Concurrent steps reset the job's attempts, but not the count of this one.
+        PERFORM pg_temp.is(pg_temp.fail(q, 'slow'), 'retry', q), pg_temp.succeed(q, 'beside' || i) FROM generate_series(1, 2) i;
+        PERFORM pg_temp.is(pg_temp.fail(q, 'slow'), 'Declined declined 3', 'beside other steps');
     END LOOP;
 END $$;
 ROLLBACK;
