@@ -306,6 +306,29 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.deepEqual(ran, ['flaky', 'slow', 'flaky']);
   });
 
+  void test('a saga learns of a failure only when the steps beside it have ended, also in a replay', async () => {
+    const regent = client();
+    const [ran, undone]: string[][] = [[], []];
+    const book = (item: string) => (item === 'hotel' ? sleep(200).then(() => ran.filter((each) => each === item).length < 2 && fail('once')) : fail('none left'));
+    const task = regent.task(randomUUID(), STEPS, async (_: void, { step }) => {
+      const booked: string[] = [];
+      try {
+        await Promise.all(['car', 'boat', 'hotel'].map(async (item) => {
+          await step(item, () => (ran.push(item), book(item)), { retryLimit: item === 'hotel' ? 1 : 0 });
+          booked.push(item);
+        }));
+      } catch (error) {
+        if (error instanceof StepFailed) await step('undo', () => undone.push(...booked));
+        throw error;
+      }
+    });
+    await working(regent, async () => {
+      const job = await task.enqueue();
+      await deadLetter(job);
+      assert.deepEqual([undone, (await job.redrive({ dryRun: true })).forgotten], [['hotel'], []]);
+    });
+  });
+
   void test('a step that fails for good and is awaited later does not end the job, also in a replay', async () => {
     const regent = client();
     const task = regent.task(randomUUID(), STEPS, async (_: void, { step, sleep: nap }) => {

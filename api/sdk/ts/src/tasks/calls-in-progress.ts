@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { EntryKey } from './journal.js';
 
 /** Has the latest of the waits that are served one after the other. */
@@ -21,6 +22,8 @@ export class CallsInProgress implements Line {
   private readonly all = new Set<Call>();
   private readonly waits = new Set<Call>();
   private readonly spawns = new Map<Call, Promise<unknown>>();
+  private readonly steps = new Map<Call, Promise<unknown>>();
+  private stepsEnding?: Promise<void>;
 
   /** One of the waits in progress. */
   get wait(): Call | undefined {
@@ -39,12 +42,27 @@ export class CallsInProgress implements Line {
     return call;
   }
 
-  async run<R>(call: Call, body: () => Promise<R>): Promise<R> {
+  private async run<R>(call: Call, body: () => Promise<R>): Promise<R> {
     try {
       return await body();
     } finally {
-      for (const calls of [this.all, this.waits, this.spawns]) calls.delete(call);
+      for (const calls of [this.all, this.waits, this.spawns, this.steps]) calls.delete(call);
     }
+  }
+
+  runStep<R>(call: Call, body: () => Promise<R>): Promise<R> {
+    const result = this.run(call, body);
+    this.steps.set(call, result);
+    return result;
+  }
+
+  /** Resolves, for all callers at once, when no step is running and the function has received the results of the last ones. */
+  stepsEnded(): Promise<void> {
+    return (this.stepsEnding ??= (async () => {
+      do await Promise.allSettled(this.steps.values()).then(() => nextTurn());
+      while (this.steps.size > 0);
+      this.stepsEnding = undefined;
+    })());
   }
 
   runSpawn(call: Call, body: () => Promise<void>): Promise<void> {

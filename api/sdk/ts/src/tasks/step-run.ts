@@ -155,8 +155,9 @@ export class StepRun {
   /** Resolves to the value of a step, which it executes unless it is recorded. */
   async step(step: Step): Promise<unknown> {
     const call = this.enter('step', step.name);
-    const result: StepResult = await this.calls.run(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
+    const result: StepResult = await this.calls.runStep(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
     if (result.state !== 'failed') return result.value ?? null;
+    await this.calls.stepsEnded(); // after Promise.all, a saga would not undo a step that is still running
     return this.raise(new StepFailed(step.name, result.error ?? '', result.errorType), call.key, result.cause);
   }
 
