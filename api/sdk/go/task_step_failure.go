@@ -80,6 +80,9 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 	if r.ctx.Err() != nil { // a timeout, a cancellation, a lost lease or the end of the grace period
 		return entry, r.stop(err)
 	}
+	if errors.Is(err, ErrDead) && w.stopping.Err() != nil { // no error of a step is final during a stop
+		return entry, r.stop(suspension(0))
+	}
 	_, isDelayed := errors.AsType[*delayError](err)
 	mayRetry := !errors.Is(err, ErrDead) && (isDelayed || w.mayRetry(err))
 	mayBeFinal := !mayRetry || s.retryLimit != nil || w.attemptOf(r.delivery).isLast

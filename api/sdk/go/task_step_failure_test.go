@@ -69,6 +69,29 @@ func (f stepFixture) stepOptions(t *testing.T) {
 	require.EqualValues(t, 4, calls.Load())
 }
 
+func (f stepFixture) deadDuringStop(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var calls atomic.Int32
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (int32, error) {
+		return regent.Step(ctx, "a", func(context.Context) (int32, error) {
+			if calls.Add(1) == 1 {
+				stop()
+				return 0, regent.ErrDead
+			}
+			return calls.Load(), nil
+		})
+	})
+	job := must(task.Enqueue(t.Context(), f.c, 0))
+	w := regent.NewWorker(f.c)
+	w.NoSignals, w.Logger = true, quiet
+	w.Add(task, regent.Consumer{Wait: 50 * time.Millisecond})
+	require.NoError(t, w.Run(ctx))
+	require.Empty(t, course(t, job))
+	startWorker(t, f.c, quiet, task)
+	require.EqualValues(t, 2, must(wait(t, job)))
+}
+
 func (f stepFixture) errgroup(t *testing.T) {
 	f.failBesideAStep(t, errDeclined, "fails", "slow", "fails")
 }

@@ -75,7 +75,7 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "long journal": f.longJournal,
 			"mistyped signal": f.mistypedSignal, "step after a timeout": f.stepAfterTimeout,
-			"waits inside a spawn": f.waitsInsideSpawn, "slow return": f.slowReturn,
+			"waits inside a spawn": f.waitsInsideSpawn, "slow return": f.slowReturn, "dead letter during a stop": f.deadDuringStop,
 		}
 	})
 }
