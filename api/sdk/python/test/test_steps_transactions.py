@@ -21,6 +21,7 @@ from sqlalchemy.ext import asyncio as aio
 from test_steps import StepsCase
 
 from regent import Item, Regent, astep, current_job, step, wait_for_signal
+from regent._tasks._journal_link import WorkerLink
 from regent.testing import Server
 
 Way = tuple[Any, Callable[..., Any]]
@@ -142,6 +143,29 @@ class Transactions(StepsCase):
 
         self.check_ways(body, ["asyncpg", "psycopg", "pool", "session", "engine", "sessionmaker"])
 
+    def test_the_server_confirms_a_commit_only_if_it_is_in_doubt_or_follows_an_error(self) -> None:
+        class Sessions(orm.sessionmaker[orm.Session]):
+            def begin(self) -> Any:
+                return super().begin()
+
+        def body(_: int) -> None:
+            pool = self.enterContext(psycopg_pool.ConnectionPool(DSN, min_size=1))
+            for i, transaction in enumerate([self.sessions.begin, self.engine.begin, pool.connection, atomic]):
+                step(f"known {i}", lambda *_: None, transaction=transaction)
+            step("subclass", lambda _: None, transaction=Sessions(self.engine).begin)
+            step("retried", lambda _: self.fails_once("a"), transaction=self.sessions.begin)
+            step("next", lambda _: None, transaction=self.sessions.begin)
+
+        atomic, job = django.db.transaction.atomic, self.task(body).enqueue(1)
+        with (
+            mock.patch.object(WorkerLink, "send", autospec=True, side_effect=WorkerLink.send) as send,
+            self.assertLogs("regent", "WARNING"),
+            self.working(),
+        ):
+            job.wait(PATIENCE)
+        confirmed = [call.args[1].body.get("step") for call in send.call_args_list]
+        self.assertEqual(list(filter(None, confirmed)), ["subclass", "retried"])
+
     def test_an_async_function_runs_synchronous_transactions_in_threads(self) -> None:
         def write(way: str) -> None:
             step(
@@ -225,6 +249,10 @@ class Transactions(StepsCase):
             with self.sessions.begin() as session:
                 step("a", lambda _: write(session), transaction=lambda: session.begin_nested())
 
+        def joined() -> None:
+            with self.engine.begin() as outer:
+                step("a", write, transaction=orm.sessionmaker(outer).begin)
+
         def using(transaction: Any, **result: object) -> Callable[[], object]:
             return lambda: step("a", functools.partial(write, **result), transaction=transaction)
 
@@ -235,6 +263,7 @@ class Transactions(StepsCase):
             (nested, lambda: inside(connection.transaction, connection.transaction)),
             (nested, lambda: inside(session.begin, session.begin)),
             ("has not been committed", savepoint),
+            ("has not been committed", joined),
             ("has not been committed", using(self.sessions)),
             ("has not been committed", using(self.engine.connect)),
             ("has not begun a transaction", using(lambda: psycopg.connect(DSN, autocommit=True))),

@@ -1,6 +1,7 @@
 """Finds the connection of a step's transaction, and refuses one that would not commit the step by itself."""
 
 import contextlib
+import operator
 import sys
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -19,6 +20,17 @@ _HANDLES = {
     "sqlalchemy.ext.asyncio.AsyncSessionTransaction": "session",
 }
 
+# These take a connection of their own, and commit unless they raise an error.
+_COMMITTING = (
+    ("sqlalchemy.engine", "Engine.begin"),
+    ("sqlalchemy.orm", "sessionmaker.begin"),
+    ("sqlalchemy.ext.asyncio", "AsyncEngine.begin"),
+    ("sqlalchemy.ext.asyncio", "async_sessionmaker.begin"),
+    ("psycopg_pool", "ConnectionPool.connection"),
+    ("psycopg_pool", "AsyncConnectionPool.connection"),
+    ("django.db.transaction", "atomic"),
+)
+
 _NESTED = "a step with transaction cannot run inside another transaction"
 
 
@@ -30,6 +42,20 @@ def require_outermost(transaction: object) -> None:
         raise TypeError("transaction must be a function, such as pool.connection, not the result of calling one")
     if _in_transaction(getattr(transaction, "__self__", None)):
         raise ValueError(_NESTED)
+
+
+def is_sure_to_commit(transaction: Any) -> bool:
+    """Report whether it is a library's own function, and not one that may make a savepoint or end with a rollback."""
+    if (options := getattr(getattr(transaction, "__self__", None), "kw", None)) is not None:  # of a sessionmaker
+        bind = options.get("bind")
+        if not (_is(bind, "sqlalchemy.engine.Engine") or _is(bind, "sqlalchemy.ext.asyncio.AsyncEngine")):
+            return False
+    function = getattr(transaction, "__func__", transaction)
+    for module, path in _COMMITTING:
+        with contextlib.suppress(AttributeError):  # the library has not been imported
+            if function is operator.attrgetter(path)(sys.modules.get(module)):
+                return True
+    return False
 
 
 def check_manager(manager: object, is_async: bool) -> None:

@@ -368,6 +368,10 @@ class _Step:
         error = self._error
         if error is not None:
             run.check_step(self._key.name)
+        elif (
+            self._is_in_database and run.message.attempt == 1 and _step_transaction.is_sure_to_commit(self._transaction)
+        ):
+            return
         if not self._is_in_database:
             yield from self._post(run, value=json.loads(self._text or "")) if error is None else self._fail(run, error)
         elif (error is None or self._text or self._is_taken) and (yield from self._look_up(run)):
@@ -409,7 +413,7 @@ class _Step:
         return response
 
     def _look_up(self, run: Run) -> Work[bool]:
-        """Only the server can confirm a commit: a context manager may make a savepoint, or end with a rollback."""
+        """Ask the server whether the step has committed. If so, that also resets the attempts."""
         response = yield from run.post("open", step=self._key.name)
         if response["entries"]:
             self._entry = response["entries"][0]
