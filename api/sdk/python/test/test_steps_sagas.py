@@ -1,6 +1,8 @@
 """Undo, redrives and cancellations. The same tests run under capture, and against the server at REGENT_URL."""
 
+import asyncio
 import contextlib
+import functools
 import logging
 from collections.abc import Iterator
 from typing import Any
@@ -8,7 +10,17 @@ from typing import Any
 from patience import PATIENCE, eventually
 from test_steps import StepsCase
 
-from regent import Cancellation, ChildFailed, DeadLetter, RegentError, StepFailed, step, step_key, wait_for_signal
+from regent import (
+    Cancellation,
+    ChildFailed,
+    DeadLetter,
+    RegentError,
+    StepFailed,
+    astep,
+    step,
+    step_key,
+    wait_for_signal,
+)
 from regent.testing import capture
 
 
@@ -72,6 +84,32 @@ class Sagas(StepsCase):
         self.assertFalse(job.send_signal("go", 7))
         self.run_until(job, "completed")
         self.assertEqual(job.wait(PATIENCE), 7)
+
+    def test_a_signal_of_the_wrong_type_can_be_sent_again_before_the_redrive(self) -> None:
+        job = self.task(lambda _: wait_for_signal("go", int)).enqueue(1)
+        job.send_signal("go", "seven")
+        self.run_until(job, "dead_letter")
+        self.assertEqual([job.send_signal("go", 7), job.send_signal("go", 8)], [False, True])
+        job.redrive()
+        self.run_until(job, "completed")
+        self.assertEqual(job.wait(PATIENCE), 7)
+
+    def test_a_redrive_keeps_all_concurrent_failures_that_an_undo_has_followed(self) -> None:
+        async def fail(turns: int) -> None:
+            for _ in range(turns):
+                await asyncio.sleep(0)
+            raise DeadLetter("sold out")
+
+        async def book(_: int) -> None:
+            try:
+                await asyncio.gather(*(astep(f"s{turns}", functools.partial(fail, turns)) for turns in (0, 40, 20, 30)))
+            except StepFailed:
+                await astep("undo", lambda: asyncio.sleep(0.05))
+                await asyncio.sleep(0.05)
+                raise
+
+        self.run_until(job := self.task(book).enqueue(1), "dead_letter")
+        self.assertEqual(job.redrive(dry_run=True).forgotten, [])
 
     def test_a_redrive_of_a_parent_includes_its_failed_descendants(self) -> None:
         leaf = self.task(lambda n: self.car() if n else self.note("other")(), "leaf")

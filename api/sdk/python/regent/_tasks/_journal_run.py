@@ -252,8 +252,9 @@ class Run:
                 calls = [ended for ended, (key, _) in self._calls.items() if kinds is None or key.kind in kinds]
             if not calls:
                 return
-            for ended in calls:  # noqa: UP028 - the iterator of a list cannot receive a value
-                yield ended
+            for ended in calls:
+                if not ended.done():  # a needless pause would let the function continue before this call does
+                    yield ended
 
     def post(self, action: str, **members: object) -> Work[Any]:
         return self.ask(single(Request(f"/api/v1/journal/{action}", self.lease | members)))

@@ -120,21 +120,35 @@ class Journal:
         delay = min(datetime.fromisoformat(entry["until"]) - now, _MAX_DELAY) if "until" in entry else _MAX_DELAY
         return {"entry": entry, "postponeMs": math.ceil(delay.total_seconds() * 1000)}, is_new and bool(self.waiting)
 
+    def mark(self, key: Key) -> None:
+        self.marked.append(key)
+        if key[0] == "signal_wait" and self.entries[key]["state"] == "completed":  # the signal has the wrong type
+            self.marked.append(("signal", key[1], 0))
+
+    def forget_mistyped(self, name: str) -> None:
+        """Make room for a signal in the place of one that has ended the job."""
+        if (key := ("signal", name, 0)) in self.marked:
+            self.marked = [each for each in self.marked if each != key]
+            self._remove(key)
+
+    def _remove(self, key: Key) -> None:
+        self._size -= len(encode_json(self.entries.pop(key).get("value")))
+
     def to_forget(self, from_step: str | None) -> set[Key] | None:
         """Return the entries that a redrive forgets, or None if from_step is unknown."""
         later = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
         if from_step is not None and not later:
             return None
         received = [key for key, e in self.entries.items() if key[0] == "signal_wait" and e["state"] == "completed"]
-        names = {from_step, *(key[1] for key in received if key in self.marked)}  # a marked one has the wrong type
-        signals = [key for key in self.entries if key[0] == "signal" and (key[1] in names or key in later)]
+        named = [*self.marked, *later, ("signal", from_step, 0)]
+        signals = [key for key in self.entries if key[0] == "signal" and key in named]
         return {*self.marked, *later, *signals, *(key for key in received if ("signal", key[1], 0) in signals)}
 
     def forget(self, from_step: str | None) -> list[Any]:
         """Prepare a redrive, and return the children of the waits that it repeats."""
         keys = self.to_forget(from_step) or set()
         for key in keys:
-            self._size -= len(encode_json(self.entries.pop(key).get("value")))
+            self._remove(key)
             for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
                 child._cancel()
         self.marked, self._errors, self._id = [], collections.Counter(), uuid.uuid4() if from_step else self._id

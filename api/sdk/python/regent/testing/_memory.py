@@ -249,6 +249,8 @@ class Memory:
         with self._lock:
             if signal is None:
                 return httpx.Response(200, json=job._journal.page())
+            if job.state == "dead_letter":
+                job._journal.forget_mistyped(signal["name"])
             is_known = ("signal", signal["name"], 0) in job._journal.entries
             if not (is_known or job._is_unfinished() or job.state == "dead_letter"):
                 return httpx.Response(409, json={"error": f"the job is {job.state}", "code": "QN409"})

@@ -44,7 +44,7 @@ class MemoryLink(Link):
         if action == "children":
             return {"children": journal.spawns[request["name"]].outcomes()}
         if action == "reopen":
-            journal.marked.append((request["kind"], request["name"], request["number"]))
+            journal.mark((request["kind"], request["name"], request["number"]))
             return {}
         is_own_task = request["kind"] == "child_wait" and journal.spawns[request["name"]].task == job._source.name
         if is_own_task and job._source._settings.definition["ordered"]:
