@@ -49,6 +49,7 @@ func (n *Notifier) Listen(ctx context.Context, url string, on Handlers) {
 			n.greet()
 			checks.Go(func() { panics.Restart(ctx, n.log, func(ctx context.Context) { n.keepAnnounced(ctx, before) }) })
 			checks.Go(func() { panics.Restart(ctx, n.log, func(ctx context.Context) { n.keepHinted(ctx, before) }) })
+			checks.Go(func() { panics.Restart(ctx, n.log, n.keepPeersChecked) })
 			checks.Go(func() {
 				if pool.Sleep(ctx, echoTimeout) && n.Echoes() == before {
 					n.log.WarnContext(ctx, "the listening connection receives nothing; if it goes through a pooler, set REGENT_LISTEN to a direct one; until then, pushes through other servers are found up to 20 ms later")
@@ -93,6 +94,11 @@ func (n *Notifier) receive(payload string) (event, hash string) {
 	case event == eventPoll:
 		n.announcements.interrupt()
 	}
+	if event == eventHello {
+		n.mu.Lock()
+		n.heardHello = true
+		n.mu.Unlock()
+	}
 	if from == n.id || from == "" {
 		return "", ""
 	}
@@ -103,15 +109,15 @@ func (n *Notifier) receive(payload string) (event, hash string) {
 	defer n.mu.Unlock()
 	switch event {
 	case eventHello:
-		n.peers[from] = struct{}{}
+		n.peers[from] = 0
 		n.events = append(n.events, eventHere+" "+n.id)
 		n.signal()
 	case eventHere:
-		n.peers[from] = struct{}{}
+		n.peers[from] = 0
 	case eventBye:
 		delete(n.peers, from)
 	case eventPush, eventDeleted:
-		n.peers[from] = struct{}{}
+		n.peers[from] = 0
 		if hash != "" {
 			return event, hash
 		}

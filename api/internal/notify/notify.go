@@ -54,10 +54,11 @@ type Notifier struct {
 	announcements *announcements
 	hints         *hints
 
-	mu     sync.Mutex
-	peers  map[string]struct{}
-	pushed map[ident.QueueKey]struct{} // queues to announce
-	events []string                    // other payloads to send
+	mu         sync.Mutex
+	peers      map[string]int              // the number of greetings that each has left unanswered
+	heardHello bool                        // since the last call of checkPeers
+	pushed     map[ident.QueueKey]struct{} // queues to announce
+	events     []string                    // other payloads to send
 }
 
 // New returns a Notifier. It does nothing until Send and Listen run.
@@ -66,7 +67,7 @@ func New(conns *pool.Pool, log *slog.Logger) *Notifier {
 	_, _ = rand.Read(id) // never fails
 	return &Notifier{
 		id: hex.EncodeToString(id), pool: conns, log: log, work: make(chan struct{}, 1), announcements: newAnnouncements(),
-		hints: newHints(), peers: map[string]struct{}{}, pushed: map[ident.QueueKey]struct{}{},
+		hints: newHints(), peers: map[string]int{}, pushed: map[ident.QueueKey]struct{}{},
 	}
 }
 
@@ -89,20 +90,6 @@ func (n *Notifier) Deleted(queue ident.QueueKey) {
 	}
 	n.mu.Unlock()
 }
-
-// Peers returns the number of other servers that are known.
-func (n *Notifier) Peers() int {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return len(n.peers)
-}
-
-// IsAlone reports whether this server has received notifications and knows of no other server. During an outage, that
-// stays as it was before.
-func (n *Notifier) IsAlone() bool { return n.Echoes() > 0 && n.Peers() == 0 }
-
-// greet announces this server.
-func (n *Notifier) greet() { n.enqueue(eventHello + " " + n.id) }
 
 func (n *Notifier) enqueue(payload string) {
 	n.mu.Lock()
