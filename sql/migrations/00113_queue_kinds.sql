@@ -20,6 +20,10 @@ FROM (
 ) k
 WHERE q.id = k.id AND k.kind <> 'log';
 
+-- The rules of a deleted task must not apply to a log that has taken its name.
+DELETE FROM queen.queue_definitions d USING queen.queues q
+WHERE q.tenant_id = d.tenant_id AND q.name = d.queue AND q.deleted_at IS NULL AND q.kind <> 'task';
+
 -- Subscribes the tasks that have jobs but no definition yet.
 INSERT INTO queen.consumer_groups_metadata (tenant_id, consumer_group, queue_id, subscription_mode, subscription_timestamp,
     conflation, cursors_deleted_at)

@@ -117,7 +117,8 @@ BEGIN
     IF v_is_new AND EXISTS (SELECT FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue) THEN
         PERFORM queen._make_task(r_queue); -- the producers of a deleted task may still be running
     ELSIF r_queue.kind = 'undecided' AND (r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete') THEN
-        PERFORM queen._decide_logs(ARRAY[r_queue.id]);
+        -- The subtransaction of _decide_logs would leave a multixact on the row, which defeats the update in _adopt_partitions.
+        UPDATE queen.queues q SET kind = 'log' WHERE q.id = r_queue.id;
     END IF;
     PERFORM queen._configure_feed(r_before, r_queue);
     PERFORM queen._configure_order(r_before, r_queue);

@@ -53,7 +53,7 @@ BEGIN
     ELSIF p_nonce IS NULL THEN
         p_nonce := queen._draw_nonce();
     END IF;
-    IF v_is_task AND p_checks_rules THEN
+    IF v_kind = 'task' AND p_checks_rules THEN
         IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers) IS NOT NULL THEN
             RETURN NULL;
         END IF;

@@ -8,7 +8,7 @@
  * Isolation: READ COMMITTED only: the dead letter is read after the wait.
  * Bounds:    one message.
  * Raises:    QN503 while pushes are paused; QN400 for an invalid name or if p_sealed_payload is not an envelope;
- *            40001 if a queue or partition is deleted concurrently; 55P03. failed and duplicate
+ *            as _check_replay_rules; 40001 if a queue or partition is deleted concurrently; 55P03. failed and duplicate
  *            are returned as results and keep the dead letter.
  */
 CREATE OR REPLACE FUNCTION queen.replay_dead_letter_v1(
@@ -38,6 +38,7 @@ BEGIN
     SELECT d.* INTO r_from FROM queen._dead_letters(v_tenant) d WHERE d.id = p_id;
     IF r_from.id IS NOT NULL THEN
         r_to := queen._replay_target(p_id, r_from.partition_id, p_queue, p_partition, v_tenant);
+        PERFORM queen._check_replay_rules(p_id, v_tenant, r_to.queue, r_to.partition_id) WHERE r_to.queue <> r_from.queue;
         PERFORM FROM queen.log_dlq d, queen._unique_key(d.headers) k (key), queen._reserve_keys(v_tenant, r_to.queue, array_remove(ARRAY[k.key], NULL))
         WHERE d.id = p_id AND r_to.queue IS NOT NULL;
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = r_to.partition_id FOR NO KEY UPDATE;
@@ -73,6 +74,23 @@ COMMENT ON FUNCTION queen.replay_dead_letter_v1(uuid, text, text, uuid, text, bo
 'failed receives it, unless p_only_group is false. In another queue, every group does, unless p_only_group is true. '
 'If it cannot be stored, or an unfinished job has its unique key, the dead letter is kept. '
 'Repeating a successful call returns the result gone.';
+
+-- Raises QN409 if a dead letter of another queue lacks a key that the jobs of the destination's task must have.
+CREATE OR REPLACE FUNCTION queen._check_replay_rules(p_id uuid, p_tenant_id uuid, p_queue text, p_partition_id uuid) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_rules jsonb := (SELECT m.rules FROM queen._message_rules(p_tenant_id, ARRAY[p_queue]) m);
+BEGIN
+    IF v_rules ?| '{unique,needsUniqueKey}'
+       AND (SELECT queen._unique_key(d.headers) IS NULL FROM queen.log_dlq d WHERE d.id = p_id) THEN
+        PERFORM queen._raise('QN409', format('task %s is unique, and the dead letter has no unique key; enqueue its payload instead',
+            to_json(p_queue)), 'queue');
+    ELSIF v_rules ? 'needsPartition' AND queen._is_default_or_spread(queen._partition_name(p_partition_id))
+       AND (queen._queue_of_task(p_tenant_id, p_queue)).numbered_partitions = 0 THEN
+        PERFORM queen._raise('QN409', format('partition is required: give the key that the code of task %s computes for this job',
+            to_json(p_queue)), 'partition');
+    END IF;
+END $$;
 
 /*
  * Returns the destination partition of a replay and the name of its queue. The default is the source partition. A named

@@ -5,7 +5,7 @@
  *
  * Locks:     a missing queue, or its row for the first envelopes; the position's row, then as log_push_v1.
  * Isolation: READ COMMITTED only.
- * Raises:    QN409 for plaintext if the queue is encrypted; 22P02 for invalid JSON; as log_push_v1.
+ * Raises:    QN409 for a unique task, and for plaintext if the queue is encrypted; 22P02 for invalid JSON; as log_push_v1.
  */
 CREATE OR REPLACE FUNCTION queen.log_restore_v1(
     p_queue text,
@@ -46,6 +46,9 @@ BEGIN
     END IF;
     PERFORM queen._ensure_queue(p_queue, v_tenant); -- it stays undecided: the archive does not say whether its messages were jobs
     r_queue := queen._find_queue(p_queue, v_tenant);
+    PERFORM queen._raise('QN409', format('task %s is unique, and a restore could run equal jobs at the same time; restore into another '
+        'queue, and enqueue the payloads from there', to_json(p_queue)), 'queue')
+    FROM queen._message_rules(v_tenant, ARRAY[p_queue]) m WHERE m.rules ?| '{unique,needsUniqueKey}';
     UPDATE queen.queues q SET was_encrypted = true
     WHERE q.id = r_queue.id AND NOT queen._may_hold_envelopes(q) AND EXISTS (
         SELECT FROM unnest(p_payloads) x WHERE CASE WHEN strpos(x, '"authTag"') > 0 THEN queen._are_envelopes(ARRAY[x]) END);

@@ -129,6 +129,33 @@ BEGIN
         'completed', 'the reference of a spooled duplicate');
 END $$;
 
+-- A dead letter of another queue needs the keys of a task, and an archive cannot be restored into a unique task.
+DO $$
+DECLARE
+    v_replay text;
+BEGIN
+    PERFORM queen.define_job_queue_v1('to-unique', '{"jobs": {"unique": true}}');
+    PERFORM queen.define_job_queue_v1('to-keyed', '{"ordered": true, "jobs": {"needsPartition": true}}');
+    PERFORM queen.enqueue_v2('plain', '1'), queen.enqueue_v2('renamed', '2', '{"unique": true}');
+    PERFORM queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, NULL, 'dlq')
+    FROM unnest('{plain,renamed}'::text[]) q, queen.pop_v2(q) m;
+    SELECT format('SELECT queen.replay_dead_letter_v1(%L, %%L, %%L)', d.id) INTO v_replay FROM queen.log_dlq d
+    WHERE d.queue_id = (SELECT q.id FROM queen.queues q WHERE q.name = 'plain');
+    ASSERT pg_temp.refusal(format(v_replay, 'to-unique', NULL)) LIKE 'QN409 %has no unique key%';
+    ASSERT pg_temp.refusal(format(v_replay, 'to-keyed', NULL)) LIKE 'QN409 %partition is required%';
+    EXECUTE format(v_replay, 'to-keyed', 'anna');
+    PERFORM queen.replay_dead_letter_v1(d.id, 'to-unique') FROM queen.log_dlq d
+    WHERE d.queue_id = (SELECT q.id FROM queen.queues q WHERE q.name = 'renamed');
+    ASSERT (SELECT j.duplicate FROM queen.enqueue_v2('to-unique', '2') j);
+    ASSERT pg_temp.refusal($q$SELECT queen.log_restore_v1('to-unique', 'file', 0, 1, '{Default}', '{1}', '{2}', '{a}', NULL, NULL, NULL)$q$)
+        LIKE 'QN409 %restore into another queue%';
+    PERFORM pg_temp.is(pg_temp.run_all('to-keyed') || ' ' || pg_temp.run_all('to-unique'), '1 2', 'redriven jobs');
+
+    PERFORM queen.delete_queue_v1('to-unique'), queen.configure_queue_v1('to-unique');
+    PERFORM queen.push_v2('to-unique', '3') FROM generate_series(1, 3);
+    PERFORM pg_temp.is(pg_temp.run_all('to-unique'), '3', 'the rules of a task that has been deleted and configured again');
+END $$;
+
 -- A task with numbered partitions receives the copies of a feed and the records of Kafka producers.
 CREATE FUNCTION pg_temp.produce(p_topic text, p_n integer) RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(r.error, r.status)

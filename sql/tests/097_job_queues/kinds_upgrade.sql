@@ -6,6 +6,8 @@ SELECT queen.define_job_queue_v1('defined'), queen.ensure_job_queue_v1('shared')
 SELECT FROM unnest('{pushed,enqueued,shared}'::text[]) q, queen.push_v2(q, '1');
 UPDATE queen.queues SET awaits_task = name IN ('enqueued', 'restored'), records_completions = name = 'defined';
 UPDATE queen.queue_definitions SET created_queue = false WHERE queue = 'shared';
+INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue, expires_at)
+SELECT tenant_id, name, gen_random_uuid(), '{"jobs": {"unique": true}}', true, now() FROM queen.queues WHERE name = 'pushed';
 DROP FUNCTION queen._mark_task CASCADE;
 ALTER TABLE queen.queues DROP COLUMN kind CASCADE;
 \ir ../../migrations/00113_queue_kinds.sql
@@ -17,6 +19,7 @@ BEGIN
         "configured": "undecided", "restored": "undecided"}', v_kinds;
     ASSERT ARRAY(SELECT q.name::text FROM queen.consumer_groups_metadata m JOIN queen.queues q ON q.id = m.queue_id ORDER BY 1)
         = '{defined,enqueued,shared}', 'every task is subscribed';
+    ASSERT (SELECT bool_and(m.status = 'queued') FROM queen.push_many_v2('pushed', '{2,2}') m), 'a log with the name of a deleted task';
     UPDATE queen.queues SET records_completions = true WHERE name = 'configured';
     ASSERT (SELECT kind = 'task' FROM queen.queues WHERE name = 'configured'), 'release 8 defines a task before its functions are replaced';
 END $$;
