@@ -40,6 +40,22 @@ var jobRoutes = map[string]string{
 
 var referenceMember = regexp.MustCompile(`"reference":"([^"]+)"`)
 
+func TestEachItemThatGetsTheRulesOfATaskHasItsOwnReference(t *testing.T) {
+	t.Parallel()
+	const items = `{"items":[{"queue":"q","payload":1},{"queue":"q","payload":1},{"queue":"q","payload":2},
+		{"queue":"q","payload":3,"priority":"high"},{"queue":"q","payload":4}]`
+	for route, body := range map[string]string{"push": items + `}`, "transaction": `{"operations":[` + items + `,"type":"push"}]}`} {
+		ts := apitest.NewServer(t)
+		define(t, ts, `{"jobs":{"unique":true}}`)
+		var payloads []int
+		for _, m := range referenceMember.FindAllStringSubmatch(string(ts.Post("/api/v1/"+route, body).Body), -1) {
+			id := jobOf(ts, m[1]).TransactionID
+			payloads = append(payloads, ts.QueryInt(`SELECT payload::text::integer FROM queen.jobs WHERE id = $1`, id))
+		}
+		require.Equal(t, []int{1, 1, 2, 3, 4}, payloads, route)
+	}
+}
+
 func TestEveryRouteAppliesTheRulesOfATask(t *testing.T) {
 	t.Parallel()
 	for route, body := range jobRoutes {

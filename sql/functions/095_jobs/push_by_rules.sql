@@ -87,7 +87,7 @@ BEGIN
 END $$;
 
 /*
- * Stores the jobs of one of _ruled_groups, and returns a row for each. p_grp counts from 0.
+ * Stores the jobs of one of _ruled_groups, and returns a row for each segment, timer and duplicate. p_grp counts from 0.
  *
  * Locks:     as _store_jobs. With p_skip_locked, the group is busy if it would have to wait.
  */
@@ -119,7 +119,16 @@ BEGIN
     FOR r IN
         SELECT j.*, m.* FROM queen._store_jobs(p_tenant_id, r_group.queue, v_jobs, r_group.sealed, NULL, false) j
         CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m
+        ORDER BY j.duplicate, m.partition_id, m.at, j.item
     LOOP
+        -- Callers derive a message's id from its position in the row.
+        IF NOT r.duplicate AND r.partition_id = r_row.partition_id AND r.message_id = queen._frame_id(r_row.id_base, r_row.frames) THEN
+            r_row.items := r_row.items || r.item;
+            r_row.frames := r_row.frames + 1;
+            CONTINUE;
+        ELSIF r_row.status IS NOT NULL THEN
+            v_rows := array_append(v_rows, r_row);
+        END IF;
         r_row := queen._unstored_row(p_grp, 'duplicate');
         r_row.items := ARRAY[r.item];
         r_row.partition_id := r.partition_id;
@@ -136,9 +145,8 @@ BEGIN
         IF r.at IS NULL OR r.duplicate AND r.transaction_id IS DISTINCT FROM v_jobs[r.item + 1].id THEN
             r_row.reference := r.reference;
         END IF;
-        v_rows := array_append(v_rows, r_row);
     END LOOP;
-    RETURN v_rows;
+    RETURN array_append(v_rows, r_row);
 END $$;
 
 /*

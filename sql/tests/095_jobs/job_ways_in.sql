@@ -5,6 +5,7 @@ SET LOCAL client_min_messages = error;
 \ir ../lib/unordered.sql
 \ir ../lib/refusal.sql
 \ir ../lib/enqueue.sql
+SELECT FROM queen.push_v2('streamed', '0');
 -- Each way stores the payload %2$s in the queue %1$L, with the partition %3$L and the headers %4$L.
 CREATE TEMP TABLE ways (name text, call text);
 INSERT INTO ways VALUES
@@ -15,6 +16,9 @@ INSERT INTO ways VALUES
         p_skip_locked => true, p_headers => ARRAY[NULL, %4$L])$q$),
     ('transaction', $q$SELECT queen.log_transaction_v2(ARRAY[%1$L], ARRAY[%3$L], '{1}', '{%2$s}', NULL, '{}', '{}', '{}', '{}', '{}', '{}',
         p_headers => ARRAY[%4$L])$q$),
+    ('stream', $q$SELECT queen.log_stream_cycle_v1(s.query_id, pg_temp.partition_id('streamed', 'Default'), p_queues => ARRAY[%1$L],
+        p_partitions => ARRAY[%3$L], p_counts => '{1}', p_payloads => '{%2$s}', p_headers => ARRAY[%4$L])
+        FROM queen.register_stream_query_v1('s', 'streamed', 'v1') s$q$),
     ('timer', $q$SELECT queen.schedule_v2(%1$L, '%2$s', now(), NULL, %3$L, NULL, %4$L)$q$),
     ('server_timer', $q$SELECT queen.log_apply_timers_v1(json_build_array(json_build_object('queue', %1$L, 'timer_key', gen_random_uuid(),
         'partition', %3$L, 'payload', '%2$s', 'delay_ms', 0, 'headers', %4$L::text)))$q$),

@@ -84,9 +84,10 @@ BEGIN
     UPDATE queen.queues SET kind = 'task' WHERE name = 'shared';
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     SELECT tenant_id, name, id, '{"conflation": false}', false FROM queen.queues WHERE name = 'shared';
-    PERFORM queen.define_job_queue_v1('shared'), queen.enqueue_v2('shared', '2', p_definition => '{}');
+    PERFORM queen.define_job_queue_v1('shared', '{"jobs": {"unique": true}}'), queen.enqueue_v2('shared', '2', p_definition => '{}');
     ASSERT (SELECT ordered AND NOT retention_enabled FROM queen.queues WHERE name = 'shared');
     PERFORM pg_temp.is(pg_temp.run_all('shared'), '1 2', 'the jobs');
+    ASSERT (SELECT bool_and(m.status = 'queued') FROM queen.push_many_v2('shared', '{3,3}') m), 'the rules leave the other program alone';
     PERFORM queen.enqueue_v2('unmeant', '1'), queen.pop_v1('unmeant', 1, 'audit');
     PERFORM pg_temp.is(string_agg(d.object, ', ' ORDER BY d.object), 'queue shared, queue unmeant', 'findings')
     FROM queen.doctor_v1() d WHERE d.check_name = 'task or log';
@@ -178,5 +179,9 @@ BEGIN
     PERFORM queen.delete_queue_v1('removed'), queen.configure_queue_v1('removed');
     PERFORM queen.push_v2('removed', '1');
     PERFORM pg_temp.is(pg_temp.kind('removed'), 'task', 'after a configuration and a push');
+
+    PERFORM queen.schedule_v2('removed', '1', now() + interval '1 day'), queen.set_schedule_v1('removed', 's', '@daily', '1');
+    PERFORM queen.define_job_queue_v1('removed', p_tenant_id => md5('other')::uuid), queen.delete_queue_v1('removed', md5('other')::uuid);
+    ASSERT queen.get_queue_v1('removed')::jsonb -> 'asTask' @> '{"timers": 1, "schedules": 1}', 'another tenant has deleted its task';
 END $$;
 ROLLBACK;
