@@ -21,7 +21,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._with_task_rules(r queen.schedules, p_payload_key text) RETURNS queen.schedules
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_rules jsonb := queen._job_rules(r.tenant_id, r.queue);
+    v_rules jsonb := (SELECT m.rules FROM queen._message_rules(r.tenant_id, ARRAY[r.queue]) m);
     v_has_partition boolean := coalesce(r.partition, 'Default') <> 'Default';
     v_key text;
     v_missing text;

@@ -88,6 +88,10 @@ BEGIN
     ASSERT (SELECT ordered AND NOT retention_enabled FROM queen.queues WHERE name = 'shared');
     PERFORM pg_temp.is(pg_temp.run_all('shared'), '1 2', 'the jobs');
     ASSERT (SELECT bool_and(m.status = 'queued') FROM queen.push_many_v2('shared', '{3,3}') m), 'the rules leave the other program alone';
+    PERFORM queen.set_schedule_v1('shared', 's', '@daily', '4');
+    PERFORM queen.fire_schedule_v1('shared', 's'), queen.fire_schedule_v1('shared', 's'); -- a unique one would refuse the second
+    DELETE FROM queen.log_timers WHERE queue = 'shared';
+    DELETE FROM queen.schedules WHERE queue = 'shared';
     PERFORM queen.enqueue_v2('unmeant', '1'), queen.pop_v1('unmeant', 1, 'audit');
     PERFORM pg_temp.is(string_agg(d.object, ', ' ORDER BY d.object), 'queue shared, queue unmeant', 'findings')
     FROM queen.doctor_v1() d WHERE d.check_name = 'task or log';
