@@ -84,7 +84,7 @@ func loadDeadLetters(r *request) (ui.Node, error) {
 	list, err := get[wire.DeadLetterPage](r, "dlq/search", with(query, "preview", "true"))
 	table := ui.NewTable("Dead letters", append([]ui.Column{ui.Selection()}, deadLetterColumns()...)...)
 	for _, letter := range list.Messages {
-		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(letter.TransactionID, excerptBytes))
+		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(wire.FirstID(letter.TransactionID, letter.Headers), excerptBytes))
 		table.Add(letter.ID, append([]ui.Node{box}, deadLetterCells(letter, r.task() != nil)...)...)
 	}
 	return ui.Join(table.Or(ui.Paragraph("Nothing to list.")), r.pager("", list.Next)), err
@@ -104,7 +104,7 @@ func deadLetterCells(letter wire.DeadLetter, ofTask bool) []ui.Node {
 		function = match[1]
 	}
 	return []ui.Node{
-		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(letter.TransactionID)), errorExcerpt(letter.ErrorMessage),
+		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(wire.FirstID(letter.TransactionID, letter.Headers))), errorExcerpt(letter.ErrorMessage),
 		ui.Join(ui.Name(letter.Queue), ui.If(function != "" && !letter.IsEncrypted, ui.Note(wire.Clip(function, excerptBytes)))),
 		ui.Unless(ofTask && isInternalPartition(letter.Partition), ui.Name(letter.Partition)),
 		ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), ui.Name(groupName(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
@@ -143,7 +143,7 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 	task, err := findTask(r, letter.Queue)
 	record, ofTask := letterRecord(letter), task != nil
 	return recordDetails(record,
-		ui.Labeled("Transaction id", ui.Code(letter.TransactionID)), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
+		ui.Labeled("Transaction id", ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ownerFact(letter.Queue, ofTask),
 		ui.Labeled("Group", ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), groupLink(letter.Queue, letter.ConsumerGroup))),
 		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/json"
+	"strings"
 	"time"
 )
 
@@ -38,6 +39,14 @@ type DeadLetter struct {
 	Stack          string          `json:"stack,omitempty" doc:"Stack trace of the last failure. Absent if the consumer sent none."`
 	Key            *string         `json:"key,omitempty" nullable:"false" doc:"The message key. Absent if the message has none."`
 	PayloadPreview *string         `json:"payloadPreview,omitempty" nullable:"false" doc:"With the parameter preview, a part of a large payload, whose data is then null. Empty if it is encrypted."`
+}
+
+// FirstID returns the id with which a message was first stored. A redrive gives it another one.
+func FirstID(transactionID string, headers Headers) string {
+	if first := headers["regent-original-transaction-id"]; first != "" && strings.HasPrefix(transactionID, "dlq:") {
+		return first
+	}
+	return transactionID
 }
 
 // DeleteDeadLettersResponse reports how many dead letters were deleted.

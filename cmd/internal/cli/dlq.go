@@ -8,6 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -72,7 +73,8 @@ func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadL
 		t := term.Table{Header: []string{"ID", "FAILED", "QUEUE", "PARTITION", "GROUP", "TRANSACTION ID", "RETRIES", "REASON"}}
 		for _, l := range letters {
 			t.Rows = append(t.Rows, []string{l.ID, l.FailedAt.Format(client.TimestampLayout), l.Queue, l.Partition, l.ConsumerGroup,
-				term.OneLine(l.TransactionID, 40), humanize.Comma(int64(l.RetryCount)), term.OneLine(client.Deref(l.ErrorMessage), 60)})
+				term.OneLine(wire.FirstID(l.TransactionID, l.Headers), 40), humanize.Comma(int64(l.RetryCount)),
+				term.OneLine(client.Deref(l.ErrorMessage), 60)})
 		}
 		addColumn(&t, "HEADERS", func(i int) string { return headersCell(letters[i].Data, letters[i].Headers, 60) })
 		return t

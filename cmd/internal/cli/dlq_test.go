@@ -355,3 +355,23 @@ func TestIncompleteListsSaySo(t *testing.T) {
 		require.Contains(s.t, s.run(0, "dlq summary Q-many"), "the 50 most frequent causes")
 	})
 }
+
+func TestASecondDeadLetterShowsTheFirstID(t *testing.T) {
+	t.Parallel()
+	s := clitest.Shared(t)
+	conn, err := pgx.Connect(t.Context(), s.DSN(t))
+	require.NoError(t, err)
+	defer conn.Close(context.Background())
+	const fail = `SELECT queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, NULL, 'dlq') FROM queen.pop_v1('twice') p`
+	for _, statement := range []string{
+		`SELECT queen.enqueue_v2('twice', '1', '{"transactionId": "invoice-7"}')`, fail, `SELECT queen.redrive_jobs_step_v1('{"task": "twice"}')`, fail,
+	} {
+		_, err = conn.Exec(t.Context(), statement)
+		require.NoError(t, err)
+	}
+	for name, backend := range clitest.Backends(t, s) {
+		got := clitest.Call(t, "", clitest.With(backend, "dlq", "list", "twice", "--transaction-id", "invoice-7", "-o", "table")...)
+		require.Contains(t, got.Out, "invoice-7", name)
+		require.NotContains(t, got.Out, "dlq:", name)
+	}
+}

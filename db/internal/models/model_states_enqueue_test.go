@@ -239,15 +239,17 @@ func (r *statesRun) hasWorker(j *enqueued) bool {
 }
 
 // takesKey reports whether a job of a call takes its unique key from an unfinished one. If that is running, it must do so with
-// one_run_per or a debounce key, or after a cancellation. With one_run_per, it must also if another job would run between them, or if
+// one_run_per or a debounce key, or after a cancellation. It must if that has expired between two attempts.
+// With one_run_per, it must also if another job would run between them, or if
 // the other could start before the call commits. It may if there is a job between them at all, so the answer isDuplicate then
 // decides. The job of a schedule has no call.
 func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
 	holder = holder.latest()
-	isCanceling := holder.message != nil && r.expect(holder, r.main).states[0] == "canceling"
+	state := r.expect(holder, r.main).states[0]
+	isEnding := holder.message != nil && (state == "canceling" || state == "retrying" && r.hasPassed(holder.message.expires))
 	switch {
-	case isCanceling || r.hasWorker(holder):
-		return isCanceling || r.conflates || j.debounceKey != ""
+	case isEnding || r.hasWorker(holder):
+		return isEnding || r.conflates || j.debounceKey != ""
 	case !r.sharesOneRun(j, holder):
 		return false
 	case call != nil && j.due == 0 && holder.message != nil:

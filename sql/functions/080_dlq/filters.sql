@@ -1,6 +1,6 @@
 -- Returns the dead letters that match all non-NULL filters. The function is inlined. Signatures are expensive, so
 -- callers compare them after sorting and stop at the end of a page. p_queue_id is the result of _dead_letter_queue;
--- callers pass it as a variable to a custom plan.
+-- callers pass it as a variable to a custom plan. A message that has failed again after a redrive also matches its first id.
 CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
     p_tenant_id uuid,
     p_queue text,
@@ -18,7 +18,8 @@ LANGUAGE sql STABLE AS $$
     WHERE (p_queue IS NULL OR p_queue_id IS NOT NULL OR d.queue = p_queue COLLATE "C")
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
       AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
-      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C")
+      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C" OR starts_with(d.transaction_id, 'dlq:') AND (
+          SELECT x.headers::json ->> 'regent-original-transaction-id' FROM queen.log_dlq x WHERE x.id = d.id) = p_transaction_id COLLATE "C")
       AND (p_error IS NULL OR queen._error_contains(d.error, p_error))
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)

@@ -3,9 +3,9 @@
  * is decided when it is due. Timers fire under READ COMMITTED, and only after the enqueue has committed. The timer's key_role
  * tells the case:
  *
- * - follows. The holder is running, and cannot do the new job's work, because it has been canceled, or because the new job is
- *   debounced or has one_run_per. The new job takes the key at once, and the holder becomes its predecessor. No timer fires
- *   while the predecessor of its key is unfinished, so a job that is delayed anyway needs no role.
+ * - follows. The holder cannot do the new job's work. Either it has expired between two attempts, or it is running and has been
+ *   canceled, or it is running and the new job is debounced or has one_run_per. The new job takes the key at once, and the holder
+ *   becomes its predecessor. No timer fires while the predecessor of its key is unfinished, so a delayed job needs no role.
  * - awaits. The caller wants a job of its own, as a parent does. Any number of such jobs wait for the key, and take it in turn.
  *   Only the first looks at the key often.
  * - repeats_waiting and repeats_running. The job is a duplicate in an application's transaction, but the holder may start before
@@ -25,7 +25,7 @@ CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_
 RETURNS TABLE (job queen._new_job, same integer, holder text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'canceling' END; -- such a job is alone
+    v_follows text := CASE WHEN queen._is_debounced(p_jobs[1].timer_key) THEN 'running' ELSE 'ending' END; -- such a job is alone
     v_outdated text[];
     r record;
 BEGIN
@@ -155,20 +155,20 @@ SET enable_sort = on AS $$
 DECLARE
     r_first queen.log_timers;
     v_holder text;
+    v_state text;
     j queen.job_row_v2;
 BEGIN
     SELECT * INTO r_first FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key);
     IF t.key_role = 'awaits' AND r_first.timer_key <> t.timer_key THEN
         RETURN 'queue';
     END IF;
-    v_holder := (
-        SELECT h.reference FROM queen.unique_keys k, queen._key_holder(k, false, false) h
-        WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key);
+    SELECT h.reference, h.state INTO v_holder, v_state FROM queen.unique_keys k, queen._key_holder(k, false, false) h
+    WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
     IF t.key_role = 'awaits' THEN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
     ELSIF r_first.deliver_at <= clock_timestamp() THEN
         RETURN 'drop';
-    ELSIF v_holder IS NOT NULL AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
+    ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(t.tenant_id, v_holder, v_state) AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
         RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) THEN 'wait' ELSE 'drop' END;
     END IF;
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a

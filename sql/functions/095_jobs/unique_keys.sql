@@ -72,6 +72,15 @@ LANGUAGE sql STABLE AS $$
     SELECT queen._holder_state(p_tenant_id, p_reference) IS NOT DISTINCT FROM 'canceling'
 $$;
 
+-- Reports whether a job with this _holder_state can only end, because it is canceled or because its next attempt would be too late.
+CREATE OR REPLACE FUNCTION queen._is_ending(p_tenant_id uuid, p_reference text, p_state text) RETURNS boolean
+LANGUAGE plpgsql STABLE
+SET enable_sort = on AS $$
+BEGIN
+    RETURN CASE p_state WHEN 'canceling' THEN true
+        WHEN 'retrying' THEN ((queen._job_status(p_tenant_id, p_reference, NULL)).expires_at <= clock_timestamp()) IS TRUE ELSE false END;
+END $$;
+
 -- Returns the first job that waits for a key to become free; see held_keys.sql. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._first_waiter(p_tenant_id uuid, p_queue text, p_key text) RETURNS SETOF queen.log_timers
 LANGUAGE sql STABLE AS $$
@@ -99,7 +108,7 @@ END $$;
 /*
  * Returns the job that keeps a new one from starting with the key of a row, or NULLs. It is the key's holder, or else a due job
  * that waits for the key. is_predecessor means that the new job takes the key and starts after that one: with p_follows
- * 'canceling' if that is its state, and with 'running' whenever a worker has it.
+ * 'ending' if it _is_ending, and with 'running' also whenever a worker has it.
  */
 CREATE OR REPLACE FUNCTION queen._key_rival(
     k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean, p_follows text,
@@ -112,7 +121,8 @@ BEGIN
         SELECT queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at), 'scheduled' INTO reference, state
         FROM queen._first_waiter(k.tenant_id, k.queue, k.key) t WHERE t.deliver_at <= clock_timestamp();
     END IF;
-    is_predecessor := CASE WHEN p_follows IS NULL OR reference IS NULL THEN false WHEN state = 'canceling' THEN true
+    is_predecessor := CASE WHEN p_follows IS NULL OR reference IS NULL THEN false
+        WHEN state IN ('canceling', 'retrying') AND queen._is_ending(k.tenant_id, reference, state) THEN true
         WHEN p_follows = 'running' THEN queen._has_worker(k.tenant_id, reference) ELSE false END;
 END $$;
 

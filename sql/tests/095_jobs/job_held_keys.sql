@@ -25,6 +25,24 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.enqueue(q, 6, '[{"transactionId": "x"}]'), '6=?', 'its id');
     END LOOP;
 
+    -- A job that has failed keeps its key until its expiry. After that it has yet to end, but cannot do the work of a duplicate.
+    FOREACH q IN ARRAY ARRAY['{}', '{"ordered": true}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb), pg_temp.enqueue(q, 0, '[{"uniqueKey": "k", "expiresMs": 600000}]');
+        PERFORM pg_temp.take(q), pg_temp.end_job(q, 0, 'failed');
+        PERFORM pg_temp.is(pg_temp.enqueue(q, 1, k), '1=0', 'before the expiry'), pg_temp.pass('1 hour');
+        PERFORM pg_temp.is(pg_temp.enqueue(q, 2, k), '2', 'after the expiry'), pg_temp.is(pg_temp.enqueue(q, 3, k), '3=2', q);
+        PERFORM pg_temp.is(pg_temp.run_all(q), '', q), pg_temp.pass('1 minute'), pg_temp.is(pg_temp.run_all(q), '2', q);
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'dead_letter dead_letter completed completed', q);
+    END LOOP;
+
+    -- The same holds if it expires before the transaction of a duplicate commits.
+    q := 'expires meanwhile';
+    PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.enqueue(q, 0, '[{"uniqueKey": "k", "expiresMs": 600000}]');
+    PERFORM pg_temp.take(q), pg_temp.end_job(q, 0, 'failed');
+    UPDATE queen.unique_keys SET taken_by = NULL; -- as if another transaction had enqueued it
+    PERFORM pg_temp.is(pg_temp.enqueue(q, 1, k), '1=0', q), pg_temp.pass('1 hour');
+    PERFORM pg_temp.is(pg_temp.run_all(q), '', q), pg_temp.pass('1 minute'), pg_temp.is(pg_temp.run_all(q), '1', q);
+
     -- A delayed job waits for both its time and the old handler, even after it has been moved. Other jobs of the call do not wait.
     q := 'delayed';
     PERFORM queen.define_job_queue_v1(q, '{}'), pg_temp.enqueue(q, 0, k), pg_temp.take(q);

@@ -20,6 +20,8 @@ BEGIN
     PERFORM queen.define_job_queue_v1('q', '{"retryLimit": 0}'), pg_temp.enqueue('q', 0, '[{"transactionId": "a"}]');
     FOR i IN 1..2 LOOP
         PERFORM pg_temp.take('q'), pg_temp.end_job('q', 0, 'failed'), pg_temp.require_id('dead_letter');
+        ASSERT (SELECT count(*) FROM queen.search_dead_letters_v1('q', p_transaction_id => 'a')) = 1, 'its dead letter';
+        ASSERT NOT EXISTS (SELECT FROM queen.search_dead_letters_v1('q', p_transaction_id => 'b'));
         PERFORM queen.redrive_jobs_step_v1('{"task": "q"}'), pg_temp.require_id('pending');
     END LOOP;
     PERFORM pg_temp.take('q'), pg_temp.require_id('running'), pg_temp.end_job('q', 0), pg_temp.require_id('completed');

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -155,4 +156,20 @@ func TestCaptureRefusesWhatItCannotStore(t *testing.T) {
 	w.NoSignals = true
 	w.Add(task, regent.Consumer{})
 	require.ErrorContains(t, w.Run(ctx), "use regenttest.Start")
+}
+
+func TestNoCapturedAttemptStartsAfterTheExpiry(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, jobs := regenttest.Capture(t)
+		task := regent.NewTask("code", regent.TaskOptions[int]{Expires: 90 * time.Second}, func(context.Context, regent.Message[int]) error {
+			time.Sleep(time.Minute)
+			return errors.New("no signal")
+		})
+		job := must(task.Enqueue(t.Context(), c, 1))
+		var failures int
+		jobs.RunWith(t, regenttest.RunOptions{OnError: func(error) { failures++ }}, task)
+		require.Equal(t, 2, failures)
+		require.EqualValues(t, rest.JobDeadLetter, must(job.Status(t.Context())).State)
+	})
 }

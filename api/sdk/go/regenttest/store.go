@@ -164,7 +164,7 @@ func (s *store) holder(wanted *job) *job {
 
 // holds reports whether a job, which may be nil, has a unique key and can still run.
 func (j *job) holds(key [2]string) bool {
-	if j == nil || key[1] == "" || j.key != key || j.hasEnded() {
+	if j == nil || key[1] == "" || j.key != key || j.hasEnded() || j.isTooLate(time.Now()) {
 		return false
 	}
 	return j.status.State != rest.JobScheduled || j.status.ExpiresAt == nil || j.status.ExpiresAt.After(j.due)
@@ -265,10 +265,15 @@ func (j *job) advance(now time.Time) {
 	if j.status.State == rest.JobScheduled && !j.due.After(now) {
 		j.status.State, j.status.RunAt = rest.JobPending, nil
 	}
-	if j.isWaiting() && j.attempts == 0 && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt) && !j.hasEntries() {
+	if j.isTooLate(now) && j.status.LastError == nil { // a run makes a dead letter of one that has failed
 		j.end(rest.JobCanceled)
 		j.status.Expired, j.status.LastError, j.status.FinishedAt = new(true), new("the job expired before it started"), j.status.ExpiresAt
 	}
+}
+
+// isTooLate reports whether a job waits for an attempt that its expiry rules out.
+func (j *job) isTooLate(now time.Time) bool {
+	return j.isWaiting() && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt) && !j.hasEntries()
 }
 
 func (j *job) isLastAttempt() bool { return j.attempts > j.retryLimit }

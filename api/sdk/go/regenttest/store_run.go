@@ -114,8 +114,8 @@ func (r *run) nextRound() (due []*job) {
 		}
 	}
 	var later []*job
-	for _, j := range r.jobs {
-		if r.mayStart(j) && j.due.After(time.Now()) {
+	for i := 0; i < len(r.jobs); i++ { // mayStart can add the job of a hook
+		if j := r.jobs[i]; r.mayStart(j) && j.due.After(time.Now()) {
 			later = append(later, j)
 		} else if r.mayStart(j) {
 			due = append(due, j)
@@ -167,6 +167,9 @@ func (r *run) mayStart(j *job) bool {
 		now = j.due
 	}
 	j.advance(now)
+	if j.isTooLate(now) {
+		r.makeDeadLetter(j)
+	}
 	return j.isWaiting() && !j.due.After(now) && !r.isHeldBack(j)
 }
 
@@ -287,11 +290,16 @@ func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 	if *ack.Status == "retry" { // the error of a step with its own limit
 		j.attempts--
 	} else if *ack.Status == "dlq" || j.isLastAttempt() {
-		j.end(rest.JobDeadLetter)
-		j.status.DeadLetterID = new(uuid.NewString())
-		r.enqueueHook(j, ".on_failure", regent.Headers{"regent-failure-error": *j.status.LastError, "regent-failure-dead-letter": *j.status.DeadLetterID})
+		r.makeDeadLetter(j)
 	}
 	return true
+}
+
+// makeDeadLetter ends a job with its last error. The mutex must be held.
+func (r *run) makeDeadLetter(j *job) {
+	j.end(rest.JobDeadLetter)
+	j.status.DeadLetterID = new(uuid.NewString())
+	r.enqueueHook(j, ".on_failure", regent.Headers{"regent-failure-error": *j.status.LastError, "regent-failure-dead-letter": *j.status.DeadLetterID})
 }
 
 // suspend postpones a job until its wait ends. The mutex must be held.

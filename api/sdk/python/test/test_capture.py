@@ -8,7 +8,7 @@ import subprocess
 import sys
 import unittest
 from collections.abc import Iterator
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 from unittest import mock
@@ -119,6 +119,23 @@ class Capture(unittest.TestCase):
         self.jobs.run()
         self.assertEqual(seen, ["high", "first", "new", "stopsstops", "low"])
         self.assertEqual((replaced.wait(), expired.status().expired), ("new", True))
+
+    def test_no_attempt_starts_after_the_expiry(self) -> None:
+        @self.regent.task("code", expires=90)
+        def send(seconds: int) -> None:
+            clock.now.return_value += timedelta(seconds=seconds)
+            raise OSError("no signal")
+
+        clock = self.enterContext(mock.patch("regent.testing._captured_job.datetime"))
+        clock.now.return_value = datetime.now(UTC) - timedelta(hours=1)
+        slow = send.enqueue(60)
+        self.assertRaises(JobFailed, slow.wait)
+        self.assertEqual(slow.status().attempts, 2)
+        neglected = send.enqueue(0)
+        self.assertRaises(OSError, self.jobs.run)
+        clock.now.return_value += timedelta(seconds=90)
+        self.jobs.run()
+        self.assertEqual(neglected.status().state, "dead_letter")
 
     def test_asyncio_and_middleware(self) -> None:
         events: list[str] = []

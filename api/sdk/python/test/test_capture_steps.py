@@ -161,7 +161,7 @@ class Captured(unittest.TestCase):
         job = self.task(lambda n: child.spawn("child", n).wait()).enqueue(1)
         self.jobs.run()
         job.cancel()
-        self.assertEqual([each.state for each in self.jobs], ["retrying"] + ["canceled"] * 4)
+        self.assertEqual([each.state for each in self.jobs], ["postponed"] + ["canceled"] * 4)
 
     def test_a_unique_child_starts_when_its_key_is_free(self) -> None:
         leaf = self.task(lambda name: self.note(name) and wait_for_signal(name), "leaf", unique=True)

@@ -120,6 +120,24 @@ await test('a job expires by the clock of the test', async (t) => {
   assert.deepEqual([await jobs.run({ scheduled: true }), await delayed.wait()], [2, 2]);
 });
 
+await test('no attempt starts after the expiry', async (t) => {
+  const regent = embedded();
+  let now = Date.now();
+  const task = regent.task('t', { expiresMs: 90_000 }, (ms: number) => {
+    now += ms;
+    throw new Error('no signal');
+  });
+  using jobs = capture(regent);
+  t.mock.method(Date, 'now', () => now);
+  const slow = await task.enqueue(60_000);
+  await assert.rejects(slow.wait(), /no signal/);
+  assert.equal((await slow.status()).attempts, 2);
+  const neglected = await task.enqueue(0);
+  await assert.rejects(jobs.run(), /no signal/);
+  now += 90_000;
+  assert.equal((await neglected.status()).state, 'dead_letter');
+});
+
 await test('a direct call has a reference and can report progress', async () => {
   const task = embedded().task('t', {}, async (n: number, m) => (await m.setProgress(n), m.reference));
   const reported: unknown[] = [];

@@ -26,6 +26,8 @@ _CallHook = Callable[["CapturedJob", str], None]
 
 DEFAULT_RETRY_LIMIT = 12
 
+_WAITING = "scheduled", "pending", "retrying", "postponed"
+
 _sequence = itertools.count()
 
 
@@ -58,7 +60,7 @@ class CapturedJob:
         self._due: datetime = job.options.get("at") or now + timedelta(seconds=job.options.get("delay", 0))
         self.state = "scheduled" if self._due > now else "pending"
         self._place = max(self._due, now), next(_sequence)  # in the order of its key
-        self._enqueued_at, self._is_postponed = now, False
+        self._enqueued_at = now
         self._is_debounced = bool(sent.get("debounceKey"))
         self._was_timer = False  # when it ended
         expires = None if job.expires is None else max(self._due, now) + timedelta(seconds=job.expires)
@@ -80,11 +82,15 @@ class CapturedJob:
 
     def _is_waiting(self) -> bool:
         """Report whether it is still to be run. It may turn out to have expired."""
-        waiting = self.state in ("scheduled", "pending", "retrying")
-        if waiting and not self._attempts and self._expires_at and self._expires_at <= datetime.now(UTC):
+        waiting = self.state in _WAITING
+        if self._is_too_late() and self._members["lastError"] is None:  # Memory ends one that has failed
             self._end("canceled", expired=True, lastError="the job expired before it started")
             return False
         return waiting
+
+    def _is_too_late(self) -> bool:
+        """Report whether it waits for an attempt that its expiry rules out."""
+        return self.state in _WAITING and self._expires_at is not None and self._expires_at <= datetime.now(UTC)
 
     def _is_due(self, now: datetime) -> bool:
         return self._due <= now or self._journal.is_ready()
@@ -105,7 +111,7 @@ class CapturedJob:
 
     def _holds_key(self) -> bool:
         will_expire = self._is_scheduled() and self._expires_at and self._expires_at <= self._due
-        return self._is_unfinished() and not will_expire
+        return self._is_unfinished() and not will_expire and not self._is_too_late()
 
     def _end(self, state: str, **members: object) -> None:
         self.state, self._was_timer = state, self.state == "scheduled" and self._due > datetime.now(UTC)
@@ -138,7 +144,7 @@ class CapturedJob:
         self._members, self._skipped = {"lastError": None}, []
 
     def _start(self) -> Message:
-        self._is_postponed, self._cancellation, self._journal.waiting = False, Cancellation(), None
+        self._cancellation, self._journal.waiting = Cancellation(), None
         self._due = min(self._due, datetime.now(UTC))  # a wait can end early
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()

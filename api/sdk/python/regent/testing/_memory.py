@@ -30,6 +30,12 @@ _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
 _JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal)?")
 
 
+def _as_sent(status: dict[str, Any]) -> dict[str, Any]:
+    """Return a status as the server sends it, in which postponed is no state."""
+    is_postponed = status["state"] == "postponed"
+    return status | {"state": "retrying" if is_postponed else status["state"], "postponed": is_postponed}
+
+
 class Memory:
     def __init__(self) -> None:
         self.jobs: list[CapturedJob] = []  # each at its offset
@@ -41,6 +47,7 @@ class Memory:
         self._predecessors: dict[tuple[str, str | None], CapturedJob | None] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
+        self._failed: list[CapturedJob] = []  # those whose expiry may come before their retry
         self._lock = threading.RLock()
 
     def add(self, task: BaseTask[Any, Any], jobs: list[NewJob]) -> list[Enqueued]:
@@ -104,7 +111,8 @@ class Memory:
     def stored(self, reference: str) -> tuple[Job, Any]:
         """Return the status of a job and its payload, which is None if there is no such job."""
         job = self.find(reference)
-        return Job.from_dict(job._status() if job else unknown_status(reference)), job and json.loads(job._text)
+        status = job._status() if job else unknown_status(reference)
+        return Job.from_dict(_as_sent(status)), job and json.loads(job._text)
 
     def unfinished(self) -> Iterator[CapturedJob]:
         """Yield the jobs that may still run, by priority and then in order."""
@@ -117,6 +125,7 @@ class Memory:
         """Return the first job that a worker could start."""
         now = datetime.now(UTC)
         with self._lock:
+            self._end_late_jobs()
             for job in (job for job in candidates if job._is_waiting() and job._is_due(now)):
                 predecessor = self._predecessors.get((job._source.name, job._key))
                 if predecessor and predecessor is not job and predecessor._is_unfinished():
@@ -144,6 +153,12 @@ class Memory:
                     return last
         return None
 
+    def _end_late_jobs(self) -> None:
+        for job in self._failed:
+            if job._is_too_late():
+                self._make_dead_letter(job)
+        self._failed = [job for job in self._failed if job._expires_at and job._is_unfinished()]
+
     def _finished_later_request(self, job: CapturedJob) -> CapturedJob | None:
         """Return the job that has run in the place of a debounced one under one_run_per."""
         others = self.same_key(job) if job._is_debounced and job._source._settings.one_run_per else []
@@ -167,7 +182,7 @@ class Memory:
             if job.state == "canceling":
                 job._end("canceled")
             elif isinstance(error, Postpone):
-                job.state, job._attempts, job._is_postponed = "retrying", job._attempts - 1, True
+                job.state, job._attempts = "postponed", job._attempts - 1
                 # Without a least delay, a job that always postpones itself would keep run from returning.
                 least_ms = 0 if job._journal.waiting else 1000
                 job._due = datetime.now(UTC) + timedelta(milliseconds=max(error.delay_ms, least_ms))
@@ -183,9 +198,15 @@ class Memory:
         verdict = job._source._settings.retries.verdict(error, message)
         job.state, job._members["lastError"] = "retrying", error_text(error)
         job._failures += verdict != "repeat" and "retryAfterMs" not in (message._step_retry or {})
-        if verdict in ("last", "reject"):
-            job._end("dead_letter")
-            self._call_hook(job, "on_failure")
+        if verdict in ("last", "reject") or job._is_too_late():
+            self._make_dead_letter(job)
+        elif job._expires_at:
+            with self._lock:
+                self._failed.append(job)
+
+    def _make_dead_letter(self, job: CapturedJob) -> None:
+        job._end("dead_letter")
+        self._call_hook(job, "on_failure")
 
     def _call_hook(self, job: CapturedJob, option: str) -> None:
         if hook := job._source._hooks.get(option):
@@ -220,7 +241,7 @@ class Memory:
             return httpx.Response(200, json=unknown_status(route[1]))
         self._change((route[2] or "/")[1:], found)
         status = found._status()
-        return httpx.Response(200, json=status | {"postponed": status["state"] == "retrying" and found._is_postponed})
+        return httpx.Response(200, json=_as_sent(status))
 
     def _answer_redrive(self, job: CapturedJob, request: dict[str, Any]) -> httpx.Response:
         if job.state != "dead_letter" or self._holder(job):
@@ -278,7 +299,7 @@ class Memory:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
         if action == "cancel" and job._is_unfinished():
             job._cancel()
-        elif action == "retry" and job.state == "retrying" and not job._journal.waiting:
+        elif action == "retry" and job.state in ("retrying", "postponed") and not job._journal.waiting:
             job._due = datetime.now(UTC)
         elif action == "redrive" and job.state == "dead_letter" and not self._holder(job):
             self._redrive(job)

@@ -39,7 +39,7 @@ def _row(job: CapturedJob) -> Row:
         "task": data["task"] if hasattr(job._source, "django_queue") else job._source.name,
         "queue": job._source.name,
         "reference": job.reference,
-        "state": "postponed" if state == "retrying" and job._is_postponed else state,
+        "state": state,
         "id": job._id,
         "key": None if job._partition == "Default" else job._partition,
         "priority": job._priority,

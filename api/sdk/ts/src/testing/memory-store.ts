@@ -138,11 +138,17 @@ export class MemoryJob {
     return parent !== undefined && (parent.journal.hasPassed(this) || (parent.status.state === 'dead_letter' && parent.isCaught));
   }
 
+  /** Reports whether its expiry rules out an attempt at a time. */
+  isTooLate(time: number): boolean {
+    return this.expiresAt <= time && !this.journal.hasBegun;
+  }
+
   /** Applies the passing of time. */
   stateAt(time: number): Job['state'] {
     const { status } = this;
-    if (!status.attempts && !status.finishedAt && this.expiresAt <= time && !this.journal.hasBegun) {
-      this.end({ state: 'canceled', expired: true, lastError: 'the job expired before it started' });
+    if (['scheduled', 'pending', 'retrying'].includes(status.state) && this.isTooLate(time)) {
+      if (typeof status.lastError === 'string') this.store.makeDeadLetter(this, status.lastError);
+      else this.end({ state: 'canceled', expired: true, lastError: 'the job expired before it started' });
     } else if (['scheduled', 'retrying'].includes(status.state) && (this.dueAt <= time || this.journal.isReady)) {
       status.state = 'pending';
     }
@@ -443,13 +449,18 @@ export class MemoryStore implements JobStore {
       if (job.stepRetry?.afterMs === undefined) job.failures++;
       Object.assign(job.status, { state: 'retrying', lastError });
       job.dueAt = Date.now() + (error instanceof RetryAfter ? error.delayMs : (calls.task?.retryBackoffMs ?? DEFAULT_BACKOFF_MS));
-      throw error;
+      if (!job.isTooLate(job.dueAt)) throw error;
     }
-    job.end({ state: 'dead_letter', lastError });
     job.controller = undefined;
-    const hook = this.addHook('onFailure', job, { 'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-dead-letter': randomUUID() });
+    const hook = this.makeDeadLetter(job, lastError);
     await hook?.store.run(hook);
     throw error;
+  }
+
+  /** Ends a job with an error, and returns the job of its hook. */
+  makeDeadLetter(job: MemoryJob, lastError: string): MemoryJob | undefined {
+    job.end({ state: 'dead_letter', lastError });
+    return this.addHook('onFailure', job, { 'regent-failure-error': lastError.slice(0, 2000), 'regent-failure-dead-letter': randomUUID() });
   }
 }
 
