@@ -370,7 +370,7 @@ func TestASecondDeadLetterShowsTheFirstID(t *testing.T) {
 		require.NoError(t, err)
 	}
 	for name, backend := range clitest.Backends(t, s) {
-		got := clitest.Call(t, "", clitest.With(backend, "dlq", "list", "twice", "--transaction-id", "invoice-7", "-o", "table")...)
+		got := clitest.Call(t, "", clitest.With(backend, "dlq", "list", "twice", "-o", "table")...)
 		require.Contains(t, got.Out, "invoice-7", name)
 		require.NotContains(t, got.Out, "dlq:", name)
 	}

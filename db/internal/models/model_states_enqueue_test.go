@@ -239,14 +239,16 @@ func (r *statesRun) hasWorker(j *enqueued) bool {
 }
 
 // takesKey reports whether a job of a call takes its unique key from an unfinished one. If that is running, it must do so with
-// one_run_per or a debounce key, or after a cancellation. It must if that has expired between two attempts.
-// With one_run_per, it must also if another job would run between them, or if
-// the other could start before the call commits. It may if there is a job between them at all, so the answer isDuplicate then
-// decides. The job of a schedule has no call.
+// one_run_per or a debounce key, or after a cancellation. It must if that has expired between two attempts. With one_run_per, it must
+// also if another job would run between them, or if the other could start before the call commits. It may if there is a job between
+// them at all, so the answer isDuplicate then decides. The job of a schedule has no call.
 func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate bool) bool {
 	holder = holder.latest()
-	state := r.expect(holder, r.main).states[0]
-	isEnding := holder.message != nil && (state == "canceling" || state == "retrying" && r.hasPassed(holder.message.expires))
+	var isEnding bool
+	if m := holder.message; m != nil {
+		state := r.expect(holder, r.main).states[0]
+		isEnding = state == "canceling" || state == "retrying" && r.hasPassed(m.expires)
+	}
 	switch {
 	case isEnding || r.hasWorker(holder):
 		return isEnding || r.conflates || j.debounceKey != ""

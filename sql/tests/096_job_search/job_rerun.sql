@@ -27,7 +27,7 @@ DECLARE
 BEGIN
     -- Only completed jobs are repeated, in their order, also across steps, and without their ids.
     PERFORM queen.define_job_queue_v1('keyed', '{"ordered": true, "retryLimit": 0}');
-    PERFORM pg_temp.enqueue('keyed', 0, jsonb_build_array(p, p || '{"transactionId": "a", "headers": {"via": "web"}}', p, p, p, p, p));
+    PERFORM pg_temp.enqueue('keyed', 0, jsonb_build_array(p, p || '{"transactionId": "a", "headers": {"via": "web", "regent-parent": "x"}}', p, p, p, p, p));
     PERFORM pg_temp.take('keyed', 1), pg_temp.end_job('keyed', 0, 'failed');
     PERFORM queen.cancel_job_v1((pg_temp.job('keyed', 3)).reference);
     PERFORM pg_temp.run_all('keyed'), pg_temp.enqueue('keyed', 7, jsonb_build_array(p));

@@ -273,7 +273,7 @@ func (j *job) advance(now time.Time) {
 
 // isTooLate reports whether a job waits for an attempt that its expiry rules out.
 func (j *job) isTooLate(now time.Time) bool {
-	return j.isWaiting() && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt) && !j.hasEntries()
+	return j.isWaiting() && j.status.ExpiresAt != nil && now.After(*j.status.ExpiresAt)
 }
 
 func (j *job) isLastAttempt() bool { return j.attempts > j.retryLimit }

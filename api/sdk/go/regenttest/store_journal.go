@@ -100,7 +100,7 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	}
 	switch action {
 	case "open":
-		j.marked = nil
+		j.marked, j.status.ExpiresAt = nil, nil
 		ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
 			return e.Kind == "signal" || e.State == "waiting" || e.State == "started" || e.State == "retrying"
 		})

@@ -29,6 +29,7 @@ export interface Parent<J> {
   isLastAttempt(): boolean;
   /** Is called when a step has ended, and when a new wait postpones the job. */
   restartAttempts(): void;
+  removeExpiry(): void;
 }
 
 interface Spawn<J> {
@@ -68,7 +69,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return this.awaiting?.kind === 'child_wait' ? this.spawns.get(this.awaiting.name)!.children : [];
   }
 
-  /** Whether the job has a step, wait or spawn, after which it cannot expire. */
+  /** Whether the job has a step, wait or spawn. */
   get hasBegun(): boolean {
     return [...this.entries.values()].some(({ kind }) => kind !== 'signal');
   }
@@ -80,6 +81,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   open(step?: string): Promise<OpenJournalResponse> {
     this.marked = [];
+    this.parent.removeExpiry();
     const ended = [...this.entries.values()].filter(({ kind, state }) => kind !== 'signal' && state !== 'waiting' && state !== 'started');
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
     return Promise.resolve({ journalId: this.id, entries: structuredClone(entries) });

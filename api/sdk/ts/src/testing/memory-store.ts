@@ -69,6 +69,7 @@ export class MemoryJob {
     enqueue: (task, job) => this.store.enqueueChild(this, task, job),
     isLastAttempt: () => this.store.isLastAttempt(this),
     restartAttempts: () => void ([this.status.attempts, this.failures] = [1, 0]),
+    removeExpiry: () => void ([this.expiresAt, this.status.expiresAt] = [Infinity, undefined]),
   });
 
   constructor(
@@ -138,15 +139,10 @@ export class MemoryJob {
     return parent !== undefined && (parent.journal.hasPassed(this) || (parent.status.state === 'dead_letter' && parent.isCaught));
   }
 
-  /** Reports whether its expiry rules out an attempt at a time. */
-  isTooLate(time: number): boolean {
-    return this.expiresAt <= time && !this.journal.hasBegun;
-  }
-
   /** Applies the passing of time. */
   stateAt(time: number): Job['state'] {
     const { status } = this;
-    if (['scheduled', 'pending', 'retrying'].includes(status.state) && this.isTooLate(time)) {
+    if (['scheduled', 'pending', 'retrying'].includes(status.state) && this.expiresAt <= time) {
       if (typeof status.lastError === 'string') this.store.makeDeadLetter(this, status.lastError);
       else this.end({ state: 'canceled', expired: true, lastError: 'the job expired before it started' });
     } else if (['scheduled', 'retrying'].includes(status.state) && (this.dueAt <= time || this.journal.isReady)) {
@@ -449,7 +445,7 @@ export class MemoryStore implements JobStore {
       if (job.stepRetry?.afterMs === undefined) job.failures++;
       Object.assign(job.status, { state: 'retrying', lastError });
       job.dueAt = Date.now() + (error instanceof RetryAfter ? error.delayMs : (calls.task?.retryBackoffMs ?? DEFAULT_BACKOFF_MS));
-      if (!job.isTooLate(job.dueAt)) throw error;
+      if (job.dueAt < job.expiresAt) throw error;
     }
     job.controller = undefined;
     const hook = this.makeDeadLetter(job, lastError);
