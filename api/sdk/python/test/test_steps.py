@@ -584,6 +584,7 @@ class Misuse(StepsCase):
             "no route": httpx.Response(404, json={"error": "no route", "code": "no_such_route"}),
             "LeaseLost": httpx.Response(409, json={"error": "lost", "code": "QN409"}),
             "broken": httpx.Response(500, json={"error": "broken"}),
+            "Bad Request": httpx.Response(400, html="<h1>Bad Request</h1>"),  # from a proxy
         }
 
         def body(_: int) -> None:

@@ -17,6 +17,7 @@ from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from .._core._event_loops import running_loop
+from .._core._http import is_proxy_refusal
 from .._core._journal_errors import RecordedFailure, Suspended
 from .._core._outcome import JobCanceled, Postpone
 from .._core._steps import Request, Steps, drive, drive_async, single
@@ -335,7 +336,7 @@ def _leaves(error: BaseException | None) -> list[BaseException]:
 def _as_reason(error: Exception) -> Exception:
     if is_undecryptable(error):
         return Postpone(_UNDECRYPTABLE_DELAY, str(error))
-    if not isinstance(error, RegentError) or error.status not in (400, 409, 413):
+    if not isinstance(error, RegentError) or error.status not in (400, 409, 413) or is_proxy_refusal(error):
         return error
     reason = LeaseLost(error.text) if error.status == 409 else DeadLetter(error.text)
     reason.__cause__ = error
