@@ -111,6 +111,22 @@ class Sagas(StepsCase):
         self.run_until(job := self.task(book).enqueue(1), "dead_letter")
         self.assertEqual(job.redrive(dry_run=True).forgotten, [])
 
+    def test_a_rewind_into_a_generator_continues_its_spawn(self) -> None:
+        def items() -> Iterator[object]:
+            yield 1
+            wait_for_signal("go")  # sends the first item
+            yield step("next", lambda: 2 if self.broken else 3)
+
+        child = self.task(lambda n: n, "child")
+        job = self.task(lambda _: [child.spawn_many("pages", items()).results(), step("car", self.car)]).enqueue(1)
+        self.run_until(job, "postponed")
+        job.send_signal("go")
+        self.run_until(job, "dead_letter")
+        self.broken = False
+        job.redrive(from_step="next")
+        self.run_until(job, "completed")
+        self.assertEqual(job.wait(PATIENCE), [[1, 2, 3], "car"])
+
     def test_a_redrive_of_a_parent_includes_its_failed_descendants(self) -> None:
         leaf = self.task(lambda n: self.car() if n else self.note("other")(), "leaf")
         child = self.task(lambda _: leaf.spawn_many("leaves", [0, 1]).results(), "child")

@@ -61,6 +61,28 @@ await test('a saga retries, undoes, can be rewound, and cleans up after a cancel
   assert.deepEqual([ran, keys.size], [['hotel', 'car', 'car', 'car', 'undo', 'undo', 'hotel', 'car', 'release hotel'], 2]);
 });
 
+await test('a rewind into a generator continues its spawn', async () => {
+  const regent = client();
+  let isBroken = true;
+  const child = regent.task('child', {}, (n: number) => n);
+  const task = regent.task('a', { steps: true, retryLimit: 0 }, async (_: void, m) => {
+    async function* items() {
+      yield 1;
+      await m.sleep('pause', HOUR_MS); // sends the first item
+      yield await m.step('next', () => (isBroken ? 2 : 3));
+    }
+    const results = await (await child.spawnMany(m, 'pages', items())).results();
+    return (assert.ok(!isBroken), results);
+  });
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  await assert.rejects(job.wait());
+  isBroken = false;
+  assert.deepEqual((await job.redrive({ fromStep: 'next' })).kept.map(({ name }) => name).sort(), ['pages', 'pause']);
+  await jobs.run();
+  assert.deepEqual(await job.wait(), [1, 2, 3]);
+});
+
 await test('a signal after the deadline does not count', async (t) => {
   t.mock.timers.enable({ apis: ['Date' as never] });
   const regent = client();

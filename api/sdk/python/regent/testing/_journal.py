@@ -26,6 +26,7 @@ class Spawn:
         self.children: list[Any] = []  # of CapturedJob
         self.enqueued = collections.Counter[str]()  # how many children each item has
         self.read = collections.Counter[str]()  # how often the latest run has sent it
+        self.before_end = set[Key]()  # the journal's entries when its last item was sent
 
     def is_new(self, item: str) -> bool:
         self.read[item] += 1
@@ -151,6 +152,9 @@ class Journal:
             self._remove(key)
             for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
                 child._cancel()
+        for name, spawn in self.spawns.items():  # a forgotten call may be in its generator
+            if any(key[0] != "signal" for key in keys & spawn.before_end):
+                self.entries["spawn", name, 0]["state"] = "started"
         self.marked, self._errors, self._id = [], collections.Counter(), uuid.uuid4() if from_step else self._id
         spawns = [spawn for name, spawn in self.spawns.items() if any(key[:2] == ("child_wait", name) for key in keys)]
         return [child for spawn in spawns for child in spawn.children]

@@ -70,6 +70,7 @@ class MemoryLink(Link):
                 if spawn.is_new(item):
                     self._add_child(spawn, task, job, sent)
             entry["state"] = "completed" if body["last"] else "started"
+            spawn.before_end = set(self._journal.entries) if body["last"] else set()
 
     def _add_child(self, spawn: Spawn, task: Any, job: NewJob, sent: Encoded) -> None:
         parent = self._job

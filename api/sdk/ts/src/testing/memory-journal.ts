@@ -40,6 +40,8 @@ interface Spawn<J> {
   /** How many children there are for each id or payload, and how often the current run has sent it. */
   stored: Map<string, number>;
   sent: Map<string, number>;
+  /** The journal's entries when its last item was sent. */
+  beforeEnd?: Set<JournalEntry>;
 }
 
 /** The journal of a captured job. It follows the stored functions in 099_journal. Times are those of Date.now, which a test can mock. */
@@ -142,6 +144,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
       spawn.stored.set(item, count);
     }
     if (last) Object.assign(entry, { state: 'completed', endedAt: new Date().toISOString() });
+    if (last) spawn.beforeEnd = new Set(this.entries.values());
     return {};
   }
 
@@ -181,6 +184,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     for (const entry of forgotten) {
       this.entries.delete(keyOf(entry));
       if (entry.kind === 'spawn') this.spawns.delete(entry.name);
+    }
+    for (const [name, { beforeEnd }] of this.spawns) {
+      // A forgotten call may be in its generator.
+      if (forgotten.some((entry) => entry.kind !== 'signal' && beforeEnd?.has(entry))) Object.assign(this.find('spawn', name)!, { state: 'started', endedAt: undefined });
     }
     this.errors.clear();
     if (fromStep !== undefined) this.id = randomUUID();
