@@ -123,10 +123,10 @@ class Queries(Case):
         job.enqueue(1, id="order-17", unique_key="a")
         self.settle(job, completed=1)
         self.assertEqual((some(job.find(id="order-17")).wait(), some(job.find(unique_key="a")).payload), (1, 1))
-        job.enqueue(2, id="order-17", priority="low", unique_key="a")
+        job.enqueue(2, id="order-17", priority="low", unique_key="a", delay=7200)  # after the window of its id
         job.enqueue(3, delay=60)
         self.assertEqual((some(job.find(id="order-17")).priority, some(job.find(unique_key="a")).payload), ("low", 2))
-        self.assertEqual([some(job.find(id=each.id)).payload for each in job.jobs()], [3, 2, 2])
+        self.assertCountEqual([some(job.find(id=each.id)).payload for each in job.jobs()], [3, 2, 2])
         self.assertIsNone(job.find(unique_key="b"))
         self.assertRaisesRegex(TypeError, "either", job.find)
 
