@@ -101,6 +101,10 @@ BEGIN
         IF FOUND THEN
             v_is_new := true;
             v_columns := queen._parse_options(NULL, true) || v_columns;
+            r_queue.encryption_enabled := queen._keep_encryption(r_queue);
+            IF r_queue.encryption_enabled AND p_options -> 'encryptionEnabled' IS DISTINCT FROM 'false' THEN
+                v_columns := v_columns || '{"encryption_enabled": true}';
+            END IF;
             EXIT;
         END IF;
     END LOOP;

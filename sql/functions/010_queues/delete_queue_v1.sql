@@ -26,6 +26,8 @@ BEGIN
     UPDATE queen.queues q SET deleted_at = clock_timestamp()
     WHERE q.tenant_id = v_tenant AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL
     RETURNING * INTO r_queue;
+    INSERT INTO queen.encrypted_names (tenant_id, queue) SELECT v_tenant, r_queue.name WHERE r_queue.encryption_enabled
+    ON CONFLICT DO NOTHING;
     PERFORM queen._end_feed(r_queue), queen._remember_subscriptions(r_queue), queen._expire_definition(r_queue);
     v_timeout := set_config('lock_timeout', v_timeout, true);
     IF r_queue.id IS NULL THEN

@@ -106,3 +106,27 @@ BEGIN
         UPDATE queen.queues q SET was_encrypted = true WHERE q.id = r_queue.id;
     END IF;
 END $$;
+
+-- Reports whether a queue is encrypted, or will be when it is created again.
+CREATE OR REPLACE FUNCTION queen._is_encrypted(p_tenant_id uuid, p_queue text) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((SELECT q.encryption_enabled FROM queen._named_queue(p_tenant_id, p_queue) q),
+        EXISTS (SELECT FROM queen.encrypted_names n WHERE n.tenant_id = p_tenant_id AND n.queue = p_queue COLLATE "C"));
+END $$;
+
+/*
+ * Encrypts a queue that has just been created, if its deleted predecessor was encrypted. Its producers may still be running.
+ * Returns whether it did.
+ *
+ * Locks:     the caller has inserted the queue row. Then the row of encrypted_names.
+ */
+CREATE OR REPLACE FUNCTION queen._keep_encryption(r_queue queen.queues) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.encrypted_names n WHERE n.tenant_id = r_queue.tenant_id AND n.queue = r_queue.name;
+    IF FOUND THEN
+        UPDATE queen.queues q SET encryption_enabled = true WHERE q.id = r_queue.id;
+    END IF;
+    RETURN FOUND;
+END $$;

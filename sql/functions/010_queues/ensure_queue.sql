@@ -36,7 +36,8 @@ BEGIN
 END $$;
 
 /*
- * Creates a queue with the column defaults and the labels of its name. Returns a row of NULLs if the queue exists.
+ * Creates a queue with the column defaults, the labels of its name and the encryption of its predecessor. Returns a row of
+ * NULLs if the queue exists.
  *
  * Locks:     the new row and its name, then as _register_label_groups.
  * Raises:    QN400 for an invalid name.
@@ -52,6 +53,7 @@ BEGIN
     ON CONFLICT (tenant_id, name) WHERE deleted_at IS NULL DO NOTHING
     RETURNING * INTO r_queue;
     IF FOUND THEN
+        r_queue.encryption_enabled := queen._keep_encryption(r_queue);
         PERFORM queen._register_label_groups(r_queue, true);
     END IF;
     RETURN r_queue;

@@ -40,7 +40,7 @@ BEGIN
                 cancel boolean, partition text, payload text, delay_ms float8, encrypted boolean, sealed boolean,
                 grp integer, headers text, deliver_at timestamptz)) WITH ORDINALITY o
         )
-        SELECT o.*, (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, o.queue) q) IS TRUE AS must_seal
+        SELECT o.*, queen._is_encrypted(r.tenant_id, o.queue) AS must_seal
         FROM ops o
         ORDER BY o.queue COLLATE "C", o.timer_key COLLATE "C", o.ordinality
     LOOP

@@ -24,7 +24,7 @@ DECLARE
     r queen.log_timers;
 BEGIN
     r.tenant_id := queen._current_tenant();
-    IF (SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, p_queue) q) THEN
+    IF queen._is_encrypted(r.tenant_id, p_queue) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: schedule its messages over HTTP');
     END IF;
     r.queue := p_queue;

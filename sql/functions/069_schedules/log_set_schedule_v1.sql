@@ -33,7 +33,7 @@ DECLARE
 BEGIN
     r.tenant_id := queen._tenant(p_tenant_id);
     r.encrypted := p_sealed IS TRUE;
-    IF r.encrypted <> ((SELECT q.encryption_enabled FROM queen._named_queue(r.tenant_id, p_queue) q) IS TRUE) THEN
+    IF r.encrypted <> queen._is_encrypted(r.tenant_id, p_queue) THEN
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;
     r.queue := p_queue;

@@ -28,7 +28,7 @@ DECLARE
     r_out queen.schedule_row;
     v_warning text;
 BEGIN
-    IF (SELECT q.encryption_enabled FROM queen._named_queue(queen._current_tenant(), p_queue) q) THEN
+    IF queen._is_encrypted(queen._current_tenant(), p_queue) THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: set its schedules over HTTP');
     END IF;
     IF p_unique OR num_nonnulls(p_unique_key, p_expires_ms) > 0 THEN

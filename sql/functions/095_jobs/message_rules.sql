@@ -59,6 +59,9 @@ BEGIN
     SELECT q.* INTO r FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
     r.tenant_id := p_tenant_id;
     r.name := p_queue;
+    IF NOT FOUND THEN
+        r.encryption_enabled := queen._is_encrypted(p_tenant_id, p_queue);
+    END IF;
     RETURN r;
 END $$;
 

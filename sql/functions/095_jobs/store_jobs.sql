@@ -46,7 +46,10 @@ BEGIN
     SELECT q.encryption_enabled, q.records_completions, NOT q.ordered AND v_in_transaction
     INTO v_encrypted, v_is_task, v_may_defer FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL;
-    IF (p_sealed IS TRUE) <> (v_encrypted IS TRUE) THEN
+    IF NOT FOUND THEN
+        v_encrypted := queen._is_encrypted(p_tenant_id, p_queue);
+    END IF;
+    IF (p_sealed IS TRUE) <> v_encrypted THEN
         PERFORM queen._raise('QN409', 'the queue is encrypted: enqueue its jobs over HTTP') WHERE p_sealed IS NULL;
         PERFORM queen._raise('QN409', 'the encryption of the payload does not match the queue', 'p_sealed[0]');
     END IF;

@@ -38,7 +38,7 @@ BEGIN
     IF pg_relation_size('queen.disk_reserve') >= 1000000 AND NOT EXISTS (
         SELECT FROM unnest('{queen.queues_deleted_at_idx, queen.queues_dead_letter_retention_idx, queen.log_partitions_unreclaimed_idx,
             queen.queue_changes_pkey, queen.former_subscriptions_pkey, queen.dead_letter_changes_pkey, queen.dead_letter_removals_pkey,
-            queen.system_state_pkey}'::regclass[]) r (id)
+            queen.system_state_pkey, queen.encrypted_names_pkey}'::regclass[]) r (id)
         WHERE pg_relation_size(r.id) <= current_setting('block_size')::bigint
            OR pg_relation_size((SELECT i.indrelid FROM pg_catalog.pg_index i WHERE i.indexrelid = r.id)) = 0) THEN
         RETURN;
@@ -48,6 +48,7 @@ BEGIN
         INSERT INTO queen.log_partitions (id, queue_id, log_start) VALUES (v_id, v_id, 1);
         INSERT INTO queen.queue_changes (tenant_id, queue) VALUES (v_id, 'reserve');
         INSERT INTO queen.former_subscriptions (tenant_id, queue, consumer_group, deleted_queue_id, expires_at) VALUES (v_id, 'reserve', '', v_id, now());
+        INSERT INTO queen.encrypted_names (tenant_id, queue) VALUES (v_id, 'reserve');
         INSERT INTO queen.dead_letter_changes (queue_id) VALUES (v_id);
         INSERT INTO queen.dead_letter_removals (queue_id, newest_failed_at, last_removed_at) VALUES (v_id, now(), now());
         INSERT INTO queen.system_state (key, value) VALUES (v_id::text, '{}');
