@@ -145,5 +145,5 @@ BEGIN
         'options', queen._options_document(r_queue)::jsonb - ARRAY['namespace', 'task'])
         || jsonb_strip_nulls(jsonb_build_object('warnings', nullif(
             coalesce(queen._option_warnings(p_options, r_queue), '[]')
-            || queen._spread_warnings(r_before, r_queue) || queen._feed_warnings(p_options, r_before, r_queue), '[]')));
+            || queen._spread_warnings(r_before, r_queue) || queen._feed_warnings(r_before, r_queue), '[]')));
 END $$;

@@ -1,6 +1,6 @@
 -- A queue with the option feedQueue is the source of a feed, and the queue that it names is the target. The checks in
--- this file keep every target in existence, numbered, of a fixed size and encrypted like its sources, so that a step
--- of the feed can rely on that.
+-- this file keep every target in existence, numbered, of a fixed size, uncompacted and encrypted like its sources, so that
+-- a step of the feed can rely on that.
 
 CREATE OR REPLACE FUNCTION queen._feed_group(p_target text) RETURNS text
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
@@ -53,6 +53,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._configure_feed(r_before queen.queues, r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
+    c_loss CONSTANT text := 'the feed uses partition names as keys, so only the newest message of each source partition would be kept';
     r_target queen.queues;
     v_source text := queen._feed_source(r_queue);
     v_option text := CASE
@@ -61,7 +62,10 @@ DECLARE
         WHEN r_queue.numbered_partitions <> r_before.numbered_partitions THEN 'numberedPartitions' END;
     v_problem text;
 BEGIN
-    IF v_option IS NULL THEN
+    IF v_source IS NOT NULL AND r_before.cleanup_policy = 'delete' AND r_queue.cleanup_policy <> 'delete' THEN
+        PERFORM queen._raise('QN400', format('cleanupPolicy must be delete while queue %s has this queue as its feedQueue: %s',
+            to_json(v_source), c_loss), 'cleanupPolicy');
+    ELSIF v_option IS NULL THEN
         RETURN;
     ELSIF v_source IS NOT NULL AND r_queue.feed_queue <> r_queue.name THEN
         PERFORM queen._raise('QN400', format('%s cannot change while queue %s has this queue as its feedQueue',
@@ -74,6 +78,7 @@ BEGIN
             WHEN r_target.id IS NULL THEN 'does not exist; create it with numberedPartitions first'
             WHEN r_target.id = r_queue.id THEN 'is this queue itself'
             WHEN r_target.numbered_partitions = 0 THEN 'does not have numberedPartitions'
+            WHEN r_target.cleanup_policy <> 'delete' THEN 'must not be compacted: ' || c_loss
             WHEN r_target.feed_queue <> '' THEN 'has a feedQueue of its own'
             WHEN r_target.encryption_enabled <> r_queue.encryption_enabled
                 THEN 'must have the same encryptionEnabled as this queue' END;
@@ -86,25 +91,11 @@ BEGIN
     END IF;
 END $$;
 
--- Returns the warnings about feeds for a request with p_options, which has changed a queue from r_before to r_queue.
-CREATE OR REPLACE FUNCTION queen._feed_warnings(p_options jsonb, r_before queen.queues, r_queue queen.queues)
-RETURNS jsonb
-LANGUAGE sql VOLATILE AS $$
-    SELECT coalesce(jsonb_agg(w.text), '[]')
-    FROM (
-        SELECT format('cleanupPolicy %s of queue %s keeps only the newest message of each partition of queue %s, '
-            'because the feed uses partition names as keys', t.cleanup_policy, to_json(t.name), to_json(f.source))
-        FROM (VALUES
-            (r_queue.name, r_queue.feed_queue, p_options ? 'feedQueue'),
-            (queen._feed_source(r_queue), r_queue.name, p_options ? 'cleanupPolicy')
-        ) f (source, target, is_named)
-        JOIN queen.queues t ON t.tenant_id = r_queue.tenant_id AND t.name = f.target AND t.deleted_at IS NULL
-        WHERE f.is_named AND f.source IS NOT NULL AND t.numbered_partitions > 0 AND t.cleanup_policy <> 'delete'
-        UNION ALL
-        SELECT format('group %s keeps its position, and holds retention until it is deleted',
-            to_json(queen._feed_group(r_before.feed_queue)))
-        WHERE r_before.feed_queue NOT IN ('', r_queue.feed_queue)
-    ) w (text)
+-- Returns the warnings about a change of the option feedQueue.
+CREATE OR REPLACE FUNCTION queen._feed_warnings(r_before queen.queues, r_queue queen.queues) RETURNS jsonb
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN r_before.feed_queue IN ('', r_queue.feed_queue) THEN '[]' ELSE jsonb_build_array(
+        format('group %s keeps its position, and holds retention until it is deleted', to_json(queen._feed_group(r_before.feed_queue)))) END
 $$;
 
 /*

@@ -30,8 +30,12 @@ BEGIN
         ASSERT pg_temp.configure(r.queue, r.options) LIKE r.outcome, r::text;
     END LOOP;
 
-    ASSERT queen.configure_queue_v1('topic', '{"cleanupPolicy": "compact"}') ->> 'warnings' LIKE '%only the newest message%';
-    ASSERT queen.configure_queue_v1('third', '{"feedQueue": "topic"}') ->> 'warnings' LIKE '%only the newest message%';
+    ASSERT pg_temp.refusal($c$SELECT queen.configure_queue_v1('topic', '{"cleanupPolicy": "compact"}')$c$)
+        LIKE 'QN400 cleanupPolicy %only the newest message%';
+    PERFORM queen.configure_queue_v1('compacted', '{"cleanupPolicy": "compact", "numberedPartitions": 1}');
+    ASSERT pg_temp.refusal($c$SELECT queen.configure_queue_v1('third', '{"feedQueue": "compacted"}')$c$)
+        LIKE 'QN400 feedQueue %only the newest message%';
+    PERFORM queen.configure_queue_v1('third', '{"feedQueue": "topic"}');
     ASSERT NOT queen.configure_queue_v1('q', '{"cleanupPolicy": "compact"}') ? 'warnings', 'the source may be compacted';
 
     ASSERT pg_temp.refusal($c$SELECT queen.delete_queue_v1('topic')$c$) LIKE 'QN409 queue %"q"%';
