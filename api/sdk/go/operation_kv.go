@@ -112,7 +112,11 @@ func putOperation(namespace, key string, value any, options []KVOption) (rest.KV
 	if err != nil {
 		return rest.KVOperation{}, fmt.Errorf("encode value of key %q: %w", key, err)
 	}
-	return withOptions(rest.KVOperation{Op: "put", Ns: namespace, Key: &key, Value: text, Forever: new(true)}, options), nil
+	op := withOptions(rest.KVOperation{Op: "put", Ns: namespace, Key: &key, Value: text, Forever: new(true)}, options)
+	if orZero(op.Expect) > 0 {
+		op.Forever = nil // so that the server refuses to remove a time to live
+	}
+	return op, nil
 }
 
 func deleteOperation(namespace, key string, options []KVOption) rest.KVOperation {

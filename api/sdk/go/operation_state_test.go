@@ -36,6 +36,8 @@ func TestKV(t *testing.T) {
 	first := must(kv.Put(ctx, "a/1", beyondFloat, regent.TTL(time.Hour), regent.Expect(0)))
 	require.Equal(t, regent.WriteResult[int64]{Reason: "exists", Value: beyondFloat, Version: first.Version},
 		must(kv.Put(ctx, "a/1", 2, regent.Expect(0))))
+	_, refusal := kv.Put(ctx, "a/1", 2, regent.Expect(first.Version))
+	require.ErrorContains(t, refusal, "has a time to live")
 	require.Equal(t, 2.0, must(kv.Increment(ctx, "a/2", 2, regent.AtMost(3))).Value)
 	require.False(t, must(kv.Increment(ctx, "a/2", -3, regent.AtLeast(0))).Applied)
 	_, err := kv.Put(ctx, "a/1", 1, regent.TTL(0))

@@ -53,6 +53,7 @@ func (k *kvCall) run(cmd *cobra.Command, args []string) error {
 	}
 	if cmd.Flags().Changed("expect") {
 		k.op.Expect = &k.expect
+		k.op.Forever = k.op.Forever && k.expect == 0 // so that the server refuses to remove a time to live
 	}
 	c, err := client.Open(cmd.Context(), cmd, &k.remote)
 	if err != nil {

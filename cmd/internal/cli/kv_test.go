@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -53,6 +54,9 @@ func TestKVCommands(t *testing.T) {
 				require.Equal(t, c.code, got.Code, "%s: %s", c.line, got.Err)
 				require.Contains(t, got.Out+got.Err, c.want, c.line)
 			}
+
+			version := regexp.MustCompile(`"version":(\d+)`).FindStringSubmatch(run("get NS a/../b").Out)[1]
+			require.Contains(t, run("put NS a/../b 2 --expect "+version).Err, "has a time to live")
 
 			conn, err := pgx.Connect(t.Context(), s.DSN(t))
 			require.NoError(t, err)

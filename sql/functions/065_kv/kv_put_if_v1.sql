@@ -23,6 +23,8 @@ DECLARE
 BEGIN
     IF p_expect IS NULL OR p_expect < 0 THEN
         PERFORM queen._raise('QN400', 'expect must be a version, or 0 for absent', 'expect');
+    ELSIF p_expect > 0 AND p_ttl_seconds IS NULL THEN
+        PERFORM queen._kv_require_permanent(v_tenant, p_namespace, p_key, p_expect, clock_timestamp());
     END IF;
     RETURN NEXT queen._kv_put(v_tenant, p_namespace, p_key, p_value, queen._kv_expiry(p_value, p_ttl_seconds), p_expect,
         clock_timestamp());
@@ -30,4 +32,4 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.kv_put_if_v1(text, text, jsonb, bigint, integer, uuid) IS
 'Stores a value if the key has the version p_expect, or is absent and p_expect is 0. Otherwise applied is false, and '
-'the row has the current value and version.';
+'the row has the current value and version. If the expected version has a time to live, p_ttl_seconds is required.';

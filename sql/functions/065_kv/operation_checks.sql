@@ -64,7 +64,8 @@ BEGIN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     ELSIF p_op ? 'ttlSeconds' AND NOT queen._kv_is_integer(p_op -> 'ttlSeconds', 1, 2147483647) THEN
         PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'must be a whole number from 1 to 2147483647', 'kv_bad_ttl');
-    ELSIF (p_op ? 'ttlSeconds') = (p_op @> '{"forever": true}') THEN
+    ELSIF (p_op ? 'ttlSeconds') = (p_op @> '{"forever": true}')
+          AND (p_op ?| '{ttlSeconds,forever}' OR coalesce(p_op -> 'expect', '0') = '0') THEN -- otherwise the stored key decides
         PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'or "forever": true is required, but not both',
             'kv_expiry_not_specified');
     ELSIF v_kind = 'incr' THEN

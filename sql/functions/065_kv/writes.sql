@@ -55,6 +55,18 @@ BEGIN
     RETURN queen._kv_conflict(p_tenant, p_namespace, p_key, p_expect, p_now);
 END $$;
 
+-- Raises QN400 if the expected version of a key has a time to live. A put that does not state one would make a lock
+-- permanent. Every write changes the version, so the row needs no lock.
+CREATE OR REPLACE FUNCTION queen._kv_require_permanent(p_tenant uuid, p_namespace text, p_key text, p_expect bigint, p_now timestamptz)
+RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._kv_reject('ttlSeconds', 'is required, because the key has a time to live, which this put would remove',
+        'kv_expiry_not_specified')
+    FROM queen.kv k
+    WHERE k.tenant_id = p_tenant AND k.namespace = p_namespace AND k.key = p_key AND k.version = p_expect AND k.expires_at > p_now;
+END $$;
+
 -- Deletes a key and returns its value. With p_expect 0 it only tests that the key is absent.
 CREATE OR REPLACE FUNCTION queen._kv_delete(
     p_tenant uuid,

@@ -41,7 +41,7 @@ class Transaction:
     def put(self, namespace: str, key: str, value: Any, *, ttl: float | None = None, expect: int | None = None) -> Self:
         """Store a value."""
         operation = members(op="put", ns=namespace, key=key, required=True) | numbers(expect=expect)
-        return self._add("kv", operation | {"value": value} | expiry(ttl))
+        return self._add("kv", operation | {"value": value} | expiry(ttl, expect))
 
     def delete(self, namespace: str, key: str, *, expect: int | None = None) -> Self:
         """Delete a key. Without expect, it need not exist."""

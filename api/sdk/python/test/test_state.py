@@ -20,6 +20,9 @@ class State(unittest.TestCase):
         assert entry and entry.expires_at
         self.assertEqual((entry.value, entry.version), (None, first.version))
         self.assertEqual(kv.put("a/1", 2, expect=0).reason, "exists")
+        self.assertRaisesRegex(RegentError, "has a time to live", kv.put, "a/1", 2, expect=first.version)
+        renewal = Transaction().put("keys", "a/1", 2, expect=first.version)
+        self.assertRaisesRegex(RegentError, "has a time to live", regent.commit, renewal)
         self.assertEqual(kv.increment("a/2", 2, max=3).value, 2)
         self.assertFalse(kv.increment("a/2", 2, max=3))
         self.assertEqual([e.key for e in kv.list("a/")], ["a/1", "a/2"])

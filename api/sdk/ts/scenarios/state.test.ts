@@ -17,6 +17,7 @@ await test('keys', async () => {
   const first = await kv.put('a/1', null, { ttlMs: hour, expect: 0 });
   assert.ok((await kv.get('a/1'))?.expiresAt);
   assert.equal((await kv.put('a/1', 2, { expect: 0 })).reason, 'exists');
+  await assert.rejects(kv.put('a/1', 2, { expect: first.version }), /has a time to live/);
   assert.equal((await kv.increment('a/2', 2, { max: 3 })).value, 2);
   assert.equal((await kv.increment('a/2', 2, { max: 3 })).applied, false);
   assert.deepEqual((await all(kv.list('a/'))).map((e) => e.value), [null, 2]);

@@ -38,10 +38,12 @@ def numbers(**values: float | None) -> dict[str, Any]:
     return members(**values)
 
 
-def expiry(ttl: float | None) -> dict[str, Any]:
+def expiry(ttl: float | None, expect: int | None = None) -> dict[str, Any]:
     """Return the members of an operation that set its time to live."""
     check_numbers(ttl=ttl)
-    return {"forever": True} if ttl is None else {"ttlSeconds": math.ceil(ttl)}
+    if ttl is not None:
+        return {"ttlSeconds": math.ceil(ttl)}
+    return {} if expect else {"forever": True}  # without either, the server refuses to remove a time to live
 
 
 class _Namespace(Resource):
@@ -75,7 +77,7 @@ def _put(
     self: _Namespace, key: str, value: Any, *, ttl: float | None = None, expect: int | None = None
 ) -> Steps[WriteResult]:
     """Store a value for ttl seconds, or forever. expect is the version that the key must have, or 0 for absent."""
-    return _write(self, members(op="put", key=key) | numbers(expect=expect) | {"value": value} | expiry(ttl))
+    return _write(self, members(op="put", key=key) | numbers(expect=expect) | {"value": value} | expiry(ttl, expect))
 
 
 def _delete(self: _Namespace, key: str, *, expect: int | None = None) -> Steps[WriteResult]:

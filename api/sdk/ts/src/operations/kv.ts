@@ -39,7 +39,8 @@ export function withExpiry({ ttlMs, ...operation }: KvOperation & { ttlMs?: numb
   toText('key', operation.key);
   checked(operation.value ?? 0);
   checkNumbers({ ttlMs, expect: operation.expect, delta: operation.delta, min: operation.min, max: operation.max });
-  return ttlMs === undefined ? { ...operation, forever: true } : { ...operation, ttlSeconds: Math.ceil(ttlMs / 1000) };
+  if (ttlMs !== undefined) return { ...operation, ttlSeconds: Math.ceil(ttlMs / 1000) };
+  return operation.expect ? operation : { ...operation, forever: true }; // without either, the server refuses to remove a time to live
 }
 
 /** One namespace of the key-value store; see Regent.kv. */
