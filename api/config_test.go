@@ -27,6 +27,19 @@ func TestEmptyEnvironmentGivesTheDefaults(t *testing.T) {
 	require.Equal(t, "127.0.0.1:6632", cfg.Addr())
 }
 
+func TestAnInvalidLimitOnDataIsAnError(t *testing.T) {
+	t.Parallel()
+	for name, value := range map[string]string{
+		"REGENT_TRACE_RETENTION_DAYS": "30d", "REGENT_FILE_BUFFER_MAX_BYTES": "1GB", "REGENT_MAX_ITEMS": "-1", "REGENT_MAX_INFLIGHT_BYTES": "1e9",
+		"METRICS_RETENTION_DAYS": "0", "PARTITION_CLEANUP_DAYS": "-1", "QUEEN_SWEEPER_MAX_ATTEMPTS": "99999999999999999999",
+	} {
+		_, err := api.ConfigFromEnv(apitest.Env(name, value))
+		require.ErrorContains(t, err, name+" must be a whole number from")
+		_, err = api.ConfigFromEnv(apitest.Env(name, " "))
+		require.NoError(t, err)
+	}
+}
+
 func TestEnvironmentVariablesAreParsedAndValidated(t *testing.T) {
 	t.Parallel()
 	cfg, err := api.ConfigFromEnv(apitest.Env("PORT", " 7000 ", "QUEEN_BIND_ADDR", "::1", "QUEEN_MAX_BODY_BYTES", "12x", "POP_DEFAULT_TIMEOUT_MS", "5", "DB_POOL_SIZE", "-3",

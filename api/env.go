@@ -6,6 +6,7 @@ import (
 	"math"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,8 +16,8 @@ import (
 )
 
 // ConfigFromEnv reads the settings through lookup, usually os.LookupEnv. An invalid boolean, rate
-// limit or PG_PORT, or a listen address with a port, is an error. Any other invalid number keeps
-// its default and is listed in Ignored.
+// limit or PG_PORT, or a listen address with a port, is an error; for limits on data, see
+// dataLimits. Any other invalid number keeps its default and is listed in Ignored.
 func ConfigFromEnv(lookup func(string) (string, bool)) (Config, error) {
 	cfg := DefaultConfig()
 	env := environment{lookup: lookup}
@@ -162,12 +163,25 @@ func (e *environment) listen(cfg *Config) {
 	e.boolean("REGENT_LISTEN", &cfg.Listen)
 }
 
+// dataLimits are the variables that decide when data is deleted, given up or refused, so that their default must not
+// replace an invalid value. Queen MQ specifies that for a value which is not a number, and only its variables do so.
+var dataLimits = []string{
+	"METRICS_RETENTION_DAYS", "PARTITION_CLEANUP_DAYS", "QUEEN_KV_MAX_KEY_BYTES", "QUEEN_KV_MAX_VALUE_BYTES", "QUEEN_MAX_BODY_BYTES",
+	"QUEEN_SWEEPER_MAX_ATTEMPTS", "QUEEN_TIMERS_MAX_HORIZON_S", "QUEEN_TIMERS_MAX_PAYLOAD_BYTES",
+	"REGENT_FILE_BUFFER_MAX_BYTES", "REGENT_MAX_INFLIGHT_BYTES", "REGENT_MAX_ITEMS", "REGENT_TRACE_RETENTION_DAYS",
+}
+
 // integer returns a number in [least, most], or used if the variable has none.
 func (e *environment) integer(name string, used, least, most int64) int64 {
 	value, _ := e.lookup(name)
 	n, err := strconv.ParseInt(strings.TrimSpace(value), 10, 64)
 	if err == nil && n >= least && n <= most {
 		return n
+	}
+	fallsBack := errors.Is(err, strconv.ErrSyntax) && !strings.HasPrefix(name, "REGENT_")
+	if slices.Contains(dataLimits, name) && strings.TrimSpace(value) != "" && !fallsBack {
+		e.errs = append(e.errs, fmt.Errorf("%s must be a whole number from %d to %d, got %q", name, least, most, value))
+		return used
 	}
 	instead := strconv.FormatInt(used, 10)
 	if used < least {
