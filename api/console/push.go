@@ -33,7 +33,18 @@ func push(r *request) (outcome, error) {
 	if err := json.Unmarshal([]byte(r.PostForm.Get("payload")), &payload); err != nil {
 		return outcome{}, wire.BadField("Payload", "is not valid JSON: "+err.Error())
 	}
-	return pushPayload(r, r.queue(), payload)
+	headers, err := readHeadersField(r)
+	if err != nil {
+		return outcome{}, err
+	}
+	task, err := queueTask(r, r.queue())
+	if err != nil {
+		return outcome{}, err
+	}
+	if task != nil {
+		headers = wire.WithInferredArguments(headers, payload)
+	}
+	return pushPayload(r, r.queue(), payload, headers)
 }
 
 func pushCopyDialog(r *request) (ui.Dialog, error) {
@@ -55,15 +66,15 @@ func pushCopy(r *request) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	return pushPayload(r, destination.Name, state.Message.Data)
-}
-
-// pushPayload inserts the payload into the request as it is, because an encoder would reformat it.
-func pushPayload(r *request, queue string, payload json.RawMessage) (outcome, error) {
 	headers, err := readHeadersField(r)
 	if err != nil {
 		return outcome{}, err
 	}
+	return pushPayload(r, destination.Name, state.Message.Data, headers)
+}
+
+// pushPayload inserts the payload into the request as it is, because an encoder would reformat it.
+func pushPayload(r *request, queue string, payload json.RawMessage, headers wire.Headers) (outcome, error) {
 	item := map[string]any{"queue": queue}
 	if len(headers) > 0 {
 		item["headers"] = headers

@@ -1,6 +1,9 @@
 package wire
 
-import "maps"
+import (
+	"bytes"
+	"maps"
+)
 
 // Headers are the headers of a message. A struct holds them by pointer if it must be comparable.
 type Headers map[string]string
@@ -20,4 +23,15 @@ func WithMessageKey(headers Headers, key *string) Headers {
 	maps.Copy(all, headers)
 	all[MessageKeyHeader] = *key
 	return all
+}
+
+// WithInferredArguments returns the headers of a job whose payload a person has written. For an object they include the
+// header with which a Python worker prefers to read it as the arguments by name. Only the worker knows the parameters.
+func WithInferredArguments(headers Headers, payload []byte) Headers {
+	if !bytes.HasPrefix(bytes.TrimSpace(payload), []byte("{")) {
+		return headers
+	}
+	marked := Headers{"regent-infer-arguments": "true"}
+	maps.Copy(marked, headers)
+	return marked
 }

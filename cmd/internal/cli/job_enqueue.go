@@ -64,7 +64,7 @@ a key from the payload, give that key with --partition or --unique-key.`,
 		if err != nil {
 			return err
 		}
-		job.Payload, job.Headers = orNull(payload), headers
+		job.Payload, job.Headers = orNull(payload), wire.WithInferredArguments(headers, payload)
 		stored, err := c.Enqueue(cmd.Context(), args[0], job)
 		if err != nil {
 			return fmt.Errorf("enqueue task %q: %w", args[0], err)

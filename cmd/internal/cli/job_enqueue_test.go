@@ -34,3 +34,18 @@ func TestJobEnqueueAppliesTheRulesAsPushAndTimerDo(t *testing.T) {
 		require.Equal(t, 2, jobs, "1 and 4")
 	})
 }
+
+func TestJobEnqueueLetsTheWorkerReadAnObjectByName(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		s.run(0, `job enqueue Q {"address":"a"} --header a=b`)
+		s.run(0, "job enqueue Q 1")
+		conn, err := pgx.Connect(t.Context(), clitest.Shared(t).DSN(t))
+		require.NoError(t, err)
+		defer conn.Close(t.Context())
+		var headers []string
+		require.NoError(t, conn.QueryRow(t.Context(),
+			`SELECT array_agg(coalesce(headers::jsonb::text, '') ORDER BY "offset") FROM queen.pop_v2($1, 10)`, s.name).Scan(&headers))
+		require.Equal(t, []string{`{"a": "b", "regent-infer-arguments": "true"}`, ""}, headers)
+	})
+}

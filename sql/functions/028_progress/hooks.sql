@@ -51,6 +51,7 @@ BEGIN
         SELECT coalesce(jsonb_object_agg(h.key, h.value), '{}') FROM jsonb_each(p_headers::jsonb) h WHERE NOT starts_with(h.key, 'regent-')
     ) || jsonb_strip_nulls(p_further_headers || jsonb_build_object(
         'regent-failure-arguments', p_headers::json ->> 'regent-arguments', -- tells Python how to read the payload
+        'regent-failure-infer-arguments', p_headers::json ->> 'regent-infer-arguments',
         -- Only an id of many kilobytes makes it too long for a header.
         'regent-failure-reference', CASE WHEN length(p_reference) <= 8000 THEN p_reference END)))::text;
     -- _store_timer would check the payload again, and an error here must not keep the job from ending.

@@ -94,6 +94,37 @@ class Arguments(Case):
         with self.assertLogs("regent"), self.working():
             self.assertRaisesRegex(JobFailed, "no parameter 'lang'", job.wait, PATIENCE)
 
+    def test_an_object_from_an_operator_is_read_by_name_if_it_has_the_first_parameter(self) -> None:
+        def send(address: Any, language: str = "en") -> list[Any]:
+            return [address, language]
+
+        def paint(color: Settings) -> str:
+            return color.color
+
+        both = {"address": "a", "language": "de"}
+        cases: list[tuple[Any, Any, Any]] = [
+            (send, both, ["a", "de"]),
+            (send, {"address": both}, [both, "en"]),
+            (send, {"language": "de"}, [{"language": "de"}, "en"]),
+            (send, both | {"other": 1}, [both | {"other": 1}, "en"]),
+            (paint, {"color": "blue"}, "blue"),
+        ]
+        sql = "SELECT reference FROM queen.enqueue_v2(%s, %s, %s)"
+        options = json.dumps({"headers": {"regent-infer-arguments": "true"}})
+        for i, (function, payload, expected) in enumerate(cases):
+            with self.subTest(i=i, payload=payload):
+                task = self.regent.task(f"{self.name} {i}")(function)
+                row: Any = self.database.execute(sql, [task.name, json.dumps(payload), options]).fetchone()
+                self.assertEqual((drain(self.regent, task), task.job(row[0]).wait(0)), (1, expected))
+
+        failures = queue.Queue[Failure[Any]]()
+        task = self.regent.task(self.name, retry_limit=0, on_failure=failures.put)(lambda address: 1 / 0)
+        with self.assertLogs("regent"), self.working():
+            task.enqueue("first")
+            self.assertEqual(failures.get(timeout=PATIENCE).payload, "first")
+            self.database.execute(sql, [task.name, '{"address": "a"}', options])
+            self.assertEqual(failures.get(timeout=PATIENCE).payload, "a")
+
     def test_a_dict_with_the_names_of_the_parameters_stays_one_argument(self) -> None:
         task = self.regent.task(self.name, unique=True)(lambda event, level=0: [event, level])
         value = {"event": "login", "level": 3}

@@ -23,6 +23,9 @@ from ._payload_key import payload_key
 ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
 
+INFER_HEADER = "regent-infer-arguments"
+"""Says that a person has written the payload. It holds the arguments if it names only parameters, and the first."""
+
 POSITIONAL_HEADER = "regent-positional"
 """A number and the names that a call has passed by position, such as 0,user.
 
@@ -194,6 +197,11 @@ class ArgumentFunction(TaskFunction):
                 self._type(name)
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
+        if headers.get(INFER_HEADER) == "true" and isinstance(data, dict):
+            with contextlib.suppress(*MISMATCH):  # the first parameter's type may have a member of the same name
+                names = self._parameters.named
+                if next(iter(names), None) in data and data.keys() <= names.keys():
+                    return self._read(data, {**headers, ARGUMENTS_HEADER: "true"}, prefer_names)
         with self._hinting():
             return self._read(data, headers, prefer_names)
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from .._core._types import Message
 from .._worker._task_failure import Cancellation, Failure, application_headers
-from ._arguments import AMBIGUOUS, ARGUMENTS_HEADER
+from ._arguments import AMBIGUOUS, ARGUMENTS_HEADER, INFER_HEADER
 
 
 def hook_function(task: Any, option: str) -> Callable[..., object]:
@@ -18,6 +18,7 @@ def hook_function(task: Any, option: str) -> Callable[..., object]:
         error, reference, letter = (message.headers.get(f"regent-failure-{name}", "") for name in names)
         arguments = message.headers.get("regent-failure-arguments")
         headers = {} if arguments is None else {ARGUMENTS_HEADER: arguments}
+        headers[INFER_HEADER] = message.headers.get("regent-failure-infer-arguments", "")
         try:
             # The header may not have been passed on. If the failed job had lacked it, its error would say so.
             payload = function.read(message.value, headers, prefer_names=AMBIGUOUS not in error)
