@@ -76,6 +76,8 @@ type restore struct {
 	batch    db.RestoreParams
 	bytes    int   // of batch
 	restarts int64 // of this restore, including that of this run
+
+	onlyGroup string // the only group that receives the batch, or ""
 }
 
 func (r *restore) run(ctx context.Context) error {
@@ -157,7 +159,7 @@ func (r *restore) restoreObject(ctx context.Context, o indexedObject, position i
 	err := r.archive.readObject(ctx, o, func(m *record) error {
 		row++
 		if f := r.options.Filter; row > r.batch.FromPosition && f.hasPartition(m.Partition) && f.overlaps(m.Time, m.Time+1) {
-			if err := r.add(m); err != nil {
+			if err := r.add(ctx, m, row); err != nil {
 				return err
 			}
 		}
@@ -179,11 +181,18 @@ func (r *restore) startBatch(source string, position int64) {
 	}
 }
 
-func (r *restore) add(m *record) error {
-	headers, err := restoredHeaders(m.Headers)
+// add appends the message of a row to the batch. The messages of a batch are all for every group, or all for one.
+func (r *restore) add(ctx context.Context, m *record, row int64) error {
+	headers, group, err := restoredHeaders(m)
 	if err != nil {
 		return fmt.Errorf("%w: headers at offset %d of partition %q: %v", errDamaged, m.Offset, m.Partition, err)
 	}
+	if group != r.onlyGroup && len(r.batch.Payloads) > 0 {
+		if err := r.flush(ctx, row-1); err != nil || row <= r.batch.FromPosition {
+			return err
+		}
+	}
+	r.onlyGroup = group
 	b := &r.batch
 	b.Headers = append(b.Headers, headers)
 	if n := len(b.Partitions); n == 0 || b.Partitions[n-1] != m.Partition {
@@ -196,22 +205,25 @@ func (r *restore) add(m *record) error {
 	return nil
 }
 
-// restoredHeaders removes the header that names the only group to receive a message, because every group receives a
-// restored one.
-func restoredHeaders(archived *string) (*string, error) {
+// restoredHeaders returns the headers of a message, and the only group that it was redriven to, if any. The header that
+// names this group is removed from other messages, to which a producer has merely copied it.
+func restoredHeaders(m *record) (restored *string, group string, err error) {
 	const onlyGroup = "regent-only-group"
-	if archived == nil || !strings.Contains(*archived, onlyGroup) {
-		return archived, nil
+	if m.Headers == nil || !strings.Contains(*m.Headers, onlyGroup) {
+		return m.Headers, "", nil
 	}
 	var headers map[string]string
-	if err := json.Unmarshal([]byte(*archived), &headers); err != nil {
-		return nil, err
+	if err := json.Unmarshal([]byte(*m.Headers), &headers); err != nil {
+		return nil, "", err
+	}
+	if strings.HasPrefix(m.TransactionID, "dlq:") {
+		return m.Headers, headers[onlyGroup], nil
 	}
 	if delete(headers, onlyGroup); len(headers) == 0 {
-		return nil, nil
+		return nil, "", nil
 	}
 	text, err := json.Marshal(headers)
-	return new(string(text)), err
+	return new(string(text)), "", err
 }
 
 // flush stores the batch, which ends at row. The database's position is further on if another run is ahead.

@@ -81,19 +81,23 @@ func TestLineWithCompactHeadersKeepsItsPayload(t *testing.T) {
 	require.JSONEq(t, `{"a": "b", "payload": "c", "id": "d"}`, *r.Headers)
 }
 
-func TestEveryGroupReceivesARestoredRedrive(t *testing.T) {
+func TestARestoredRedriveReachesOnlyItsGroup(t *testing.T) {
 	f := setup(t)
-	f.exec(`SELECT queen.push_v2('q', '1', p_transaction_id => 'first', p_headers => '{"a": "b"}')`)
+	f.exec(`SELECT queen.push_v2('q', '1', p_transaction_id => 'first')`)
 	f.exec(`SELECT queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'billing', 'dlq') FROM queen.pop_v2('q', p_group => 'billing') m`)
 	f.exec(`SELECT queen.redrive_dead_letters_step_v1('q', p_only_group => true)`)
+	f.exec(`SELECT queen.push_v2('q', '2', p_headers => '{"regent-only-group": "billing"}')`) // a copied header restricts nothing
 	f.backdate(0)
 	f.drain(f.sink(), "q")
-	require.Contains(t, *f.archived("q")[1].Headers, `"regent-only-group": "billing"`)
 
-	_, err := f.restore(RestoreOptions{Queue: "q", To: "copy"})
-	require.NoError(t, err)
-	require.Equal(t, []string{`{"a": "b"}`, `{"a": "b", "regent-original-transaction-id": "first"}`},
-		f.column(`SELECT headers::text FROM queen.pop_v2('copy', 10, 'shipping')`))
+	for _, want := range []int64{3, 0} {
+		result, err := f.restore(RestoreOptions{Queue: "q", To: "copy"})
+		require.NoError(t, err)
+		require.Equal(t, want, result.Restored)
+	}
+	for group, want := range map[string][]string{"shipping": {"1", "2"}, "billing": {"1", "1", "2"}} {
+		require.Equal(t, want, f.column(`SELECT payload::text FROM queen.pop_v2('copy', 10, '`+group+`')`), group)
+	}
 }
 
 // lossyTarget stores each batch twice, as a retry would, and then fails.

@@ -1,9 +1,10 @@
 /*
  * Stores a batch of archived messages exactly once, by moving the source's position from p_from to p_to in the same
  * transaction. If the position is not p_from, nothing is stored. Returns the position. The messages are grouped as
- * for log_push_v1 and are not deduplicated. A numbered queue places them as _restored_numbers describes.
+ * for log_push_v1 and are not deduplicated. A numbered queue places them as _restored_numbers describes. If all
+ * have the same header regent-only-group, only that group receives them.
  *
- * Locks:     a missing queue, or its row for the first envelopes; the position's row, then as log_push_v1.
+ * Locks:     a missing queue, or its row for the first envelopes; the position's row, then as log_push_v1 and _restrict_to_group.
  * Isolation: READ COMMITTED only.
  * Raises:    QN409 for a unique task, and for plaintext if the queue is encrypted; 22P02 for invalid JSON; as log_push_v1.
  */
@@ -30,6 +31,7 @@ DECLARE
     r_queue queen.queues;
     v_rows queen.push_row[];
     v_position bigint;
+    v_only_group text;
 BEGIN
     PERFORM queen._require_read_committed();
     PERFORM queen._check_name(p_queue, 'queue'), queen._check_name(p_source, 'p_source');
@@ -72,6 +74,12 @@ BEGIN
     END IF;
     PERFORM queen._raise('QN409', format('queue "%s" is encrypted, but the archive holds plaintext', p_queue))
     FROM unnest(v_rows) r WHERE r.status = 'failed';
+    v_only_group := p_headers[1]::jsonb ->> 'regent-only-group';
+    IF v_only_group IS NOT NULL
+       AND NOT EXISTS (SELECT FROM unnest(p_headers::jsonb[]) h WHERE h ->> 'regent-only-group' IS DISTINCT FROM v_only_group) THEN
+        PERFORM queen._restrict_to_group(r.partition_id, v_only_group, min(r.base_offset), max(r.base_offset + r.frames - 1))
+        FROM unnest(v_rows) r WHERE r.status = 'queued' GROUP BY r.partition_id;
+    END IF;
     UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = r_queue.id AND r.source = p_source;
     RETURN p_to;
 END $$;
