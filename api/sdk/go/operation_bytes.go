@@ -18,7 +18,32 @@ const (
 	encodingHeader  = "regent-encoding"
 	keyHeader       = "regent-kafka-key"
 	timestampHeader = "regent-timestamp" // every message of a Kafka producer has it
+	listHeader      = "regent-kafka-headers"
 )
+
+// withoutRecordHeaders leaves out the headers that stand for parts of a Kafka record, which would change another message.
+func withoutRecordHeaders(headers Headers) Headers {
+	isOfRecord := func(name, _ string) bool {
+		return name == encodingHeader || name == keyHeader || name == timestampHeader || name == listHeader
+	}
+	for name := range headers {
+		if isOfRecord(name, "") {
+			headers = maps.Clone(headers)
+			maps.DeleteFunc(headers, isOfRecord)
+			break
+		}
+	}
+	return headers
+}
+
+// recordHeader returns such a header. It is in m.Headers if a test has built the message.
+func recordHeader[T any](m Message[T], name string) (string, bool) {
+	if value, ok := m.Headers[name]; ok {
+		return value, true
+	}
+	value, ok := orZero(m.PoppedMessage.Headers)[name]
+	return value, ok
+}
 
 // EncodeBytes returns an item whose value a Kafka consumer, or ValueBytes, receives as exactly the bytes of item.Value.
 // Nil is a null value. For a timer, use the result's Value and Headers, and its Key as MessageKey.
@@ -43,8 +68,8 @@ func EncodeBytes(item Item[[]byte]) Item[any] {
 // A handler of Message[json.RawMessage] receives every kind of value.
 func ValueBytes[T any](m Message[T]) ([]byte, error) {
 	payload := bytes.TrimSpace(m.Data)
-	encoding, encoded := m.Headers[encodingHeader]
-	_, fromKafka := m.Headers[timestampHeader]
+	encoding, encoded := recordHeader(m, encodingHeader)
+	_, fromKafka := recordHeader(m, timestampHeader)
 	switch {
 	case !encoded && string(payload) == "null":
 		return nil, nil
@@ -68,7 +93,7 @@ func ValueBytes[T any](m Message[T]) ([]byte, error) {
 // KeyBytes returns the key as a Kafka client sees it, or nil if there is none. The error for a malformed header wraps
 // ErrDead.
 func KeyBytes[T any](m Message[T]) ([]byte, error) {
-	if key, ok := m.Headers[keyHeader]; ok {
+	if key, ok := recordHeader(m, keyHeader); ok {
 		return decodeBase64(keyHeader, "it", []byte(key))
 	}
 	if m.Key == nil {

@@ -22,7 +22,8 @@ type Message[T any] struct {
 	// Attempt is 1 when this message is handled for the first time, and rises with each retry.
 	// DeliveryAttempt is that number for the first message of the batch.
 	Attempt int
-	// Headers is nil if the message has none.
+	// Headers is nil if the message has none. Those that stand for parts of a Kafka record are only in PoppedMessage.Headers,
+	// so that they are not passed on.
 	Headers Headers `json:"headers,omitempty"`
 	// LastAttempt means that the job has no retry left, so an error makes it a dead letter. It is set only on the queue of a task.
 	// After a step, use [LastAttempt].

@@ -70,7 +70,7 @@ func callRecovering(f func() error) (err error) {
 func decode[T any](queue string, m *rest.PoppedMessage, attempt int) (Message[T], error) {
 	message := Message[T]{PoppedMessage: *m, TransactionID: m.TransactionID, Attempt: attempt, LastAttempt: orZero(m.LastAttempt), queue: queue}
 	if m.Headers != nil {
-		message.Headers = *m.Headers
+		message.Headers = withoutRecordHeaders(*m.Headers)
 	}
 	if err := json.Unmarshal(m.Data, &message.Value); err != nil {
 		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{err})

@@ -46,6 +46,7 @@ func (p program) relayBytes() {
 		built := regenttest.Message(item.Value)
 		built.Headers = *item.Headers
 		say(showBytes(must(regent.ValueBytes(built))))
+		must(regent.Push(p, p.c, "derived", regent.Item[int]{Value: 1, Headers: &m.Headers}))
 		must(regent.Push(p, p.c, "push", item))
 		check(batcher.Push(p, item))
 		var tx regent.Transaction

@@ -36,6 +36,9 @@ var bytesScenarios = []scenario{
 		for i, value := range values {
 			key := keys[i%len(keys)]
 			records = append(records, &kgo.Record{Key: key, Value: value, Headers: []kgo.RecordHeader{{Key: "data", Value: []byte(`"data":`)}}})
+			if i%3 == 0 {
+				records[i].Headers = append(records[i].Headers, kgo.RecordHeader{Key: "binary", Value: []byte{0xff}})
+			}
 			handled, shown = append(handled, showBytes(key)+" "+showBytes(value), showBytes(value)), append(shown, showBytes(value))
 		}
 		ctx, cancel := context.WithTimeout(f.Context(), 3*waitLimit)
@@ -44,6 +47,8 @@ var bytesScenarios = []scenario{
 		require.Equal(f, shown, f.runProgram("streamBytes"))
 		require.NoError(f, kafka.ProduceSync(ctx, &kgo.Record{Key: []byte("end")}).FirstErr())
 		require.Equal(f, handled, f.runProgram("relayBytes"))
+		require.Equal(f, `{"data": "\"data\":"}`, f.query(`SELECT string_agg(DISTINCT headers::jsonb::text, ' ') FROM queen.pop_v2('derived', 100)`),
+			"the headers that stand for a record's value, key, headers and time are not passed on")
 
 		consumed := map[string][]string{}
 		for n := 0; n < len(paths)*len(values); {

@@ -39,6 +39,7 @@ async def relay_bytes(client: Any, config: Config) -> None:
         assert pickle.loads(pickle.dumps(m)).headers == m.headers
         item = encode_bytes(Item(value, key="k", headers={"regent-encoding": "stale", "a": "b"}))
         say(show(value_bytes(message(item.value, headers=item.headers))))
+        await done(client.push("derived", Item(1, headers=m.headers)))
         await done(client.push("push", item))
         batcher.push(item)
         await done(client.commit(Transaction().push("transaction", item)))

@@ -22,6 +22,7 @@ export const bytesPrograms: Record<string, Program> = {
       say(show(key), show(value));
       const item = encodeBytes({ value, key: 'k', headers: { 'regent-encoding': 'stale', a: 'b' } });
       say(show(valueBytes(message(item.value, { headers: item.headers }))));
+      await regent.push('derived', { value: 1, headers: m.headers });
       await regent.push('push', item);
       await batcher.push(item);
       await regent.commit(new Transaction().push('transaction', item));

@@ -16,6 +16,8 @@ else:
 
     V = TypeVar("V")
 
+_RECORD_HEADERS = frozenset(["regent-encoding", "regent-kafka-headers", "regent-kafka-key", "regent-timestamp"])
+
 
 class RegentError(Exception):
     """An error response from the server.
@@ -99,8 +101,14 @@ class Message(Generic[V]):
 
     @property
     def headers(self) -> dict[str, str]:
-        """The headers that the message was pushed with, which may be empty."""
-        return self.info.headers or {}
+        """The headers that the message was pushed with, which may be empty.
+
+        Those that stand for parts of a Kafka record are only in info.headers, so that they are not passed on.
+        """
+        headers = self.info.headers or {}
+        if _RECORD_HEADERS.isdisjoint(headers):
+            return headers
+        return {name: value for name, value in headers.items() if name not in _RECORD_HEADERS}
 
     @property
     def last_attempt(self) -> bool:

@@ -43,7 +43,7 @@ def value_bytes(message: Message) -> bytes | None:
 
     Any other JSON payload raises ValueError, and a malformed header raises DeadLetter.
     """
-    data, headers = message.info.data, message.headers
+    data, headers = message.info.data, message.info.headers or {}
     encoding = headers.get(_ENCODING)
     if encoding is None:
         if data is None:
@@ -60,8 +60,8 @@ def value_bytes(message: Message) -> bytes | None:
 
 def key_bytes(message: Message) -> bytes | None:
     """Return the key as a Kafka client sees it, or None if there is none. A malformed header raises DeadLetter."""
-    if _KEY in message.headers:
-        return _decode_base64(_KEY, "it", message.headers[_KEY])
+    if _KEY in (headers := message.info.headers or {}):
+        return _decode_base64(_KEY, "it", headers[_KEY])
     key = message.info.key
     return key.encode() if isinstance(key, str) else None
 

@@ -5,6 +5,8 @@ import type { Message } from './types.js';
 export const ENCODING = 'regent-encoding';
 /** Every message of a Kafka producer has this header. */
 const TIMESTAMP = 'regent-timestamp';
+export const KEY = 'regent-kafka-key';
+const RECORD_HEADERS = [ENCODING, TIMESTAMP, KEY, 'regent-kafka-headers'];
 
 /** What valueBytes needs of a message as it was received. */
 interface Received {
@@ -15,16 +17,19 @@ interface Received {
   payloads?: () => string[];
 }
 
-/** The key is a message's headers, which its copies share, so that the message needs no further property. */
+/** The key is a message's recordHeaders, which its copies share, so that the message needs no further property. */
 const originals = new WeakMap<object, Received>();
 
 /** Returns what pop has noted about a message. */
-export function received({ id, headers }: Message<unknown>): Received | undefined {
-  const original = headers ? originals.get(headers) : undefined;
+export function received({ id, recordHeaders }: Message<unknown>): Received | undefined {
+  const original = recordHeaders && originals.get(recordHeaders);
   return original?.id === id ? original : undefined;
 }
 
-/** Is popQueue, but keeps the text of a response for as long as one of its JSON values from a Kafka producer is in use. */
+/**
+ * Is popQueue, but separates recordHeaders, and keeps the text of a response for as long as one of its JSON values from a
+ * Kafka producer is in use.
+ */
 export async function pop(options: Parameters<typeof popQueue<false>>[0]) {
   const result = await popQueue({ ...options, parseAs: 'text' });
   const text: unknown = result.data;
@@ -32,9 +37,17 @@ export async function pop(options: Parameters<typeof popQueue<false>>[0]) {
   const popped = JSON.parse(text) as PopResponse;
   let texts: string[] | undefined;
   const payloads = () => (texts ??= splitPayloads(text));
-  popped.messages?.forEach(({ id, data, headers }, index) => {
-    if (headers?.[ENCODING] !== undefined) originals.set(headers, { id, data, index });
-    else if (headers?.[TIMESTAMP] !== undefined) originals.set(headers, { id, data, index, payloads });
+  popped.messages?.forEach((message, index) => {
+    const { id, data, headers } = message;
+    if (!headers || !RECORD_HEADERS.some((name) => name in headers)) return;
+    const recordHeaders: Record<string, string> = {};
+    for (const name of RECORD_HEADERS) {
+      if (name in headers) recordHeaders[name] = headers[name];
+      delete headers[name];
+    }
+    Object.assign(message, { recordHeaders });
+    if (ENCODING in recordHeaders) originals.set(recordHeaders, { id, data, index });
+    else if (TIMESTAMP in recordHeaders) originals.set(recordHeaders, { id, data, index, payloads });
   });
   return { ...result, data: popped };
 }

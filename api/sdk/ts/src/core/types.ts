@@ -25,6 +25,8 @@ export interface Item<T> {
 /** A delivered message with its payload. */
 export type Message<T> = Omit<PoppedMessage, 'data'> & {
   value: T;
+  /** The headers that stand for parts of a Kafka record, such as regent-timestamp. They are not in headers, so that they are not passed on. */
+  readonly recordHeaders?: Record<string, string>;
   /**
    * A number: 1 in the first call of a handler, and one more with each retry. It is optional so that a program can build
    * a Message without it, and of type any so that a handler can still compute with it. Delivered has the exact type.

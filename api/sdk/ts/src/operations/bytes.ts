@@ -2,10 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
 import { DeadLetter } from '../core/errors.js';
 import { copyHeaders } from '../core/headers.js';
-import { ENCODING, received } from '../core/pop.js';
+import { ENCODING, KEY, received } from '../core/pop.js';
 import type { Item, Message } from '../core/types.js';
-
-const KEY = 'regent-kafka-key';
 
 /**
  * Returns an item whose value a Kafka consumer, or valueBytes, receives as exactly the bytes of item.value. null is a
@@ -30,7 +28,7 @@ export function encodeBytes(item: Item<Uint8Array | null>): Item<string | null> 
 export function valueBytes(message: Message<unknown>): Buffer | null {
   const original = received(message);
   const value = original ? original.data : message.value;
-  const encoding = message.headers?.[ENCODING];
+  const encoding = (message.recordHeaders ?? message.headers)?.[ENCODING];
   if (encoding === undefined) {
     if (value === null) return null;
     if (original?.payloads) return Buffer.from(original.payloads()[original.index]);
@@ -42,7 +40,8 @@ export function valueBytes(message: Message<unknown>): Buffer | null {
 }
 
 /** Returns the key as a Kafka client sees it, or null if there is none. It throws DeadLetter for a malformed header. */
-export function keyBytes({ key, headers }: Message<unknown>): Buffer | null {
+export function keyBytes(message: Message<unknown>): Buffer | null {
+  const { key, recordHeaders: headers = message.headers } = message;
   if (headers?.[KEY] !== undefined) return decodeBase64(KEY, 'it', headers[KEY]);
   return typeof key === 'string' ? Buffer.from(key) : null;
 }
