@@ -534,6 +534,8 @@ type Querier interface {
 	// RepairSearchesStep checks the next batch of partitions for pending messages that the pops of a group would not
 	// find, and repairs that.
 	RepairSearchesStep(ctx context.Context) (StepRow, error)
+	// RepairUnusedSequences repairs the sequences if the rows were copied without them, and reports whether it did.
+	RepairUnusedSequences(ctx context.Context) (bool, error)
 	// ReplayDeadLetter atomically moves a dead letter to the end of its partition, or to another queue or
 	// partition.
 	ReplayDeadLetter(ctx context.Context, arg ReplayDeadLetterParams) (ReplayRow, error)

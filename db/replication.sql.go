@@ -42,3 +42,15 @@ func (q *Queries) GetTimeline(ctx context.Context) (int64, error) {
 	err := row.Scan(&timeline)
 	return timeline, err
 }
+
+const repairUnusedSequences = `-- name: RepairUnusedSequences :one
+SELECT queen.log_repair_unused_sequences_v1()::boolean AS repaired
+`
+
+// RepairUnusedSequences repairs the sequences if the rows were copied without them, and reports whether it did.
+func (q *Queries) RepairUnusedSequences(ctx context.Context) (bool, error) {
+	row := q.db.QueryRow(ctx, repairUnusedSequences)
+	var repaired bool
+	err := row.Scan(&repaired)
+	return repaired, err
+}

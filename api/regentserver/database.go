@@ -15,6 +15,7 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
 	"regent.local/regent/db/dberr"
 	"regent.local/regent/db/migrate"
@@ -61,6 +62,9 @@ func openDatabase(ctx context.Context, cfg api.Config, apply bool, log *slog.Log
 	}
 	if err = migrate.Check(ctx, conns); err == nil {
 		err = cmp.Or(checkSettings(ctx, conns, log), checkTenant(ctx, cfg, conns))
+		if err == nil && !cfg.ReadOnly {
+			err = repairSequences(ctx, conns, log)
+		}
 	} else if errors.Is(err, migrate.ErrBehind) && !cfg.ReadOnly {
 		err = fmt.Errorf("%w; or let the server migrate, with the option migrate or the flag --migrate", err)
 	}
@@ -77,6 +81,18 @@ func migrateUp(ctx context.Context, cfg api.Config, log *slog.Logger) error {
 		return migrate.UpWithConfig(ctx, cfg.Database, log)
 	}
 	return migrate.Up(ctx, cfg.DatabaseURL, log)
+}
+
+// repairSequences keeps the versions of keys from repeating after a move by logical replication. The role of one tenant may not.
+func repairSequences(ctx context.Context, conns *pgxpool.Pool, log *slog.Logger) error {
+	repaired, err := db.New(conns).RepairUnusedSequences(ctx)
+	if err != nil && !dberr.ReadOnly(err) && !errors.Is(dberr.From(err), dberr.ErrDenied) {
+		return fmt.Errorf("check the sequences: %w", err)
+	}
+	if repaired {
+		log.InfoContext(ctx, "advanced the sequences, which were behind the stored data")
+	}
+	return nil
 }
 
 // checkSettings logs risky database settings and fails for those that the server cannot run with.

@@ -191,3 +191,20 @@ func TestPoolSize(t *testing.T) {
 		require.Equal(t, want.warning == "", text.Len() == 0)
 	}
 }
+
+// Logical replication copies rows, and leaves the sequences unused.
+func TestStartRepairsUnusedSequences(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	put := func() (version int64) {
+		require.NoError(t, db.Pool.QueryRow(t.Context(), `SELECT version FROM queen.kv_put_v1('n', 'k', '1')`).Scan(&version))
+		return version
+	}
+	start(t, Options{DSN: db.DSN})
+	first := put()
+	require.Less(t, first, int64(1000), "a new database needs no repair")
+	_, err := db.Pool.Exec(t.Context(), `ALTER SEQUENCE queen.kv_version_seq RESTART`)
+	require.NoError(t, err)
+	start(t, Options{DSN: db.DSN})
+	require.Greater(t, put(), first)
+}

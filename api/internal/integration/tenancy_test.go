@@ -339,7 +339,7 @@ var serverWideFunctions = []string{"log_purge_hashes_step_v1",
 	"log_compact_step_v1", "log_purge_dead_letters_step_v1", "get_maintenance_v1", "set_maintenance_v1", "log_expire_stream_state_step_v1",
 	"set_kv_quota_v1", "get_kv_switches_v1", "set_kv_switches_v1", "get_kv_backlog_v1", "log_expire_kv_step_v1", "log_refresh_kv_usage_step_v1",
 	"log_refresh_all_stats_v1", "log_refresh_retained_bytes_v1", "log_register_task_v1", "log_claim_task_v1", "log_renew_task_v1", "log_release_task_v1",
-	"repair_clock_v1", "repair_sequences_v1", "log_repair_searches_step_v1",
+	"repair_clock_v1", "repair_sequences_v1", "log_repair_unused_sequences_v1", "log_repair_searches_step_v1",
 	"log_reclaim_step_v1", "log_forget_groups_step_v1", "log_retention_due_v1", "log_cleanup_partitions_step_v1", "log_purge_metrics_step_v1",
 	"log_purge_traces_step_v1", "log_walk_watermarks_step_v1", "get_system_metrics_v1", "get_worker_metrics_v1", "get_postgres_stats_v1", "get_status_v1"}
 
