@@ -590,6 +590,23 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /secret/);
   });
 
+  void test('a transaction sends no result of a step and no output to an encrypted queue', async (t) => {
+    const regent = client();
+    const connection = await pool.connect();
+    t.after(() => connection.release(true));
+    const query = t.mock.method(connection, 'query');
+    const task = regent.task(randomUUID(), STEPS, async (kind: string, m) => {
+      if (kind === 'step') return m.step('a', () => 'secret', { transaction: connection });
+      await connection.query('BEGIN');
+      return regent.within(connection).setOutput(m, 'secret').finally(() => connection.query('ROLLBACK'));
+    });
+    await regent.queue(task.name).configure({ ordered: false, encryptionEnabled: true });
+    await working(regent, async () => {
+      for (const kind of ['step', 'output']) assert.match(await deadLetter(await task.enqueue(kind)), /the queue is encrypted/);
+    });
+    assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /secret/);
+  });
+
   void test('journal returns the entries of all pages', async () => {
     const regent = client();
     const names = Array.from({ length: 1001 }, (_, i) => `s${i}`);
