@@ -47,7 +47,7 @@ var bytesScenarios = []scenario{
 		require.Equal(f, shown, f.runProgram("streamBytes"))
 		require.NoError(f, kafka.ProduceSync(ctx, &kgo.Record{Key: []byte("end")}).FirstErr())
 		require.Equal(f, handled, f.runProgram("relayBytes"))
-		require.Equal(f, `{"data": "\"data\":"}`, f.query(`SELECT string_agg(DISTINCT headers::jsonb::text, ' ') FROM queen.pop_v2('derived', 100)`),
+		require.Equal(f, []string{`{"data": "\"data\":"}`}, f.query(`SELECT string_agg(DISTINCT headers::jsonb::text, ' ') FROM queen.pop_v2('derived', 100)`),
 			"the headers that stand for a record's value, key, headers and time are not passed on")
 
 		consumed := map[string][]string{}
