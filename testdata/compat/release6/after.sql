@@ -46,10 +46,10 @@ $$;
 
 DO $$
 BEGIN
-    ASSERT ARRAY(SELECT "offset" FROM queen.pop_v1('codes', 10)) = '{0}', 'a job that has started is retried after its expiry';
-    ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('codes', 10)), 'an expired job never starts';
-    ASSERT ARRAY(SELECT j.state || ' ' || j.expired FROM codes c, LATERAL queen.get_job_v2(c.reference) j ORDER BY c.i)
-        = '{running false,canceled true}', 'the status tells which job has expired';
+    ASSERT NOT EXISTS (SELECT FROM generate_series(1, 2) i, LATERAL queen.pop_v1('codes', i)), 'no attempt starts after the expiry';
+    ASSERT ARRAY(SELECT j.state FROM codes c, LATERAL queen.get_job_v2(c.reference) j ORDER BY c.i) = '{dead_letter,canceled}',
+        'the job that has failed is a dead letter';
+    ASSERT (SELECT j.expired FROM codes c, LATERAL queen.get_job_v2(c.reference) j WHERE c.i = 1), 'the other has expired';
 END
 $$;
 

@@ -1,7 +1,7 @@
 -- Runs on the schema of release 8 or later and stores the data that after.sql checks, in the same session. The programs steps
 -- and checks.sql store jobs that are halfway through their steps.
 
--- The task identified has a job for each of these ids. The same id counts separately in each priority and key.
+-- The task identified has a job for each of these ids. In release 8, the same id counts separately in each priority and key.
 SELECT queen.define_job_queue_v1('identified', '{"jobs": {}}');
 CREATE TEMP TABLE identified AS
 SELECT options, j.reference
@@ -76,6 +76,27 @@ SELECT pg_sleep(0.01);
 INSERT INTO repeated SELECT 2, reference FROM queen.enqueue_v2('repeated', '2', '{"partition": "p"}');
 SELECT count(*) FROM queen.pop_v1('repeated') m, LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id);
 
+-- Another program reads each of these logs. A worker has defined a task on the first, and a producer on the second.
+SELECT count(*) FROM unnest('{shared,shared without a worker,not shared}'::text[]) q, LATERAL queen.push_v1(q, '1', 'p');
+SELECT count(*) FROM unnest('{shared,shared without a worker,not shared}'::text[]) q,
+    LATERAL queen.pop_v1(q, 1, 'audit', p_subscription_mode => 'all', p_auto_ack => true);
+SELECT queen.define_job_queue_v1('shared', '{"jobs": {"unique": true}}'), queen.ensure_job_queue_v1('shared without a worker', '{"jobs": {}}');
+SELECT queen.configure_queue_v1('only configured', '{"retryLimit": 7}');
+
+-- The jobs 1, 2 and 3 of the task held have their unique keys. They are running, waiting and delayed.
+SELECT queen.define_job_queue_v1('held', '{"jobs": {"unique": true}}');
+CREATE TEMP TABLE held AS SELECT 1 AS i, reference FROM queen.enqueue_v2('held', '1');
+CREATE TEMP TABLE holder AS SELECT * FROM queen.pop_v2('held', 1, p_lease_seconds => 3600);
+INSERT INTO held SELECT 2, reference FROM queen.enqueue_v2('held', '2');
+INSERT INTO held SELECT 3, reference FROM queen.enqueue_v2('held', '3', '{"delayMs": 86400000}');
+
+-- The task keyed has two jobs for each of the keys that also name the partitions of jobs without a key.
+SELECT queen.define_job_queue_v1('keyed', '{"ordered": true, "jobs": {"needsPartition": true}}');
+CREATE TEMP TABLE keyed AS
+SELECT payload, options, j.reference
+FROM unnest('{Default,Default-2}'::text[]) key, generate_series(1, 2) i, concat(key, '/', i) payload,
+    jsonb_build_object('partition', key, 'transactionId', payload) options, LATERAL queen.enqueue_v2('keyed', to_json(payload), options) j;
+
 SELECT queen.define_job_queue_v1('delayed', '{"jobs": {}}');
 CREATE TEMP TABLE delayed (reference text);
 
@@ -95,7 +116,8 @@ $$;
 CREATE FUNCTION pg_temp.snapshot8() RETURNS SETOF text LANGUAGE sql AS $$
     SELECT (r.reference, j.state, j.partition, j."offset", j.transaction_id, j.attempts, j.expired)::text
     FROM (SELECT reference FROM identified UNION SELECT reference FROM debounced UNION SELECT reference FROM ended
-        UNION SELECT reference FROM delayed) r, LATERAL queen.get_job_v2(r.reference) j
+        UNION SELECT reference FROM held UNION SELECT reference FROM keyed UNION SELECT reference FROM delayed) r,
+        LATERAL queen.get_job_v2(r.reference) j
     UNION ALL
     SELECT (e ->> 'kind', e ->> 'name', e ->> 'value', e ->> 'createdAt')::text
     FROM delayed, LATERAL json_array_elements(queen.get_journal_v1(reference) -> 'entries') e

@@ -1,5 +1,6 @@
 -- Runs on the jobs of the programs steps, after their server has stopped. In the unencrypted queues it leaves checks that are
--- due: for a signal, for a completed child and for redriven children. It then checks that the data has the intended form.
+-- due: for a signal, for a completed child and for redriven children. It redrives the failed parent there too, and then checks
+-- that the data has the intended form.
 DO $$
 DECLARE
     v_prefix text;
@@ -15,6 +16,11 @@ BEGIN
 
         PERFORM queen.replay_dead_letter_v1(j.dead_letter_id)
         FROM queen.jobs x, LATERAL queen.get_job_v2(x.reference) j WHERE x.task = v_prefix || '-part' AND x.payload::text = '-2';
+
+        -- The wait of this parent stays marked until a worker reaches it.
+        PERFORM queen.replay_dead_letter_v1(j.dead_letter_id)
+        FROM queen.jobs x, LATERAL queen.get_job_v2(x.reference) j WHERE x.task = v_prefix || '-assemble' AND x.state = 'dead_letter';
+        ASSERT FOUND, 'a failed parent';
     END LOOP;
 
     ASSERT ARRAY(SELECT DISTINCT concat_ws(' ', kind, state, CASE WHEN reopened THEN 'reopened' END) FROM queen.job_journal) @> '{

@@ -8,6 +8,10 @@ BEGIN
     ASSERT (SELECT count(*) FROM identified i, LATERAL queen.get_job_v2(i.reference) j JOIN queen.job_ids USING (partition_id, "offset")
         WHERE j.partition ~ '-24\d\d$') = 9, 'recorded ids';
     ASSERT (SELECT awaits_task FROM queen.queues WHERE name = 'undefined'), 'a queue that awaits its task';
+    ASSERT ARRAY(SELECT (q.name, q.records_completions)::text FROM queen.queue_definitions d JOIN queen.queues q ON q.id = d.queue_id
+        WHERE NOT d.created_queue) @> ARRAY['(shared,t)', '("shared without a worker",f)'], 'tasks that share a log';
+    ASSERT ARRAY(SELECT DISTINCT j.partition FROM keyed k, LATERAL queen.get_job_v2(k.reference) j ORDER BY 1) = '{Default,Default-2}',
+        'keys as partitions';
     ASSERT (SELECT q.was_encrypted AND d.withheld_at IS NOT NULL FROM queen.queues q JOIN queen.queue_definitions d ON d.queue_id = q.id
         WHERE q.name = 'once encrypted'), 'a withheld job';
     ASSERT (SELECT predecessor IS NOT NULL FROM queen.unique_keys WHERE queue = 'debounced'), 'a predecessor';

@@ -162,12 +162,19 @@ func newQueueName() string { return fmt.Sprintf("queue-%d", queues.Add(1)) }
 // runProgram runs a program against the installation, and checks what it does.
 func (in *installation) runProgram(p program) {
 	if want, isScript := scripts[p.kind()]; isScript {
-		// Two parents in steps spawn a child with one unique key. They share it only if release 8 has stored it.
-		want = strings.Replace(want, "completed 9 napping", "completed 10 napping", 1)
-		require.Equal(in.t, want, in.runScript(p, current, newQueueName()))
+		require.Equal(in.t, in.withChildren(want), in.runScript(p, current, newQueueName()))
 	} else {
 		in.startWorker(p).finish()
 	}
+}
+
+// withChildren adapts the output of a program to the installed functions, if these have stored its jobs. Two parents in steps
+// spawn a child with one unique key, which they share only in release 8.
+func (in *installation) withChildren(output string) string {
+	if in.query(`SELECT max(release)::text FROM queen.schema_functions`)[0] == "8" {
+		return output
+	}
+	return strings.Replace(output, "completed 9 napping", "completed 10 napping", 1)
 }
 
 // runScript returns the output of a program that needs no input. If it starts a server, that is of the given tree.

@@ -60,7 +60,11 @@ func testReleasedWorkersFinishCurrentJobs(t *testing.T, releasedForm []string) {
 	stored := in.storeTasks(latest, current)
 	require.Empty(t, missing(releasedForm, in.storedForm()), "only the release stores this")
 	// The Django app starts the server of its own release, although the schema is newer.
-	in.finishTasks(slices.Concat(djangoPrograms(t, latest, latest), taskPrograms(t, latest, latest)), stored)
+	programs := slices.Concat(djangoPrograms(t, latest, latest), taskPrograms(t, latest, latest))
+	for i := range programs {
+		programs[i].output = in.withChildren(programs[i].output)
+	}
+	in.finishTasks(programs, stored)
 	in.run(current, "", "verify")
 }
 
