@@ -145,7 +145,7 @@ step save completed
 step insure failed
 sleep cool-off waiting
 found asleep postponed
-completed 9 napping retrying signaled waiting
+completed 10 napping retrying signaled waiting
 canceled 1
 charge ran 5 times with 5 keys
 save ran 5 times with 5 keys
@@ -162,19 +162,20 @@ func newQueueName() string { return fmt.Sprintf("queue-%d", queues.Add(1)) }
 // runProgram runs a program against the installation, and checks what it does.
 func (in *installation) runProgram(p program) {
 	if want, isScript := scripts[p.kind()]; isScript {
-		require.Equal(in.t, in.withChildren(want), in.runScript(p, current, newQueueName()))
+		if in.query(`SELECT max(release)::text FROM queen.schema_functions`)[0] == "8" {
+			// It also takes a job for the duplicate of one that has been canceled, but is still running.
+			want = strings.Replace(withSharedChild(want), "canceling false", "canceling true", 1)
+		}
+		require.Equal(in.t, want, in.runScript(p, current, newQueueName()))
 	} else {
 		in.startWorker(p).finish()
 	}
 }
 
-// withChildren adapts the output of a program to the installed functions, if these have stored its jobs. Two parents in steps
-// spawn a child with one unique key, which they share only in release 8.
-func (in *installation) withChildren(output string) string {
-	if in.query(`SELECT max(release)::text FROM queen.schema_functions`)[0] == "8" {
-		return output
-	}
-	return strings.Replace(output, "completed 9 napping", "completed 10 napping", 1)
+// withSharedChild returns the output of a program whose jobs release 8 has stored. Two parents in steps spawn a child with one
+// unique key, which that release lets them share.
+func withSharedChild(output string) string {
+	return strings.Replace(output, "completed 10 napping", "completed 9 napping", 1)
 }
 
 // runScript returns the output of a program that needs no input. If it starts a server, that is of the given tree.

@@ -174,6 +174,11 @@ func (q *jobQueue) requireHolder(holder *job, name string, options jobOptions) {
 	result := q.calls.enqueue(name, options)
 	require.True(q.t, result.Duplicate, "%q holds its key", holder.name)
 	require.Equal(q.t, q.status(holder), q.status(&job{reference: result.Reference}), "a duplicate of %q", holder.name)
+	// A duplicate from SQL gets a run of its own if the holder starts before the timers next fire.
+	await(q.t, "the decision about a duplicate", func() bool {
+		q.exec(`SELECT queen.log_fire_timers_step_v1()`)
+		return len(q.query(`SELECT '' FROM queen.log_timers t WHERE queue = $1 AND to_jsonb(t) ->> 'repeated_job' IS NOT NULL`, q.queue)) == 0
+	})
 }
 
 // completeTogether completes the pending jobs of a task with one call for each lease, so that they can share an outcome.

@@ -42,7 +42,13 @@ func TestTasksSurviveUpgrade(t *testing.T) {
 		}
 		in.finishTasks(djangoPrograms(t, latest, current), stored)
 		stop = in.serve(current)
-		in.finishTasks(taskPrograms(t, latest, current), stored)
+		programs := taskPrograms(t, latest, current)
+		if released.release == 8 {
+			for i := range programs {
+				programs[i].output = withSharedChild(programs[i].output)
+			}
+		}
+		in.finishTasks(programs, stored)
 		require.Empty(t, stored, "no program has finished these jobs")
 		in.run(current, "", "verify")
 		stop()
@@ -60,11 +66,7 @@ func testReleasedWorkersFinishCurrentJobs(t *testing.T, releasedForm []string) {
 	stored := in.storeTasks(latest, current)
 	require.Empty(t, missing(releasedForm, in.storedForm()), "only the release stores this")
 	// The Django app starts the server of its own release, although the schema is newer.
-	programs := slices.Concat(djangoPrograms(t, latest, latest), taskPrograms(t, latest, latest))
-	for i := range programs {
-		programs[i].output = in.withChildren(programs[i].output)
-	}
-	in.finishTasks(programs, stored)
+	in.finishTasks(slices.Concat(djangoPrograms(t, latest, latest), taskPrograms(t, latest, latest)), stored)
 	in.run(current, "", "verify")
 }
 
