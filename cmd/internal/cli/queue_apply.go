@@ -191,7 +191,7 @@ func (q manifestQueue) feedQueue() (name string) {
 func tryAfter(cmd *cobra.Command, c client.Client, q manifestQueue, earlier []applied) (configured, error) {
 	if !slices.ContainsFunc(earlier, func(a applied) bool {
 		return a.Queue == q.feedQueue() && slices.ContainsFunc(a.Changes, func(change optionChange) bool {
-			return change.Option == "numberedPartitions" || change.Option == "encryptionEnabled"
+			return change.Option == "numberedPartitions" || change.Option == "encryptionEnabled" || change.Option == "cleanupPolicy"
 		})
 	}) {
 		return tryQueue(cmd, c, q.req)

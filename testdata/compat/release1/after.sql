@@ -44,7 +44,7 @@ DECLARE
 BEGIN
     ASSERT NOT EXISTS (TABLE stored_keys EXCEPT SELECT * FROM queen.kv_list_v1('app')), 'keys are kept';
     ASSERT (SELECT bool_and(created_at = updated_at) FROM queen.kv WHERE namespace = 'app');
-    ASSERT (SELECT applied FROM queen.kv_put_if_v1('app', 'count', '1', r_old.version)), 'versions still match';
+    ASSERT (SELECT applied FROM queen.kv_put_if_v1('app', 'count', '1', r_old.version, 3600)), 'versions still match';
     ASSERT (SELECT value = '2' AND expires_at IS NULL AND version NOT IN (SELECT version FROM stored_keys)
         FROM queen.kv_put_v1('app', 'count', '2')), 'versions are not reused';
 END

@@ -88,9 +88,8 @@ func TestServerWithoutKeySpoolsNothingForEncryptedQueues(t *testing.T) {
 			require.Contains(t, r.Failure(t).Text, text)
 		}
 	}
-	refused("no usable encryption key", "secret")
+	refused("no usable encryption key", "secret", "gone")
 	ts.PushBuffered("open", "p", "1")
-	ts.PushBuffered("gone", "p", "2")
 	requireNotOnDisk(ts, "s3cret")
 
 	ts.Shutdown()
