@@ -594,17 +594,17 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     const regent = client();
     const connection = await pool.connect();
     t.after(() => connection.release(true));
-    const query = t.mock.method(connection, 'query');
+    const query = t.mock.method(Object.getPrototypeOf(connection) as typeof connection, 'query'); // of every connection
     const task = regent.task(randomUUID(), STEPS, async (kind: string, m) => {
-      if (kind === 'step') return m.step('a', () => 'secret', { transaction: connection });
+      if (kind === 'step') return m.step('a', () => 'confidential', { transaction: pool });
       await connection.query('BEGIN');
-      return regent.within(connection).setOutput(m, 'secret').finally(() => connection.query('ROLLBACK'));
+      return regent.within(connection).setOutput(m, 'confidential').finally(() => connection.query('ROLLBACK'));
     });
     await regent.queue(task.name).configure({ ordered: false, encryptionEnabled: true });
     await working(regent, async () => {
       for (const kind of ['step', 'output']) assert.match(await deadLetter(await task.enqueue(kind)), /the queue is encrypted/);
     });
-    assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /secret/);
+    assert.doesNotMatch(JSON.stringify(query.mock.calls.map((call) => call.arguments)), /confidential/);
   });
 
   void test('journal returns the entries of all pages', async () => {
