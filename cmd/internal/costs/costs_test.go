@@ -73,7 +73,7 @@ var withoutProbe = map[string][]string{
 		"group dead-letter", "group limit", "group pause", "group resume", "help", "job enqueue", "job signal", "key create", "key revoke", "kv delete",
 		"kv incr", "kv put", "message delete", "message retry", "migrate print", "migrate up", "openapi", "pop", "push", "queue apply",
 		"queue pause", "queue resume", "schedule delete", "schedule fire", "schedule pause", "schedule resume", "schedule set", "serve",
-		"task limit", "timer cancel", "timer schedule", "version", "worker retire",
+		"task detach", "task limit", "timer cancel", "timer schedule", "version", "worker retire",
 		"sink restore", "sink verify"}, // these two read an archive
 	"route": {"/auth/login", "/api/v1/pop", "/api/v1/pop/queue/{queue}", "/api/v1/pop/queue/{queue}/partition/{partition}"},
 }
