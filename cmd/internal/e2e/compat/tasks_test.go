@@ -139,7 +139,9 @@ func (in *installation) finishTasks(programs []taskProgram, stored storedTasks) 
 
 // storedForm returns a line for each unencrypted message and for each of its headers, without what differs from run to run.
 func (in *installation) storedForm() []string {
-	in.awaitRow("the due timers", `SELECT FROM queen.queues q, LATERAL queen.list_timers_v1(q.name) t WHERE t.deliver_at <= now() HAVING count(*) = 0`)
+	// A child that waits for its unique key stays a timer.
+	in.awaitRow("the due timers", `SELECT FROM queen.log_timers t
+		WHERE t.deliver_at <= now() AND to_jsonb(t) ->> 'key_role' IS DISTINCT FROM 'awaits' HAVING count(*) = 0`)
 	form := in.query(`
 		SELECT concat_ws(' ', q.name, regexp_replace(p.name, '^Default.*', 'Default'),
 			regexp_replace(m.payload::jsonb::text, '(?<="enqueued_at": ")[0-9T:.-]+', ''), h.key,
