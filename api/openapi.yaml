@@ -23937,7 +23937,7 @@ paths:
       x-access-level: read-only
   /api/v1/pop:
     get:
-      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
       operationId: pop-discovery
       parameters:
         - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -24074,6 +24074,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:
@@ -24119,7 +24128,7 @@ paths:
       x-access-level: read-write
   /api/v1/pop/queue/{queue}:
     get:
-      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
       operationId: pop-queue
       parameters:
         - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -24284,6 +24293,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:
@@ -24329,7 +24347,7 @@ paths:
       x-access-level: read-write
   /api/v1/pop/queue/{queue}/partition/{partition}:
     get:
-      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+      description: Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
       operationId: pop-partition
       parameters:
         - description: Maximum number of messages, over all partitions. Less than 1 acts as 1, more than 10000 as 10000.
@@ -24504,6 +24522,15 @@ paths:
               schema:
                 $ref: "#/components/schemas/Error"
           description: The token's role may not do this, or a page of another origin calls.
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
         "429":
           content:
             application/json:

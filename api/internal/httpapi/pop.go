@@ -58,8 +58,9 @@ func (h *popHandler) register(api *router) {
 		return huma.Operation{
 			OperationID: id, Method: http.MethodGet, Path: path, Tags: []string{"messages"}, Summary: summary,
 			Description: "Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered " +
-				"again. Returns 204 if there are none; with wait=true, after the timeout.",
-			Parameters: popParameters(source),
+				"again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a " +
+				"task without running them, as with autoAck.",
+			Parameters: popParameters(source), Errors: []int{http.StatusConflict},
 			Responses: map[string]*huma.Response{
 				"200": jsonReply[wire.PopResponse](api, "The messages. The list is empty if the response only reports conflation.", popExample()),
 				"204": {Description: "Nothing to deliver."},

@@ -179,7 +179,7 @@ func TestJobsTakeThePayloadsThatPushesTake(t *testing.T) {
 		long := jsonArray("0", 1_100_000)
 		for _, payload := range []string{long, expanding, `{"a":1e999,"a":2}`} {
 			ts.Do("POST", "/api/v1/jobs", `{"queue":"q","jobs":[{"expiresMs":600000,"payload":`+payload+`}]}`)
-			got, err := ts.Try(t.Context(), "GET", "/api/v1/pop/queue/q?autoAck=true", "")
+			got, err := ts.Try(t.Context(), "GET", "/api/v1/pop/queue/q?autoAck=true&consumerGroup=reader&subscriptionMode=all", "")
 			require.NoError(t, err)
 			require.True(t, strings.Contains(string(got.Body), payload), "%.20s arrives as it was sent", payload)
 		}

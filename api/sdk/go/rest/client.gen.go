@@ -11467,21 +11467,21 @@ type ClientInterface interface {
 
 	// PopDiscovery Pop messages from every queue with a namespace, a task or both
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Corresponds with GET /api/v1/pop (the `PopDiscovery` operationId).
 	PopDiscovery(ctx context.Context, params *PopDiscoveryParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PopQueue Pop messages from a queue
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Corresponds with GET /api/v1/pop/queue/{queue} (the `PopQueue` operationId).
 	PopQueue(ctx context.Context, queue string, params *PopQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// PopPartition Pop messages from one partition
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Corresponds with GET /api/v1/pop/queue/{queue}/partition/{partition} (the `PopPartition` operationId).
 	PopPartition(ctx context.Context, queue string, partition string, params *PopPartitionParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -14466,7 +14466,7 @@ func (c *Client) GetMessageState(ctx context.Context, partitionID string, offset
 
 // PopDiscovery Pop messages from every queue with a namespace, a task or both
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Corresponds with GET /api/v1/pop (the `PopDiscovery` operationId).
 func (c *Client) PopDiscovery(ctx context.Context, params *PopDiscoveryParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -14483,7 +14483,7 @@ func (c *Client) PopDiscovery(ctx context.Context, params *PopDiscoveryParams, r
 
 // PopQueue Pop messages from a queue
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Corresponds with GET /api/v1/pop/queue/{queue} (the `PopQueue` operationId).
 func (c *Client) PopQueue(ctx context.Context, queue string, params *PopQueueParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -14500,7 +14500,7 @@ func (c *Client) PopQueue(ctx context.Context, queue string, params *PopQueuePar
 
 // PopPartition Pop messages from one partition
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Corresponds with GET /api/v1/pop/queue/{queue}/partition/{partition} (the `PopPartition` operationId).
 func (c *Client) PopPartition(ctx context.Context, queue string, partition string, params *PopPartitionParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -27479,7 +27479,7 @@ type ClientWithResponsesInterface interface {
 
 	// PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -27488,7 +27488,7 @@ type ClientWithResponsesInterface interface {
 
 	// PopQueueWithResponse Pop messages from a queue
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -27497,7 +27497,7 @@ type ClientWithResponsesInterface interface {
 
 	// PopPartitionWithResponse Pop messages from one partition
 	//
-	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+	// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -37147,6 +37147,8 @@ type PopDiscoveryReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -37177,6 +37179,11 @@ func (r PopDiscoveryReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r PopDiscoveryReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r PopDiscoveryReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -37244,6 +37251,8 @@ type PopQueueReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -37274,6 +37283,11 @@ func (r PopQueueReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r PopQueueReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r PopQueueReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -37341,6 +37355,8 @@ type PopPartitionReply struct {
 	JSON401 *Error
 	// JSON403 the response for an HTTP 403 `application/json` response
 	JSON403 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
 	// JSON429 the response for an HTTP 429 `application/json` response
 	JSON429 *Error
 	// JSON500 the response for an HTTP 500 `application/json` response
@@ -37371,6 +37387,11 @@ func (r PopPartitionReply) GetJSON401() *Error {
 // GetJSON403 returns the response for an HTTP 403 `application/json` response
 func (r PopPartitionReply) GetJSON403() *Error {
 	return r.JSON403
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r PopPartitionReply) GetJSON409() *Error {
+	return r.JSON409
 }
 
 // GetJSON429 returns the response for an HTTP 429 `application/json` response
@@ -47830,7 +47851,7 @@ func (c *ClientWithResponses) GetMessageStateWithResponse(ctx context.Context, p
 
 // PopDiscoveryWithResponse Pop messages from every queue with a namespace, a task or both
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -47845,7 +47866,7 @@ func (c *ClientWithResponses) PopDiscoveryWithResponse(ctx context.Context, para
 
 // PopQueueWithResponse Pop messages from a queue
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -47860,7 +47881,7 @@ func (c *ClientWithResponses) PopQueueWithResponse(ctx context.Context, queue st
 
 // PopPartitionWithResponse Pop messages from one partition
 //
-// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+// Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
 //
 // Returns a wrapper object for the known response body format(s).
 //
@@ -57719,6 +57740,13 @@ func ParsePopDiscoveryReply(rsp *http.Response) (*PopDiscoveryReply, error) {
 		}
 		response.JSON403 = &dest
 
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error
 		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
@@ -57813,6 +57841,13 @@ func ParsePopQueueReply(rsp *http.Response) (*PopQueueReply, error) {
 		}
 		response.JSON403 = &dest
 
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error
 		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
@@ -57906,6 +57941,13 @@ func ParsePopPartitionReply(rsp *http.Response) (*PopPartitionReply, error) {
 			return nil, err
 		}
 		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
 
 	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
 		var dest Error

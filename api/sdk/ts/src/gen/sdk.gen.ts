@@ -1049,7 +1049,7 @@ export const getMessageState = <ThrowOnError extends boolean = false>(options: O
 /**
  * Pop messages from every queue with a namespace, a task or both
  *
- * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
  */
 export const popDiscovery = <ThrowOnError extends boolean = false>(options?: Options<PopDiscoveryData, ThrowOnError>): RequestResult<PopDiscoveryResponses, PopDiscoveryErrors, ThrowOnError> => (options?.client ?? client).get<PopDiscoveryResponses, PopDiscoveryErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1060,7 +1060,7 @@ export const popDiscovery = <ThrowOnError extends boolean = false>(options?: Opt
 /**
  * Pop messages from a queue
  *
- * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
  */
 export const popQueue = <ThrowOnError extends boolean = false>(options: Options<PopQueueData, ThrowOnError>): RequestResult<PopQueueResponses, PopQueueErrors, ThrowOnError> => (options.client ?? client).get<PopQueueResponses, PopQueueErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -1071,7 +1071,7 @@ export const popQueue = <ThrowOnError extends boolean = false>(options: Options<
 /**
  * Pop messages from one partition
  *
- * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+ * Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if the pop would take the jobs of a task without running them, as with autoAck.
  */
 export const popPartition = <ThrowOnError extends boolean = false>(options: Options<PopPartitionData, ThrowOnError>): RequestResult<PopPartitionResponses, PopPartitionErrors, ThrowOnError> => (options.client ?? client).get<PopPartitionResponses, PopPartitionErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

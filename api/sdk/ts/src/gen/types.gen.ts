@@ -12987,6 +12987,10 @@ export type PopDiscoveryErrors = {
      */
     403: Error;
     /**
+     * Conflict
+     */
+    409: Error;
+    /**
      * Too many calls of this key, subject or address.
      */
     429: Error;
@@ -13109,6 +13113,10 @@ export type PopQueueErrors = {
      * The token's role may not do this, or a page of another origin calls.
      */
     403: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Too many calls of this key, subject or address.
      */
@@ -13236,6 +13244,10 @@ export type PopPartitionErrors = {
      * The token's role may not do this, or a page of another origin calls.
      */
     403: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
     /**
      * Too many calls of this key, subject or address.
      */

@@ -95,6 +95,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -148,7 +153,8 @@ def sync_detailed(
     """Pop messages from every queue with a namespace, a task or both
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -219,7 +225,8 @@ def sync(
     """Pop messages from every queue with a namespace, a task or both
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -285,7 +292,8 @@ async def asyncio_detailed(
     """Pop messages from every queue with a namespace, a task or both
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         batch (int | Unset):  Default: 200.
@@ -354,7 +362,8 @@ async def asyncio(
     """Pop messages from every queue with a namespace, a task or both
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         batch (int | Unset):  Default: 200.

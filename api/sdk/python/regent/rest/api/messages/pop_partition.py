@@ -110,6 +110,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -168,7 +173,8 @@ def sync_detailed(
     """Pop messages from one partition
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -254,7 +260,8 @@ def sync(
     """Pop messages from one partition
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -335,7 +342,8 @@ async def asyncio_detailed(
     """Pop messages from one partition
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -419,7 +427,8 @@ async def asyncio(
     """Pop messages from one partition
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.

@@ -108,6 +108,11 @@ def _parse_response(
 
         return response_403
 
+    if response.status_code == 409:
+        response_409 = Error.from_dict(response.json())
+
+        return response_409
+
     if response.status_code == 429:
         response_429 = Error.from_dict(response.json())
 
@@ -165,7 +170,8 @@ def sync_detailed(
     """Pop messages from a queue
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -248,7 +254,8 @@ def sync(
     """Pop messages from a queue
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -326,7 +333,8 @@ async def asyncio_detailed(
     """Pop messages from a queue
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
@@ -407,7 +415,8 @@ async def asyncio(
     """Pop messages from a queue
 
      Leases messages to a consumer group. Messages that are not acknowledged before the lease expires are
-    delivered again. Returns 204 if there are none; with wait=true, after the timeout.
+    delivered again. Returns 204 if there are none; with wait=true, after the timeout. Returns 409 if
+    the pop would take the jobs of a task without running them, as with autoAck.
 
     Args:
         queue (str): Name of the queue.
