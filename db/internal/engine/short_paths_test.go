@@ -350,10 +350,16 @@ func (w *twin) exec(sql string) {
 	require.NoError(w.t, err)
 }
 
+// repeatKeyPattern matches the id of a database transaction in the key of a timer.
+var repeatKeyPattern = regexp.MustCompile(`%repeat/\d+/`)
+
 func (w *twin) set(sql string, args ...any) map[string]bool {
 	rows, _ := w.conn.Query(w.t.Context(), sql, args...)
 	set, value := map[string]bool{}, ""
-	_, err := pgx.ForEachRow(rows, []any{&value}, func() error { set[value] = true; return nil })
+	_, err := pgx.ForEachRow(rows, []any{&value}, func() error {
+		set[repeatKeyPattern.ReplaceAllString(value, "%repeat/")] = true
+		return nil
+	})
 	require.NoError(w.t, err)
 	return set
 }

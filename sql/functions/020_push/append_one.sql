@@ -142,7 +142,8 @@ BEGIN
         v_out_of_order := queen._write_one_hash(r_partition.id, r_partition.txns_start, v_prefix, v_hash, v_id_base,
             v_offset, v_window > 0 AND p_id IS NOT NULL);
         IF v_out_of_order IS NULL THEN
-            DELETE FROM queen.job_ids k WHERE v_is_own AND k.hash = v_id_hash AND k.partition_id = r_partition.id AND k."offset" = v_offset;
+            DELETE FROM queen.job_ids k -- the rows of _insert_one_id
+            WHERE v_is_own AND k.hash = v_id_hash AND (k.scope = 0 OR k.partition_id = r_partition.id AND k."offset" = v_offset);
             RETURN NULL;
         END IF;
     END IF;

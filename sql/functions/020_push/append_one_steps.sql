@@ -65,7 +65,7 @@ BEGIN
         RETURN false;
     ELSIF p_scope <> 0 THEN
         INSERT INTO queen.job_ids (hash, scope, queue_id, checked_at, keyed_at)
-        VALUES (p_hash, 0, p_queue_id, p_stamp, clock_timestamp()) ON CONFLICT DO NOTHING;
+        VALUES (p_hash, 0, p_queue_id, now(), clock_timestamp()) ON CONFLICT DO NOTHING;
         IF NOT FOUND THEN
             RETURN false;
         END IF;
