@@ -53,6 +53,31 @@ var jobIDHistory = []historyTopic{{
 	},
 }}
 
+// taskHistory makes tasks of the two logs, so it must follow the topics that use them.
+var taskHistory = []historyTopic{taskTopic("a task", "orders"), taskTopic("a task beside groups", "events")}
+
+func taskTopic(name, queue string) historyTopic {
+	on := func(sql string) string { return strings.ReplaceAll(sql, "$q", queue) }
+	return historyTopic{
+		name: name,
+		setup: func(historySize) []string {
+			return []string{
+				on(`SELECT queen.adopt_task_v1('$q')`),
+				on(`SELECT queen.enqueue_v2('$q', '1', '{"partition": "done"}', '{}')`),
+				on(`SELECT queen.ack_lease_v1(p.lease_id) FROM queen.pop_v2('$q', 1, p_partition => 'done') p`),
+			}
+		},
+		calls: []historyCall{
+			{name: "enqueue_v2", sql: on(`SELECT queen.enqueue_v2('$q', to_json(i), NULL, '{}') FROM generate_series(1, 2) i`)},
+			{name: "enqueue_many_v2", sql: on(`SELECT queen.enqueue_many_v2('$q', ARRAY[to_json(i)],
+				'{"unique": true, "debounceKey": "k", "delayMs": 1}', '{}') FROM generate_series(1, 2) i`)},
+			// The division fails if no job is repeated.
+			{name: "rerun_jobs_step_v1", sql: on(`SELECT 1 / (queen.rerun_jobs_step_v1('{"queue": "$q", "partition": "done"}',
+				p_limit => 1) ->> 'changed')::integer`)},
+		},
+	}
+}
+
 // journalHistory has a running job with as many unfinished children as there are partitions, and a step for every ten.
 var journalHistory = []historyTopic{{
 	name: "journals",
@@ -112,7 +137,7 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"enqueue_v1, later", `SELECT queen.enqueue_v1('$q', '1', p_transaction_id => 'other', p_deliver_at => now() + interval '1 day')`},
 		{"enqueue_many_v1", `SELECT queen.enqueue_many_v1('$q', '{1,2,3}', ('[{"uniqueKey": "' || i || '", "expiresMs": 9999},
 			{"transactionId": "job", "partition": "live1", "delayMs": 1}, {"unique": true, "delayMs": 1}]')::jsonb) FROM generate_series(1, 2) i`},
-		{"enqueue_v2", `SELECT queen.enqueue_v2('$q', to_json(i), NULL, '{}') FROM generate_series(1, 2) i`},
+		{"enqueue_v2", `SELECT queen.enqueue_v2('$q', to_json(i)) FROM generate_series(1, 2) i`},
 		{"enqueue_many_v2", `SELECT queen.enqueue_many_v2('$q', ARRAY[to_json(i)], '{"unique": true, "debounceKey": "k", "delayMs": 1}')
 			FROM generate_series(1, 2) i`},
 		{"log_list_job_rules_v1", `SELECT queen.log_list_job_rules_v1(NULL, '$q')`},
@@ -164,7 +189,6 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"list_newest_jobs_v1", `SELECT queen.list_newest_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"log_query_jobs_v1", `SELECT queen.log_query_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
 		{"search_jobs_v1", `SELECT queen.search_jobs_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', 1)`},
-		{"rerun_jobs_step_v1", `SELECT queen.rerun_jobs_step_v1('{"all": true, "partition": "live1"}', p_limit => 1)`},
 		{"cancel_jobs_step_v1", `SELECT queen.cancel_jobs_step_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', p_limit => 1)`},
 		{"cancel_job_v1", `SELECT queen.cancel_job_v1(` + job + `, 'g')`},
 		{"cancel_job_v1, at the commit", `SELECT queen._apply_cancellation(ROW($id, 5, q.id, now(), 'g', NULL)::queen.log_cancellations)

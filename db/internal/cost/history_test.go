@@ -46,6 +46,7 @@ func historyTopics() []historyTopic {
 		kafkaHistory,
 		jobIDHistory,
 		journalHistory,
+		taskHistory,
 	)
 }
 
