@@ -78,6 +78,10 @@ func (s site) populateJournal(name string) {
 	r.journal("record", object{"name": "failed" + name, "error": name})
 	r.spawn("spawn"+name, 2, name, "dlq")
 	r.suspend(object{"kind": "signal_wait", "name": name})
+	r.enqueue("steps"+name, object{"payload": 2})
+	failed := r.lease("steps" + name)
+	failed.journal("record", object{"name": name})
+	failed.ack(object{"status": "dlq", "error": name})
 }
 
 //test:quick

@@ -153,7 +153,7 @@ func TestEncryptedQueuesOnTheCommandLine(t *testing.T) {
 	got := clitest.Call(t, "{\"card\": \"4111\"}\n", clitest.With(sql, "push", "vault")...)
 	require.Equal(t, term.ExitUser, got.Code)
 	require.Contains(t, got.Err, "the queue is encrypted")
-	require.Contains(t, got.Err, "push over HTTP")
+	require.Contains(t, got.Err, "send its messages and jobs over HTTP")
 	got = clitest.Call(t, "{\"card\": \"4111\"}\n", "push", "vault", "--url", s.URL, "--retry-for", "0s")
 	require.Equal(t, term.ExitServer, got.Code, "that server has no key")
 	require.Contains(t, got.Err, "no usable encryption key")

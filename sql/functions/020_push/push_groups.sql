@@ -130,7 +130,7 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT ROW(p_grp, p_status, NULL, -1, NULL, NULL, 0, 0, NULL, NULL, NULL,
         CASE WHEN p_status = 'failed' THEN 'QN409' END,
         CASE p_encrypted
-            WHEN true THEN 'the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP'
+            WHEN true THEN 'the queue is encrypted: send its messages and jobs over HTTP, not in a transaction'
             WHEN false THEN 'the queue is not encrypted: its payloads are stored as they are'
         END, NULL, NULL)::queen.push_row
 $$;

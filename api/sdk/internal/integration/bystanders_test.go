@@ -140,13 +140,17 @@ func (b *bystanders) besideCrashes() {
 	b.awaitReason(crashing, "several crashes")
 
 	b.end("held-long", 3, "")
-	crash(3)
 	b.config.Tasks[0].TimeoutMs = 2000 // for the jobs that hang next
-	b.start(b.config)
-	require.Eventually(b, func() bool {
-		b.endWaitsForWorkers()
-		return len(b.deadLetters()) > 0
-	}, waitLimit, 100*time.Millisecond)
+	// If the long job has used up the worker's pause, the third run is not alone, and only the fourth is blamed.
+	for call := 3; len(b.deadLetters()) == 0; call++ {
+		require.LessOrEqual(b, call, 4)
+		crash(call)
+		b.start(b.config)
+		require.Eventually(b, func() bool {
+			b.endWaitsForWorkers()
+			return len(b.deadLetters()) > 0 || b.count("run", "held-crashing") > call
+		}, waitLimit, 100*time.Millisecond)
+	}
 	b.requireProgress("the last crash", lease)
 	require.Regexp(b, `^\[held-crashing maxDeliveries[^:]*:[^:]*$`, fmt.Sprint(b.deadLetters()))
 }

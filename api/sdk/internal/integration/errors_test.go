@@ -89,7 +89,7 @@ var errorRows = []errorRow{
 		status: 409, code: "QN409", text: "the queue keeps no latest value of a key: its cleanupPolicy is delete", exit: 1},
 	{name: "plaintext for an encrypted queue", sql: `SELECT queen.push_v1('encrypted', '1')`,
 		cli: []string{"push", "encrypted"}, stdin: "1\n",
-		status: 409, code: "QN409", text: "the queue is encrypted: only envelopes of a server may be stored in it, so push over HTTP", exit: 1},
+		status: 409, code: "QN409", text: "the queue is encrypted: send its messages and jobs over HTTP, not in a transaction", exit: 1},
 	{name: "an encrypted queue and no key", server: "open", method: "POST", path: "/api/v1/push", body: `{"items":[{"queue":"encrypted","payload":1}]}`,
 		cli: []string{"push", "encrypted"}, stdin: "1\n",
 		status: 503, code: "QN503", text: "the queue is encrypted and this server has no usable encryption key", retryable: true, exit: 2},

@@ -187,7 +187,8 @@ await describe('embedding', { concurrency: 4 }, () => {
   });
 
   void test('a worker without tasks says that the site runs on', async () => {
-    const { child, exit, expect } = await application('void regent.worker().handle(queue, {}, handle).run({ logger });');
+    const { child, exit, expect } = await application(
+      "void regent.worker().handle(queue, { group: 'reader' }, handle).run({ logger });");
     await expect(/still listens on a port; close your server/);
     child.kill('SIGTERM');
     assert.deepEqual(await exit, [null, 'SIGTERM']);

@@ -23,7 +23,9 @@ export const bill = regent.task(
   'bill',
   { cron: '0 6 1 * *', timezone: 'Europe/Berlin', steps: true },
   async (_: void, message) => {
-    const children = await sendInvoice.spawnMany(message, 'invoices', await app.dueInvoices());
+    // Items with the same id share one child.
+    const invoices = (await app.dueInvoices()).map((invoice) => sendInvoice.prepare(invoice, { id: String(invoice.customer) }));
+    const children = await sendInvoice.spawnMany(message, 'invoices', invoices);
     await children.wait();
     await message.step('close', app.closeMonth);
   },
