@@ -40,6 +40,8 @@ var stepFeatureScenarios = []stepScenario{
 		c.terminate()
 		c.requireExit(0)
 		require.Equal(c, 1, j.runCount())
+		// A pop that the stopping worker has abandoned can still have leased the job, and leases last an hour here.
+		c.expireLeasesWhere("partition_id = '" + *j.status().PartitionID + "'")
 
 		start(true)
 		c.request("POST", "/jobs/"+j.reference()+"/retry", struct{}{}, nil)
