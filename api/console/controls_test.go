@@ -75,6 +75,7 @@ func TestDeadLetterABlockingMessageAndChooseItsRecipients(t *testing.T) {
 
 func TestHeadersArePushedCopiedAndShown(t *testing.T) {
 	s := newSite(t)
+	s.call("configure", object{"queue": "orders", "options": object{}})
 	push := s.get("push?queue=orders")
 	for _, invalid := range []string{"a=b", `{"a": 1}`, `["a"]`, `{"a": null}`, `{"a": "1", "a": "2"}`} {
 		require.Regexp(t, "[Hh]eaders", s.submit(push, "payload", "1", "headers", invalid).text())

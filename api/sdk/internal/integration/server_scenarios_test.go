@@ -67,15 +67,15 @@ var serverScenarios = []scenario{
 	{name: "the first jobs of a process are spooled during an outage", run: func(f *fixture) {
 		ts, link := apitest.NewSpoolServer(f.T, f.TempDir())
 		link.SetDown(true)
-		f.url, f.input = ts.Web.URL, strings.NewReader("urgent 1\nurgent 2\nordered 3\n")
-		f.start(workerConfig{Program: "remoteSite", Tasks: []remoteTask{{Name: "urgent", Priority: "high", RetryLimit: new(7)}, {Name: "ordered", Keyed: true}}})
+		f.url, f.input = ts.Web.URL, strings.NewReader("urgent 1\nurgent 2\nplain 3\n")
+		f.start(workerConfig{Program: "remoteSite", Tasks: []remoteTask{{Name: "urgent", Priority: "high", RetryLimit: new(7)}, {Name: "plain"}}})
 		f.requireExit(0)
 
 		link.SetDown(false)
 		ts.ReplaySpool()
 		require.ElementsMatch(f, []string{`"1"`, `"2"`}, ts.PopPayloads("urgent", ""))
-		require.Equal(f, []string{`"3"`}, ts.PopPayloads("ordered", ""))
-		for queue, want := range map[string]string{"urgent": "7 86400", "ordered": "12 86400"} {
+		require.Equal(f, []string{`"3"`}, ts.PopPayloads("plain", ""))
+		for queue, want := range map[string]string{"urgent": "7 86400", "plain": "12 86400"} {
 			options := ts.Options(queue)
 			require.Equal(f, want, fmt.Sprint(options["retryLimit"], " ", options["completedRetentionSeconds"]), queue)
 		}
