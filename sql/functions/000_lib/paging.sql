@@ -76,3 +76,21 @@ LANGUAGE sql STABLE AS $$
     ) m (key, value)
     WHERE m.value IS NOT NULL
 $$;
+
+/*
+ * Rejects a NULL or negative limit or offset.
+ *
+ * Raises:    QN400, detail: the argument.
+ */
+CREATE OR REPLACE FUNCTION queen._check_page(
+    p_limit integer,
+    p_offset integer
+) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF coalesce(p_limit, -1) < 0 THEN
+        PERFORM queen._raise('QN400', 'limit must not be negative', 'limit');
+    ELSIF coalesce(p_offset, -1) < 0 THEN
+        PERFORM queen._raise('QN400', 'offset must not be negative', 'offset');
+    END IF;
+END $$;

@@ -64,3 +64,17 @@ BEGIN
     END LOOP;
     RETURN NULL;
 END $$;
+
+-- Returns the offset at which the job of a message entered its partition. That of a redriven message is older than its own.
+CREATE OR REPLACE FUNCTION queen._requested_offset(p_partition_id uuid, p_offset bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen.log_redrives;
+BEGIN
+    LOOP
+        SELECT * INTO r FROM queen.log_redrives x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset;
+        EXIT WHEN NOT FOUND OR r.origin_partition_id <> p_partition_id OR r.origin_offset NOT BETWEEN 0 AND p_offset - 1;
+        p_offset := r.origin_offset;
+    END LOOP;
+    RETURN p_offset;
+END $$;

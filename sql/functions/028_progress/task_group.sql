@@ -43,3 +43,29 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN EXISTS (SELECT FROM queen._owner(r_cursor.partition_id) o WHERE queen._is_task_group(o.queue_id, r_cursor.consumer_group));
 END $$;
+
+-- Returns the group of a task's workers. Queue mode cannot conflate.
+CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
+$$;
+
+-- Returns the group that runs the jobs of a queue, or NULL if the queue is no task. That is queue mode until the task is
+-- defined. It also is where release 8 has unsubscribed the group tasks in favor of a consumer in queue mode.
+CREATE OR REPLACE FUNCTION queen._task_group(p_queue_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_group text := (
+        SELECT queen._definition_group((
+            SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id))
+        FROM queen.queues q WHERE q.id = p_queue_id AND q.kind = 'task');
+BEGIN
+    RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
+END $$;
+
+-- Returns the group that a call names, or else that of the queue's task, or else queue mode.
+CREATE OR REPLACE FUNCTION queen._group_or_default(p_group text, p_queue text, p_tenant_id uuid) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce(p_group, (SELECT queen._task_group(q.id) FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q), '__QUEUE_MODE__');
+END $$;

@@ -70,3 +70,9 @@ BEGIN
     FROM queen.group_controls c
     WHERE c.queue_id = ANY (p_queue_ids) AND c.consumer_group = p_group;
 END $$;
+
+-- Returns the members of a definition that are controls of a group.
+CREATE OR REPLACE FUNCTION queen._definition_limits() RETURNS text[]
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT '{maxConcurrency,partitionConcurrency,partitionRate,rateLimit}'::text[]
+$$;

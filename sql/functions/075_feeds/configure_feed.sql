@@ -2,18 +2,6 @@
 -- this file keep every target in existence, numbered, of a fixed size, uncompacted and encrypted like its sources, so that
 -- a step of the feed can rely on that.
 
-CREATE OR REPLACE FUNCTION queen._feed_group(p_target text) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT 'feed:' || p_target
-$$;
-
--- Returns _feed_group for the queue of a partition.
-CREATE OR REPLACE FUNCTION queen._feed_group_of(p_partition_id uuid) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (SELECT queen._feed_group(q.feed_queue) FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
-END $$;
-
 -- Returns the name of the first queue that feeds a queue, or NULL. VOLATILE, so that it sees a feed whose configuration
 -- the caller has waited for.
 CREATE OR REPLACE FUNCTION queen._feed_source(r_target queen.queues) RETURNS text

@@ -22,25 +22,3 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (SELECT q.id FROM queen._named_queue(p_tenant_id, p_queue COLLATE "C") q WHERE p_partition IS NULL);
 END $$;
-
-/*
- * Returns the ids of a message's dead letters, newest first.
- *
- * Bounds:    one index lookup.
- */
-CREATE OR REPLACE FUNCTION queen._dead_letter_ids(
-    p_partition_id uuid,
-    p_transaction_id text,
-    p_tenant_id uuid
-) RETURNS SETOF uuid
-LANGUAGE sql STABLE AS $$
-    SELECT d.id
-    FROM queen.log_dlq d
-    JOIN queen.log_partitions p ON p.id = d.partition_id
-    JOIN queen.queues q ON q.id = p.queue_id
-    WHERE d.partition_id = p_partition_id
-      AND hashtextextended(d.transaction_id, 0) = hashtextextended(p_transaction_id COLLATE "C", 0)
-      AND d.transaction_id = p_transaction_id
-      AND q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
-    ORDER BY d.failed_at DESC, d.id DESC
-$$;

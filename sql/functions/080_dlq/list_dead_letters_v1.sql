@@ -28,21 +28,3 @@ END $$;
 COMMENT ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) IS
 'Returns dead letters, newest first, optionally for one queue or group. Each row includes the group, the error and '
 'the original payload.';
-
-/*
- * Rejects a NULL or negative limit or offset.
- *
- * Raises:    QN400, detail: the argument.
- */
-CREATE OR REPLACE FUNCTION queen._check_page(
-    p_limit integer,
-    p_offset integer
-) RETURNS void
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    IF coalesce(p_limit, -1) < 0 THEN
-        PERFORM queen._raise('QN400', 'limit must not be negative', 'limit');
-    ELSIF coalesce(p_offset, -1) < 0 THEN
-        PERFORM queen._raise('QN400', 'offset must not be negative', 'offset');
-    END IF;
-END $$;

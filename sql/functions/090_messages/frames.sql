@@ -92,3 +92,11 @@ LANGUAGE sql STABLE AS $$
                WHEN strpos(f.payload, '"authTag"') = 0 THEN true
                ELSE NOT queen._are_envelopes(ARRAY[f.payload]) END
 $$;
+
+-- Returns the segments that cover a range of offsets at or above the log start. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._segments_between(p_partition_id uuid, p_low bigint, p_high bigint) RETURNS SETOF queen.log_segments
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.log_segments s
+    WHERE s.partition_id = p_partition_id AND s.base_offset <= p_high
+      AND s.base_offset >= coalesce((SELECT x.base_offset FROM queen._segment_at(p_partition_id, p_low) x), p_low)
+$$;

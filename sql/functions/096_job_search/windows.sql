@@ -82,11 +82,3 @@ BEGIN
     cost := cost + 10 + (high - low + 1) * v_weight;
     rest := CASE WHEN p_step = 1 THEN queen._offsets(high + 1, upper(p_left) - 1) ELSE queen._offsets(lower(p_left), low - 1) END;
 END $$;
-
--- Returns the segments that cover a range of offsets at or above the log start. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._segments_between(p_partition_id uuid, p_low bigint, p_high bigint) RETURNS SETOF queen.log_segments
-LANGUAGE sql STABLE AS $$
-    SELECT * FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset <= p_high
-      AND s.base_offset >= coalesce((SELECT x.base_offset FROM queen._segment_at(p_partition_id, p_low) x), p_low)
-$$;

@@ -2,38 +2,6 @@
 -- ordered says whether the task needs order, and conflation whether it has one run for each key. task_schedules.sql
 -- describes the member schedules, and 095_jobs/apply_job_rules.sql the member jobs.
 
--- Returns the group of a task's workers. Queue mode cannot conflate.
-CREATE OR REPLACE FUNCTION queen._definition_group(p_definition jsonb) RETURNS text
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT CASE WHEN p_definition -> 'conflation' = 'true' THEN 'tasks' ELSE '__QUEUE_MODE__' END
-$$;
-
--- Returns the group that runs the jobs of a queue, or NULL if the queue is no task. That is queue mode until the task is
--- defined. It also is where release 8 has unsubscribed the group tasks in favor of a consumer in queue mode.
-CREATE OR REPLACE FUNCTION queen._task_group(p_queue_id uuid) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-DECLARE
-    v_group text := (
-        SELECT queen._definition_group((
-            SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id))
-        FROM queen.queues q WHERE q.id = p_queue_id AND q.kind = 'task');
-BEGIN
-    RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
-END $$;
-
--- Returns the group that a call names, or else that of the queue's task, or else queue mode.
-CREATE OR REPLACE FUNCTION queen._group_or_default(p_group text, p_queue text, p_tenant_id uuid) RETURNS text
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN coalesce(p_group, (SELECT queen._task_group(q.id) FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q), '__QUEUE_MODE__');
-END $$;
-
--- Returns the members of a definition that are controls of a group.
-CREATE OR REPLACE FUNCTION queen._definition_limits() RETURNS text[]
-LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
-    SELECT '{maxConcurrency,partitionConcurrency,partitionRate,rateLimit}'::text[]
-$$;
-
 -- Returns the member schedules without the members that have their default, or NULL if it is empty. Payloads keep their nulls.
 CREATE OR REPLACE FUNCTION queen._full_schedules(p_schedules jsonb) RETURNS jsonb
 LANGUAGE plpgsql IMMUTABLE STRICT PARALLEL SAFE AS $$

@@ -30,14 +30,3 @@ BEGIN
     END LOOP;
     RETURN v_examined;
 END $$;
-
--- Reports whether the job that was stored at an offset still exists, as that message, as a dead letter or after a redrive.
-CREATE OR REPLACE FUNCTION queen._has_job(p_partition_id uuid, p_offset bigint) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    PERFORM FROM queen.log_partitions p
-    WHERE p.id = p_partition_id AND CASE WHEN p.log_start <= p_offset THEN (
-        SELECT s.frames > 0 AND (s.offsets IS NULL OR p_offset = ANY (s.offsets)) FROM queen.log_segments s
-        WHERE s.partition_id = p_partition_id AND s.base_offset <= p_offset ORDER BY s.base_offset DESC LIMIT 1) END;
-    RETURN FOUND OR queen._job_goes_on(p_partition_id, p_offset);
-END $$;

@@ -16,13 +16,6 @@ BEGIN
         USING ERRCODE = 'disk_full';
 END $$;
 
--- Reports whether a step has deleted messages without their history at or after p_since.
-CREATE OR REPLACE FUNCTION queen._has_unrecorded_deletion(p_since timestamptz) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (SELECT s.last_value > 0 AND to_timestamp(s.last_value / 1e6) >= p_since FROM queen.unrecorded_deletion_at s);
-END $$;
-
 /*
  * Gives a first page to the tables and indexes that deleting or configuring a queue, deleting dead letters and pausing
  * pushes may be the first to write, and fills disk_reserve. It does so with rows that it rolls back.

@@ -92,3 +92,10 @@ BEGIN
         ORDER BY p.last_write_at
         OFFSET 100000 LIMIT 1), 'infinity');
 END $$;
+
+-- Reports whether a step has deleted messages without their history at or after p_since.
+CREATE OR REPLACE FUNCTION queen._has_unrecorded_deletion(p_since timestamptz) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT s.last_value > 0 AND to_timestamp(s.last_value / 1e6) >= p_since FROM queen.unrecorded_deletion_at s);
+END $$;

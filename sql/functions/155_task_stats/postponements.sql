@@ -1,15 +1,6 @@
 -- A job that its handler has postponed does not wait until it is due again. Its next lease overwrites that time, so the ack
 -- leaves it for the statistics refresh, which keeps it until the first attempt has ended. Pops and other acks pay nothing.
 
--- Returns the outcome for _record_retries with which a run of jobs is postponed until p_due_at.
-CREATE OR REPLACE FUNCTION queen._postponement(r queen._job_outcome, p_due_at timestamptz) RETURNS queen._job_outcome
-LANGUAGE plpgsql IMMUTABLE AS $$
-BEGIN
-    r.state := 'postponed';
-    r.started_at := p_due_at;
-    RETURN r;
-END $$;
-
 -- Stores the latest postponement of each job among the rows. The caller holds the advisory lock of the statistics refresh.
 CREATE OR REPLACE FUNCTION queen._store_postponements(r_rows queen.ended_attempts[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$

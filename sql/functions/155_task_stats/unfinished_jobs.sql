@@ -1,10 +1,3 @@
--- Reports whether a waiting job is postponed: it is not due, and its last delivery ended without an error. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._is_postponed(p_due_at timestamptz, p_leased_at timestamptz, p_failed_at timestamptz, p_now timestamptz)
-RETURNS boolean
-LANGUAGE sql IMMUTABLE AS $$
-    SELECT (p_due_at > p_now) IS TRUE AND (p_failed_at >= p_leased_at) IS NOT TRUE
-$$;
-
 /*
  * Returns the unfinished jobs of a partition: a row for each open message, and one for the next job above the cursor, which
  * can be NULL. That row stands for several jobs if a conflated delivery covers them, and behind counts the later ones.
