@@ -129,7 +129,7 @@ test-kafka-all test-browser-all: postgresql build
 
 ## Generate and check
 
-generate: ## Generate package db, the console's templates, the OpenAPI document and the SQL and CLI references
+generate: ## Generate package db, the console's templates, the OpenAPI document, sql/schema.sql and the SQL and CLI references
 	$(TOOL) sqlc generate
 	$(TEMPL)
 	@mkdir -p .cache
@@ -143,9 +143,10 @@ sdk: ## Generate the clients in api/sdk from the OpenAPI document (needs npm and
 references: ## Generate the references of the three clients in docs (needs npm and python3)
 	.tools/generate/references
 
-verify: ## Check that generated files and module files are current; changes nothing
+verify: postgresql ## Check that generated files and module files are current; changes nothing
 	$(TOOL) sqlc diff
 	$(TEMPL) -check
+	$(GO) test -vet=off -count=1 ./cmd/internal/e2e/doctest -run TestReferenceOfTables
 	@for f in db/*.sql.go; do \
 		test ! -e "$$f" -o -e "sql/queries/$$(basename "$$f" .go)" || { echo "$$f: its queries are gone" >&2; exit 1; }; \
 	done
