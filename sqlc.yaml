@@ -3,8 +3,8 @@
 version: "2"
 sql:
   - engine: postgresql
-    # No query needs the folders after 900_views, and sqlc cannot read the recursive query of the view jobs.
-    schema: [".tools/generate/sqlc/schema.sql", "sql/migrations", "sql/functions/[0-8]*", "sql/functions/900_views"]
+    # No query needs the rest of 8_installation, and sqlc cannot read the recursive query of the view jobs.
+    schema: [".tools/generate/sqlc/schema.sql", "sql/migrations", "sql/functions/[1-7]_*/*", "sql/functions/8_installation/1_views"]
     queries: sql/queries
     strict_function_checks: true
     gen:

@@ -12,27 +12,6 @@ import (
 	"github.com/google/uuid"
 )
 
-const adoptTask = `-- name: AdoptTask :one
-SELECT queen.adopt_task_v1(
-    p_queue => $1::text,
-    p_dry_run => $2::boolean,
-    p_tenant_id => $3::uuid)::json AS result
-`
-
-type AdoptTaskParams struct {
-	Queue    string
-	DryRun   bool
-	TenantID *uuid.UUID
-}
-
-// AdoptTask makes a queue a task, and returns what that affects.
-func (q *Queries) AdoptTask(ctx context.Context, arg AdoptTaskParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, adoptTask, arg.Queue, arg.DryRun, arg.TenantID)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const defineJobQueue = `-- name: DefineJobQueue :one
 SELECT queen.define_job_queue_v1(
     p_queue => $1::text,
@@ -59,27 +38,6 @@ func (q *Queries) DefineJobQueue(ctx context.Context, arg DefineJobQueueParams) 
 		arg.TenantID,
 		arg.Reports,
 	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const detachTask = `-- name: DetachTask :one
-SELECT queen.detach_task_v1(
-    p_queue => $1::text,
-    p_dry_run => $2::boolean,
-    p_tenant_id => $3::uuid)::json AS result
-`
-
-type DetachTaskParams struct {
-	Queue    string
-	DryRun   bool
-	TenantID *uuid.UUID
-}
-
-// DetachTask makes a task a log, and returns the same as AdoptTask.
-func (q *Queries) DetachTask(ctx context.Context, arg DetachTaskParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, detachTask, arg.Queue, arg.DryRun, arg.TenantID)
 	var result []byte
 	err := row.Scan(&result)
 	return result, err

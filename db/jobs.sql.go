@@ -65,6 +65,16 @@ func (q *Queries) CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, e
 	return i, err
 }
 
+const checkUnencrypted = `-- name: CheckUnencrypted :exec
+SELECT queen.check_unencrypted_v1(p_kind => $1::text, p_target => $2::text)
+`
+
+// CheckUnencrypted fails if the queue of a message or signal is encrypted.
+func (q *Queries) CheckUnencrypted(ctx context.Context, kind string, target string) error {
+	_, err := q.db.Exec(ctx, checkUnencrypted, kind, target)
+	return err
+}
+
 const countJobs = `-- name: CountJobs :one
 SELECT queen.count_jobs_v1(
     p_queue => $1::text,

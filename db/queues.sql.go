@@ -12,16 +12,6 @@ import (
 	"github.com/google/uuid"
 )
 
-const checkUnencrypted = `-- name: CheckUnencrypted :exec
-SELECT queen.check_unencrypted_v1(p_kind => $1::text, p_target => $2::text)
-`
-
-// CheckUnencrypted fails if the queue of a message or signal is encrypted.
-func (q *Queries) CheckUnencrypted(ctx context.Context, kind string, target string) error {
-	_, err := q.db.Exec(ctx, checkUnencrypted, kind, target)
-	return err
-}
-
 const configureQueue = `-- name: ConfigureQueue :one
 SELECT queen.configure_queue_v1(
     p_queue => $1::text,
@@ -50,18 +40,6 @@ func (q *Queries) ConfigureQueue(ctx context.Context, arg ConfigureQueueParams) 
 		arg.DryRun,
 	)
 	var result json.RawMessage
-	err := row.Scan(&result)
-	return result, err
-}
-
-const deleteQueue = `-- name: DeleteQueue :one
-SELECT queen.delete_queue_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
-`
-
-// DeleteQueue deletes a queue with its messages, cursors and dead letters.
-func (q *Queries) DeleteQueue(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
-	row := q.db.QueryRow(ctx, deleteQueue, queue, tenantID)
-	var result []byte
 	err := row.Scan(&result)
 	return result, err
 }
@@ -119,29 +97,6 @@ func (q *Queries) GetQueueOptions(ctx context.Context, queue string, tenantID uu
 	return result, err
 }
 
-const getQueueUpTo = `-- name: GetQueueUpTo :one
-SELECT queen.get_queue_v1(
-    p_queue => $1::text,
-    p_tenant_id => $2::uuid,
-    p_max_partitions => nullif($3::integer, 0)
-)::json AS result
-`
-
-type GetQueueUpToParams struct {
-	Queue         string
-	TenantID      uuid.UUID
-	MaxPartitions int32
-}
-
-// GetQueueUpTo returns a queue's options, totals and partitions as JSON. It leaves out the partitions if there are more
-// than max_partitions, unless that is 0.
-func (q *Queries) GetQueueUpTo(ctx context.Context, arg GetQueueUpToParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, getQueueUpTo, arg.Queue, arg.TenantID, arg.MaxPartitions)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
 const listEncryptedQueues = `-- name: ListEncryptedQueues :many
 SELECT tenant_id, queue FROM queen.log_encrypted_queues_v1()
 `
@@ -165,91 +120,4 @@ func (q *Queries) ListEncryptedQueues(ctx context.Context) ([]EncryptedQueueRow,
 		return nil, err
 	}
 	return items, nil
-}
-
-const listPartitions = `-- name: ListPartitions :one
-SELECT queen.list_partitions_v1(
-    p_queue => $1::text,
-    p_consumer_group => $2::text,
-    p_partition => $3::text,
-    p_prefix => $4::text,
-    p_sort => $5::text,
-    p_limit => $6::integer,
-    p_after => $7::text,
-    p_tenant_id => $8::uuid,
-    p_max_partitions => nullif($9::integer, 0))::json AS result
-`
-
-type ListPartitionsParams struct {
-	Queue         string
-	ConsumerGroup *string
-	Partition     *string
-	Prefix        *string
-	Sort          string
-	MaxRows       int32
-	After         *string
-	TenantID      uuid.UUID
-	MaxPartitions int32
-}
-
-// ListPartitions returns a page of a queue's partitions with the position of one group.
-func (q *Queries) ListPartitions(ctx context.Context, arg ListPartitionsParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, listPartitions,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.Partition,
-		arg.Prefix,
-		arg.Sort,
-		arg.MaxRows,
-		arg.After,
-		arg.TenantID,
-		arg.MaxPartitions,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const listQueues = `-- name: ListQueues :one
-SELECT queen.list_queues_v1(p_tenant_id => $1::uuid, p_cached => $2::boolean)::json AS result
-`
-
-// ListQueues returns all queues with their counts as JSON, newest first.
-func (q *Queries) ListQueues(ctx context.Context, tenantID uuid.UUID, cached bool) ([]byte, error) {
-	row := q.db.QueryRow(ctx, listQueues, tenantID, cached)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
-}
-
-const queueDepth = `-- name: QueueDepth :one
-SELECT queen.log_queue_depth_v1(
-    p_queue => $1::text,
-    p_group => $2::text,
-    p_tenant_id => $3::uuid,
-    p_max_partitions => nullif($4::integer, 0),
-    p_list_partitions => NOT $5::boolean
-)::json AS result
-`
-
-type QueueDepthParams struct {
-	Queue          string
-	ConsumerGroup  *string
-	TenantID       uuid.UUID
-	MaxPartitions  int32
-	OmitPartitions bool
-}
-
-// QueueDepth returns the backlog of a queue, in total and per partition.
-func (q *Queries) QueueDepth(ctx context.Context, arg QueueDepthParams) ([]byte, error) {
-	row := q.db.QueryRow(ctx, queueDepth,
-		arg.Queue,
-		arg.ConsumerGroup,
-		arg.TenantID,
-		arg.MaxPartitions,
-		arg.OmitPartitions,
-	)
-	var result []byte
-	err := row.Scan(&result)
-	return result, err
 }

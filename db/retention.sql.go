@@ -12,6 +12,39 @@ import (
 	"github.com/google/uuid"
 )
 
+const deleteRecords = `-- name: DeleteRecords :one
+SELECT "offset", timestamp, error, message FROM queen.log_delete_records_v1(
+    p_topic => $1::text,
+    p_partition => $2::integer,
+    p_before => $3::bigint,
+    p_tenant_id => $4::uuid)
+`
+
+type DeleteRecordsParams struct {
+	Topic     string
+	Partition int32
+	Before    int64
+	TenantID  uuid.UUID
+}
+
+// DeleteRecords deletes the messages below an offset, and returns the new start of the log.
+func (q *Queries) DeleteRecords(ctx context.Context, arg DeleteRecordsParams) (TopicOffsetRow, error) {
+	row := q.db.QueryRow(ctx, deleteRecords,
+		arg.Topic,
+		arg.Partition,
+		arg.Before,
+		arg.TenantID,
+	)
+	var i TopicOffsetRow
+	err := row.Scan(
+		&i.Offset,
+		&i.Timestamp,
+		&i.Error,
+		&i.Message,
+	)
+	return i, err
+}
+
 const forgetGroupsStep = `-- name: ForgetGroupsStep :one
 SELECT worked, done FROM queen.log_forget_groups_step_v1(p_max_rows => $1::integer)
 `

@@ -12,5 +12,5 @@ var Migrations embed.FS
 
 // Functions holds the function files under "functions", applied in path order.
 //
-//go:embed functions/*/*.sql
+//go:embed functions/*/*/*.sql
 var Functions embed.FS

@@ -14,7 +14,7 @@ func TestEachRoleHasOneSortedListOfExistingRoutines(t *testing.T) {
 	for _, f := range readFunctionFiles(t) {
 		defined = append(defined, f.defines...)
 	}
-	text, err := Functions.ReadFile("functions/999_grants/granted_routines.sql")
+	text, err := Functions.ReadFile("functions/8_installation/4_grants/granted_routines.sql")
 	require.NoError(t, err)
 	for _, list := range regexp.MustCompile(`\('(\w+)', ARRAY\[([^\]]*)\]`).FindAllStringSubmatch(string(text), -1) {
 		role, names := list[1], regexp.MustCompile(`\w+`).FindAllString(list[2], -1)

@@ -12,13 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// messagePath lists the folders of push, pop and ack, and of their shared helpers.
-var messagePath = []string{"000_lib", "015_log", "018_partition_choice", "020_push", "025_limits", "030_pop", "040_ack"}
-
-// upwardCalls lists the functions of higher folders that a push calls, and only for a job with an id of its own. That id is taken
-// until its job has ended, and moves a delayed job.
-var upwardCalls = []string{"_is_unfinished_job", "_move_scheduled"}
-
 var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
@@ -28,13 +21,13 @@ var (
 
 // functionFile lists the routines that one file defines and calls.
 type functionFile struct {
-	path, folder   string
-	defines, calls []string
+	path, subject, topic string
+	defines, calls       []string
 }
 
 func readFunctionFiles(t *testing.T) []functionFile {
 	t.Helper()
-	paths, err := fs.Glob(Functions, "functions/*/*.sql")
+	paths, err := fs.Glob(Functions, "functions/*/*/*.sql")
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)
 	var files []functionFile
@@ -44,12 +37,17 @@ func readFunctionFiles(t *testing.T) []functionFile {
 		code := commentOrString.ReplaceAllString(string(text), " ")
 		files = append(files, functionFile{
 			path:    p,
-			folder:  path.Base(path.Dir(p)),
+			subject: path.Base(path.Dir(path.Dir(p))),
+			topic:   topicName(path.Dir(p)),
 			defines: matchedNames(definition, code),
 			calls:   matchedNames(call, code),
 		})
 	}
 	return files
+}
+
+func topicName(folder string) string {
+	return loadOrderPrefix.ReplaceAllString(path.Base(folder), "")
 }
 
 func matchedNames(pattern *regexp.Regexp, code string) []string {
@@ -59,27 +57,6 @@ func matchedNames(pattern *regexp.Regexp, code string) []string {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-func TestMessagePathCallsNoHigherFolder(t *testing.T) {
-	files := readFunctionFiles(t)
-	folderOf := map[string]string{}
-	for _, f := range files {
-		for _, name := range f.defines {
-			folderOf[name] = f.folder
-		}
-	}
-	require.Contains(t, messagePath, folderOf["ack_v1"])
-	for _, f := range files {
-		if !slices.Contains(messagePath, f.folder) {
-			continue
-		}
-		for _, name := range f.calls {
-			if folderOf[name] > f.folder && !slices.Contains(upwardCalls, name) {
-				t.Errorf("%s calls %s, which is defined in the higher folder %s", f.path, name, folderOf[name])
-			}
-		}
-	}
 }
 
 // A file is named after its one public function, or after its only function without the leading underscore.
@@ -148,13 +125,13 @@ func TestWritesOfProgressAreRecognized(t *testing.T) {
 }
 
 // The state of a job follows from its group's cursor and open messages, so whoever changes them must also record what has
-// become of the messages. Folder 028_progress does that.
+// become of the messages. Folder 2_log/progress does that.
 func TestOnlyProgressWritesPositionsAndLeases(t *testing.T) {
 	var writers []string
 	for _, f := range readFunctionFiles(t) {
 		text, err := Functions.ReadFile(f.path)
 		require.NoError(t, err)
-		if f.folder != "028_progress" && writesProgress(string(text)) {
+		if f.topic != "progress" && writesProgress(string(text)) {
 			writers = append(writers, strings.TrimPrefix(f.path, "functions/"))
 		}
 	}

@@ -17,7 +17,7 @@ type plannerSet struct {
 
 func readPlannerSets(t *testing.T) (sets []plannerSet) {
 	t.Helper()
-	text, err := Functions.ReadFile("functions/950_planner/010_planner_sets.sql")
+	text, err := Functions.ReadFile("functions/8_installation/3_planner/010_planner_sets.sql")
 	require.NoError(t, err)
 	for _, m := range regexp.MustCompile(`\('(\w+)',\s+'\{(.*)\}', ARRAY\[([^\]]*)\]`).FindAllStringSubmatch(string(text), -1) {
 		sets = append(sets, plannerSet{m[1], strings.Split(m[2], ", "), regexp.MustCompile(`\w+`).FindAllString(m[3], -1)})
@@ -42,7 +42,7 @@ func TestNoSetClauseRepeatsAPlannerSet(t *testing.T) {
 			for _, set := range sets {
 				parameter, value, _ := strings.Cut(set.settings[0], "=")
 				if strings.Contains(function, "SET "+parameter+" = "+value) && !strings.Contains(function, "set_config('"+parameter) {
-					t.Errorf("%s sets %s: list the function under %s in 950_planner instead", f.path, parameter, set.name)
+					t.Errorf("%s sets %s: list the function under %s in 8_installation/3_planner instead", f.path, parameter, set.name)
 				}
 			}
 		}

@@ -13,7 +13,7 @@ func TestQueryFilesAreNamedAfterFunctionFolders(t *testing.T) {
 	fileOf := map[string]string{}
 	for _, f := range readFunctionFiles(t) {
 		for _, name := range f.defines {
-			fileOf[name] = loadOrderPrefix.ReplaceAllString(f.folder, "") + ".sql"
+			fileOf[name] = f.topic + ".sql"
 		}
 	}
 	paths, err := filepath.Glob("queries/*.sql")

@@ -5,29 +5,42 @@ import (
 	"os"
 	"path"
 	"regexp"
+	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
 func TestReadmeListsEveryTopic(t *testing.T) {
-	topics, err := fs.Glob(os.DirFS("functions"), "*")
+	topics, err := fs.Glob(os.DirFS("functions"), "*/*")
 	require.NoError(t, err)
 	text, err := os.ReadFile("README.md")
 	require.NoError(t, err)
-	require.Equal(t, topics, matchedNames(regexp.MustCompile("(?m)^\\| \\[?`(\\d\\w+)`"), string(text)))
+	var listed []string
+	for _, section := range strings.Split(string(text), "\n### `")[1:] {
+		subject, _, _ := strings.Cut(section, "`")
+		section, _, _ = strings.Cut(section, "\n## ")
+		for _, topic := range matchedNames(regexp.MustCompile("(?m)^\\| \\[?`(\\w+)`"), section) {
+			listed = append(listed, subject+"/"+topic)
+		}
+	}
+	require.Equal(t, topics, listed)
 }
 
-// TestSQL runs the files that match tests/[0-9]*/*.sql. Any other file must be a helper that one of them includes.
+// TestSQL runs the files in the folders of topics. Any other file must be a helper that one of them includes.
 func TestEveryTestFileIsRun(t *testing.T) {
 	tests := os.DirFS("tests")
-	files, err := fs.Glob(tests, "[0-9]*/*.sql")
+	folders, err := fs.Glob(os.DirFS("functions"), "*/*")
 	require.NoError(t, err)
+	var files []string
+	for _, folder := range folders {
+		found, err := fs.Glob(tests, topicName(folder)+"/*.sql")
+		require.NoError(t, err)
+		files = append(files, found...)
+	}
 	include := regexp.MustCompile(`(?m)^\\ir (.*)`)
 	run := map[string]bool{}
 	for _, file := range files {
-		assert.DirExists(t, path.Join("functions", path.Dir(file)), "tests/%s must be in the folder of a topic", file)
 		run[file] = true
 		text, err := fs.ReadFile(tests, file)
 		require.NoError(t, err)

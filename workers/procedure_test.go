@@ -50,12 +50,12 @@ func TestProcedureCallsTheFunctionsOfTheLoops(t *testing.T) {
 		}
 	}
 	ofLoops := engineFunctions(queries.String())
-	ofProcedure := engineFunctions(readSources(t, "../sql/functions/800_maintenance/run_maintenance_v1.sql"))
+	ofProcedure := engineFunctions(readSources(t, "../sql/functions/7_administration/maintenance/run_maintenance_v1.sql"))
 	// The procedure has no request counters to store, does not wait for timers, and has no key to encrypt outputs with.
 	ofProcedure = append(ofProcedure, "log_flush_metrics_v1", "log_seconds_until_timer_v1", "log_list_child_outputs_v1", "log_store_child_output_v1")
 	require.ElementsMatch(t, ofLoops, ofProcedure, "A: the loops, B: run_maintenance_v1")
 
-	for _, name := range engineFunctions(readSources(t, "../sql/functions/*/*.sql")) {
+	for _, name := range engineFunctions(readSources(t, "../sql/functions/*/*/*.sql")) {
 		if strings.Contains(name, "_step_") && name != "log_purge_hashes_step_v1" { // log_sweep_step_v1 calls that one
 			require.Contains(t, ofLoops, name, "no loop runs this step")
 		}

@@ -16,7 +16,7 @@ import (
 
 func TestProcedureRegistersTheDefaultPeriods(t *testing.T) {
 	t.Parallel()
-	text, err := sql.Functions.ReadFile("functions/800_maintenance/run_maintenance_v1.sql")
+	text, err := sql.Functions.ReadFile("functions/7_administration/maintenance/run_maintenance_v1.sql")
 	require.NoError(t, err)
 	ofProcedure := map[string]time.Duration{}
 	for _, task := range regexp.MustCompile(`log_register_task_v1\('(\w+)', (\d+)`).FindAllStringSubmatch(string(text), -1) {

@@ -23,7 +23,7 @@ const (
 )
 
 // seedSources are the files that determine the content of a seed.
-var seedSources = []string{"sql/migrations/*", "sql/functions/*/*", "db/migrate/*.go", "db/embedded/*.go", "db/dbtest/*.go"}
+var seedSources = []string{"sql/migrations/*", "sql/functions/*/*/*", "db/migrate/*.go", "db/embedded/*.go", "db/dbtest/*.go"}
 
 // copySeed makes data a cluster with the database seedTemplate.
 func copySeed(ctx context.Context, data string) error {

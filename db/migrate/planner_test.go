@@ -11,7 +11,7 @@ import (
 // withPlannerSets returns a source with one function, the given rows of _planner_sets, and the real file that applies them.
 func withPlannerSets(t *testing.T, signature, sets string) source {
 	t.Helper()
-	apply, err := sql.Functions.ReadFile("functions/950_planner/apply.sql")
+	apply, err := sql.Functions.ReadFile("functions/8_installation/3_planner/apply.sql")
 	require.NoError(t, err)
 	return with(map[string]string{
 		"010/f.sql": "CREATE OR REPLACE FUNCTION queen." + signature + " RETURNS int LANGUAGE sql SET enable_sort = on AS 'SELECT 1';",

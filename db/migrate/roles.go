@@ -25,7 +25,7 @@ END
 $regent$`
 
 // grantsFolder holds the function files that grant to the roles.
-const grantsFolder = "999_grants/"
+const grantsFolder = "8_installation/4_grants/"
 
 // Roles makes queen_reader, queen_writer, queen_admin and queen_server where
 // they are missing, and grants their privileges in the database at dsn, when

@@ -25,17 +25,3 @@ SELECT queen.retire_definition_v1(
     p_queue => @queue::text,
     p_number => @number::integer,
     p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
-
--- name: AdoptTask :one
--- AdoptTask makes a queue a task, and returns what that affects.
-SELECT queen.adopt_task_v1(
-    p_queue => @queue::text,
-    p_dry_run => @dry_run::boolean,
-    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;
-
--- name: DetachTask :one
--- DetachTask makes a task a log, and returns the same as AdoptTask.
-SELECT queen.detach_task_v1(
-    p_queue => @queue::text,
-    p_dry_run => @dry_run::boolean,
-    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;

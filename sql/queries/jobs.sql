@@ -152,3 +152,7 @@ SELECT * FROM queen.log_find_pushes_v2(
     p_tenant_id => @tenant_id::uuid,
     p_reference_time => sqlc.narg('reference_time')::timestamptz,
     p_reported_ids => @reported_ids::text[]);
+
+-- name: CheckUnencrypted :exec
+-- CheckUnencrypted fails if the queue of a message or signal is encrypted.
+SELECT queen.check_unencrypted_v1(p_kind => @kind::text, p_target => @target::text);

@@ -24,14 +24,6 @@ SELECT * FROM queen.log_configure_topic_v1(
 -- DeleteTopic deletes a queue if it is a topic.
 SELECT * FROM queen.log_delete_topic_v1(p_topic => @topic::text, p_tenant_id => @tenant_id::uuid);
 
--- name: DeleteRecords :one
--- DeleteRecords deletes the messages below an offset, and returns the new start of the log.
-SELECT * FROM queen.log_delete_records_v1(
-    p_topic => @topic::text,
-    p_partition => @partition::integer,
-    p_before => @before::bigint,
-    p_tenant_id => @tenant_id::uuid);
-
 -- name: ListTopicOffsets :many
 -- ListTopicOffsets returns, for each partition in order, its end (-1), its start (-2) or its offset at a time.
 SELECT * FROM queen.log_list_topic_offsets_v1(

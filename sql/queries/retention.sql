@@ -75,3 +75,11 @@ SELECT queen.log_touch_groups_v1(
 -- ForgetGroupsStep deletes the group activity records of removed queues, and superseded records older than an
 -- hour.
 SELECT * FROM queen.log_forget_groups_step_v1(p_max_rows => @max_rows::integer);
+
+-- name: DeleteRecords :one
+-- DeleteRecords deletes the messages below an offset, and returns the new start of the log.
+SELECT * FROM queen.log_delete_records_v1(
+    p_topic => @topic::text,
+    p_partition => @partition::integer,
+    p_before => @before::bigint,
+    p_tenant_id => @tenant_id::uuid);

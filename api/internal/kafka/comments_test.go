@@ -49,7 +49,7 @@ func TestEveryHandlerStatesItsVersionsAndDifferences(t *testing.T) {
 
 func TestEveryErrorHasANote(t *testing.T) {
 	notes, _, _ := strings.Cut(source(t, "errors.go"), "\ntype ")
-	inGo, inSQL := strings.ToUpper(source(t, "*.go")), source(t, "../../../sql/functions/19*/*.sql")
+	inGo, inSQL := strings.ToUpper(source(t, "*.go")), source(t, "../../../sql/functions/5_kafka/*/*.sql")
 	for name := range errorsByName {
 		variable := regexp.MustCompile(`KERR\.` + strings.ReplaceAll(name, "_", "") + `\b`)
 		if variable.MatchString(inGo) || strings.Contains(inSQL, "'"+name+"'") {

@@ -21,7 +21,7 @@ const (
 )
 
 // sessions remembers when this server has received the heartbeats of each member, so that the database need not record
-// them all. It reports only their end. sql/functions/025_limits/kafka_sessions.sql explains why a restart loses nothing.
+// them all. It reports only their end. sql/functions/2_log/limits/kafka_sessions.sql explains why a restart loses nothing.
 type sessions struct {
 	pool     *pool.Pool
 	serverID uuid.UUID

@@ -16,7 +16,7 @@ const (
 	reservedTargets                           // for generated ids
 )
 
-// isGeneratedFor reports whether an id has the form that sql/functions/018_partition_choice/reserved_partitions.sql describes.
+// isGeneratedFor reports whether an id has the form that sql/functions/2_log/partition_choice/reserved_partitions.sql describes.
 func isGeneratedFor(queue, id string) bool {
 	if len(id) != 36 || id[0] != '0' || id[13:15] != "-8" {
 		return false

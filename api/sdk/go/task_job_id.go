@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// newJobID returns an ID for a job that has none. By its form, which sql/functions/018_partition_choice/reserved_partitions.sql
+// newJobID returns an ID for a job that has none. By its form, which sql/functions/2_log/partition_choice/reserved_partitions.sql
 // describes, an unordered queue stores the job in one of four partitions that no application's transaction holds.
 func newJobID(queue string) string { return markID(uuid.Must(uuid.NewV7()), queue) }
 

@@ -91,7 +91,7 @@ func TestEverythingThatReadsHasAProbe(t *testing.T) {
 		"page":    {namesIn(t, "api/console/routes.go", `(?m)^\t\t"(?:\{\$\})?([^"]*)":`), `^/console/NAME(\?|$)`},
 		"command": {commands, `^NAME( |$)`},
 		"route":   {readingRoutes(t), `^NAME(\?|$)`},
-		"query":   {namesIn(t, "sql/functions/900_views/*.sql", `VIEW (queen\.[a-z]\w+) AS`), `NAME\b`},
+		"query":   {namesIn(t, "sql/functions/8_installation/1_views/*.sql", `VIEW (queen\.[a-z]\w+) AS`), `NAME\b`},
 	} {
 		for _, name := range c.names {
 			segments := regexp.MustCompile(`\\\{\w+\\\}`).ReplaceAllLiteralString(regexp.QuoteMeta(name), `[^/?]+`)

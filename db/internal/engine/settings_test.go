@@ -15,10 +15,7 @@ import (
 func TestSQLUnderUnusualSettings(t *testing.T) {
 	dbtest.Long(t)
 	t.Parallel()
-	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "[0-9]*", "*.sql"))
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	for _, file := range files {
+	for _, file := range sqlTestFiles(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".sql"), func(t *testing.T) {
 			t.Parallel()
 			database := dbtest.New(t)

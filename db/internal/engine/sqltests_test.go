@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,10 +21,7 @@ import (
 // collation.
 func TestSQL(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "[0-9]*", "*.sql"))
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	for _, file := range files {
+	for _, file := range sqlTestFiles(t) {
 		name := strings.TrimSuffix(filepath.Base(file), ".sql")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,6 +38,15 @@ func TestSQL(t *testing.T) {
 			})
 		}
 	}
+}
+
+// sqlTestFiles returns the files of sql/tests, without the helpers in lib.
+func sqlTestFiles(t *testing.T) []string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("..", "..", "..", "sql", "tests", "*", "*.sql"))
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	return slices.DeleteFunc(files, func(file string) bool { return filepath.Base(filepath.Dir(file)) == "lib" })
 }
 
 // measuresCost finds the files that depend on plans or on physical storage.

@@ -115,7 +115,7 @@ const workerOptions = "Concurrency"
 
 func TestPairsCoverEveryOption(t *testing.T) {
 	t.Parallel()
-	covered := workerOptions + " OnCancel" // it only adds a job to another task; sql/tests/099_journal has each way to cancel
+	covered := workerOptions + " OnCancel" // it only adds a job to another task; sql/tests/journal has each way to cancel
 	for _, option := range pairOptions {
 		covered += " " + option.covers
 	}

@@ -40,7 +40,7 @@ func randomCronField(random *rand.Rand, low, high int, names string) string {
 }
 
 // The library fires whenever the clock shows a matching time. That is also the rule here, except for fixed times of day
-// at a clock change, which sql/tests/069_schedules/schedule_times.sql covers.
+// at a clock change, which sql/tests/schedules/schedule_times.sql covers.
 //
 //test:slow
 func TestCronTimesAgreeWithALibrary(t *testing.T) {

@@ -1,4 +1,4 @@
--- Helpers of the tests of 099_journal, which include this file after enqueue.sql. They act as the worker that holds a job.
+-- Helpers of the tests of 3_jobs/journal, which include this file after enqueue.sql. They act as the worker that holds a job.
 
 -- Runs the checks that are due within a minute.
 CREATE FUNCTION pg_temp.run_checks() RETURNS void LANGUAGE plpgsql AS $$

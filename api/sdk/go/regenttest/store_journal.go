@@ -23,7 +23,7 @@ const (
 	finalYear = 2200
 )
 
-// journal is what a job with steps has recorded. It follows the stored functions in 099_journal.
+// journal is what a job with steps has recorded. It follows the stored functions in 3_jobs/journal.
 type journal struct {
 	id      uuid.UUID
 	entries []*rest.JournalEntry

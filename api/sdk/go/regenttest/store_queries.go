@@ -13,7 +13,7 @@ import (
 )
 
 // A query is the body of a request for the jobs that match a filter. It is applied as the stored functions in
-// 096_job_search do.
+// 3_jobs/job_search do.
 type query struct {
 	Queue, State, Match, Error, Partition, ID, UniqueKey string
 	IncludeCaught                                        bool

@@ -105,7 +105,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_queue_id, -20)
 $$;
 
--- Shows that a cancellation on a queue has not committed. 028_progress/cancel_locks.sql describes this lock and the next two.
+-- Shows that a cancellation on a queue has not committed. 2_log/progress/cancel_locks.sql describes this lock and the next two.
 CREATE OR REPLACE FUNCTION queen._cancellation_lock(p_queue_id uuid) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_queue_id, -2)

@@ -72,7 +72,7 @@ SELECT
     NULL::text AS timer_key,
     NULL::timestamptz AS expires_at,
     NULL::text AS unique_key,
-    NULL::text AS key_role, -- see 095_jobs/held_keys.sql
+    NULL::text AS key_role, -- see 3_jobs/jobs/held_keys.sql
     NULL::text AS repeated_job,
     NULL::text AS predecessor, -- the running job from which it takes its unique key
     -- Only a job that has arrived as a push has the following. The jobs of one partition have the same nonce.
@@ -82,7 +82,7 @@ SELECT
     NULL::bigint AS nonce
 WHERE false;
 
--- A group of a push whose messages need the rules of their task; see 095_jobs/push_by_rules.sql.
+-- A group of a push whose messages need the rules of their task; see 3_jobs/jobs/push_by_rules.sql.
 CREATE OR REPLACE VIEW queen._ruled_group AS
 SELECT
     NULL::text AS queue,

@@ -1,4 +1,4 @@
--- Row types of 099_journal.
+-- Row types of 3_jobs/journal.
 
 -- The key of a job's journal; see _journal_of.
 CREATE OR REPLACE VIEW queen._journal_key AS

@@ -1,4 +1,4 @@
--- Row types of pops. Those that start with an underscore are passed between the private functions of 030_pop.
+-- Row types of pops. Those that start with an underscore are passed between the private functions of 2_log/pop.
 CREATE OR REPLACE VIEW queen.slice_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,

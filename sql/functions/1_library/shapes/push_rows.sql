@@ -1,4 +1,4 @@
--- Row types that the private functions of 018_partition_choice and 020_push pass to each other.
+-- Row types that the private functions of 2_log/partition_choice and 2_log/push pass to each other.
 
 -- Consecutive items of a push that go to one partition.
 CREATE OR REPLACE VIEW queen._push_group AS

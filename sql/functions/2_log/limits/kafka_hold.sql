@@ -1,5 +1,5 @@
 -- A group is used by one protocol at a time on a queue. While Kafka members of the group subscribe to the queue, the
--- group's pops find nothing. 195_kafka_groups/one_protocol.sql has the other direction.
+-- group's pops find nothing. 5_kafka/kafka_groups/one_protocol.sql has the other direction.
 
 -- Returns the element of queues.kafka_group_hashes for a group. Hashes keep the row small, because every pop reads it.
 CREATE OR REPLACE FUNCTION queen._kafka_group_hash(p_group text) RETURNS bigint

@@ -1,4 +1,4 @@
--- Reports whether a seek or deletion of a group is being carried out in steps; see 060_groups/resets.sql.
+-- Reports whether a seek or deletion of a group is being carried out in steps; see 2_log/groups/resets.sql.
 CREATE OR REPLACE FUNCTION queen._has_reset(p_queue_id uuid, p_group text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN

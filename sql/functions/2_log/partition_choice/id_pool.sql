@@ -1,5 +1,5 @@
 -- In the unordered queue of a task, a job with an id of its own and no key goes to a second pool, so that it waits for no
--- job with another id. The id then no longer tells its partition, and 020_push/job_ids.sql finds its duplicates. The first
+-- job with another id. The id then no longer tells its partition, and 2_log/push/job_ids.sql finds its duplicates. The first
 -- pool cannot serve, because _append_pooled needs partitions whose ids only rise.
 
 /*

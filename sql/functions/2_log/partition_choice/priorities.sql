@@ -1,5 +1,5 @@
 -- In an unordered queue, the header regent-priority selects one of three sets of spread partitions: Default-high-N,
--- Default-N or Default-low-N. Inside a push, their numbers are N plus the set's base. 030_pop/priorities.sql delivers
+-- Default-N or Default-low-N. Inside a push, their numbers are N plus the set's base. 2_log/pop/priorities.sql delivers
 -- them in that order.
 
 -- Returns the base of the partition numbers for a message with these headers.

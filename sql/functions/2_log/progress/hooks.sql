@@ -1,4 +1,4 @@
--- A hook is a task whose name is that of another followed by .on_failure or .on_cancel. See also 099_journal/cancel_hook.sql.
+-- A hook is a task whose name is that of another followed by .on_failure or .on_cancel. See also 3_jobs/journal/cancel_hook.sql.
 
 -- Reports whether a queue is that of a task which has the hook with the given suffix.
 CREATE OR REPLACE FUNCTION queen._has_hook(r_queue queen.queues, p_suffix text) RETURNS boolean

@@ -1,4 +1,4 @@
--- What deliveries have to do with the journals of 099_journal.
+-- What deliveries have to do with the journals of 3_jobs/journal.
 
 -- Returns the key of the journal of a message: the place of the job's first message, before any redrive.
 CREATE OR REPLACE FUNCTION queen._journal_of(p_partition_id uuid, p_offset bigint) RETURNS queen._journal_key

@@ -1,6 +1,6 @@
 -- A task with one_run_per has the conflating group tasks, and a partition for each key. Unlike a plain conflating group, it
 -- promises that a job is replaced only by a newer request with the same key. Besides pops, request_order.sql,
--- 080_dlq/replay_order.sql and 095_jobs/outdated_keys.sql keep that promise.
+-- 3_jobs/dlq/replay_order.sql and 3_jobs/jobs/outdated_keys.sql keep that promise.
 
 CREATE OR REPLACE FUNCTION queen._has_one_run_per(p_tenant_id uuid, p_queue text) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$

@@ -1,4 +1,4 @@
--- These functions find the messages that need the rules of a task. 095_jobs/message_rules.sql applies the rules.
+-- These functions find the messages that need the rules of a task. 3_jobs/jobs/message_rules.sql applies the rules.
 
 -- Returns the rules for the pushes and timers of a queue, or no row if it has no definition. A task that shares another
 -- program's log has no row either, because its rules would drop or refuse that program's messages. The function is inlined.

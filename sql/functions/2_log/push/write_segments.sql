@@ -2,7 +2,7 @@
  * Stores all items of the groups, and returns a row for each segment. The loop only builds rows. One statement then
  * inserts them, and another updates the partition rows that need it.
  *
- * The row of a busy partition is updated once a second, or less often as 015_log/old_snapshots.sql describes.
+ * The row of a busy partition is updated once a second, or less often as 2_log/log/old_snapshots.sql describes.
  * A partition becomes busy with two pushes within 0.2 s, and stays so while its row is updated every 2 s. Otherwise each
  * push updates the row and leaves it settled, which saves readers a lookup and maintenance another update. The
  * timestamp of an unsettled row can be a second behind.

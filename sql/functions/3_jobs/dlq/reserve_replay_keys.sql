@@ -1,7 +1,7 @@
 /*
  * Reserves the unique keys of the replays that have no result yet, and returns all replays. One whose key is held, or goes
  * to an earlier one, becomes a duplicate. If another transaction has one of the keys, all that have a key become busy.
- * With one_run_per, a replay takes a key as a new job would; see 095_jobs/outdated_keys.sql. If its partition has dead letters
+ * With one_run_per, a replay takes a key as a new job would; see 3_jobs/jobs/outdated_keys.sql. If its partition has dead letters
  * with other keys, it also takes that of an earlier redrive, because a job between the two may follow in a later step.
  *
  * Locks:     as _try_reserve_keys.

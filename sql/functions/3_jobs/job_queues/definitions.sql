@@ -1,6 +1,6 @@
 -- A definition holds the options that the code of a task gives its queue, and the limits of its consumers. Its member
 -- ordered says whether the task needs order, and conflation whether it has one run for each key. task_schedules.sql
--- describes the member schedules, and 095_jobs/apply_job_rules.sql the member jobs.
+-- describes the member schedules, and 3_jobs/jobs/apply_job_rules.sql the member jobs.
 
 -- Returns the member schedules without the members that have their default, or NULL if it is empty. Payloads keep their nulls.
 CREATE OR REPLACE FUNCTION queen._full_schedules(p_schedules jsonb) RETURNS jsonb

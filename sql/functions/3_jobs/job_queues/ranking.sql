@@ -3,7 +3,7 @@
  * order is that in which they were first seen, so that no restart changes it. A definition lapses when it has had no
  * worker for _lapse_period while another had one, and is active again as soon as a worker returns with it. One that an
  * operator has retired stays so until it lapses, or until a worker that has started since then has it while no active
- * definition has a worker. 098_workers/lapse_removed_tasks.sql lets the last definition of a task lapse.
+ * definition has a worker. 3_jobs/workers/lapse_removed_tasks.sql lets the last definition of a task lapse.
  *
  * A caller of define_job_queue_v1 that does not report itself, such as a script or a consumer in SQL, is seen only in that
  * call. Its definition ranks below those of workers that report themselves, and without any such worker the last call wins.

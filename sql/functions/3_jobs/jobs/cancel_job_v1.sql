@@ -1,5 +1,5 @@
 /*
- * Cancels a job in the caller's transaction. 028_progress/cancel_locks.sql describes how pops learn of it.
+ * Cancels a job in the caller's transaction. 2_log/progress/cancel_locks.sql describes how pops learn of it.
  *
  * Locks:     the timer rows or their outcomes, or as _block_delivery; waits at most 5 s for each. At the commit, as _apply_cancellation.
  * Isolation: READ COMMITTED only.

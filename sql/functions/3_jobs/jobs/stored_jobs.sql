@@ -47,7 +47,7 @@ BEGIN
     END LOOP;
 END $$;
 
--- Reports whether a job has an id that an application has chosen; see 020_push/job_ids.sql. The function is inlined.
+-- Reports whether a job has an id that an application has chosen; see 2_log/push/job_ids.sql. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_own_id(p_queue text, r_job queen._new_job) RETURNS boolean
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN queen._looks_generated(r_job.id) THEN r_job.partition = 'Default' AND right(r_job.id, 3) <> queen._queue_digits(p_queue)

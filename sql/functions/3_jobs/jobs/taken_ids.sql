@@ -1,4 +1,4 @@
--- An id is taken until its job has ended; see 020_push/job_ids.sql. That includes a delayed job, which a later job with its id
+-- An id is taken until its job has ended; see 2_log/push/job_ids.sql. That includes a delayed job, which a later job with its id
 -- replaces, whether that is delayed or not.
 
 -- Reports whether the job that was stored at an offset has yet to end, as that message or after a redrive.

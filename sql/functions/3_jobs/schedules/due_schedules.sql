@@ -1,4 +1,4 @@
--- These functions do for schedules what those of 067_timers/due_timers.sql do for timers.
+-- These functions do for schedules what those of 3_jobs/timers/due_timers.sql do for timers.
 
 /*
  * Returns the queues that have due schedules, of one tenant or with NULL of all.

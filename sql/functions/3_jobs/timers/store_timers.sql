@@ -61,7 +61,7 @@ $$;
  * Creates or replaces a timer. Its message id is a UUIDv7 of deliver_at and p_sequence, so ids sort in firing order.
  * If an earlier job with its id had the same time, it is due a millisecond later, so that their references differ.
  * A debounced job keeps its first id, so that all of its references lead to the one that runs. A timer that repeats a
- * job is examined at once, whatever its time; see 095_jobs/held_keys.sql.
+ * job is examined at once, whatever its time; see 3_jobs/jobs/held_keys.sql.
  *
  * Locks:     the timer row. If it is being fired, the call waits and then creates a new timer.
  * Raises:    as _check_timer.

@@ -1,4 +1,4 @@
--- The reference of a timer has its queue, partition, transaction id and time; see 095_jobs/locate.sql.
+-- The reference of a timer has its queue, partition, transaction id and time; see 3_jobs/jobs/locate.sql.
 
 CREATE OR REPLACE FUNCTION queen._job_hash(p_tenant_id uuid, p_queue text, p_partition text, p_id text) RETURNS bigint
 LANGUAGE sql STABLE AS $$

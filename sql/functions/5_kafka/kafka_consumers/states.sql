@@ -1,7 +1,7 @@
 /*
  * A group of the type consumer has members with group.protocol=consumer (KIP-848). They only send heartbeats. The group
  * chooses a target for each partition, and moves the partition there while all others are being read. It shares its
- * row, its lock, its sessions and its offsets with the classic protocol of 195_kafka_groups.
+ * row, its lock, its sessions and its offsets with the classic protocol of 5_kafka/kafka_groups.
  *
  * Group state     Meaning
  *   Empty           It has no members. The next one decides its type.

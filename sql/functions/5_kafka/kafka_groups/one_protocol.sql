@@ -1,5 +1,5 @@
 -- A group is used by one protocol at a time on a queue. A Kafka group claims the queues to which its members subscribe,
--- unless native consumers are active there. 025_limits/kafka_hold.sql has the check that pops make.
+-- unless native consumers are active there. 2_log/limits/kafka_hold.sql has the check that pops make.
 --
 -- A pop that began before a claim was committed can still take a lease. Its messages are then delivered twice, but none
 -- is lost, because a commit does not move a leased cursor.

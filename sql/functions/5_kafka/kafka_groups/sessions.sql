@@ -1,4 +1,4 @@
--- Heartbeats of both protocols renew sessions with these functions. 025_limits/kafka_sessions.sql explains how.
+-- Heartbeats of both protocols renew sessions with these functions. 2_log/limits/kafka_sessions.sql explains how.
 
 -- Reports whether a server that reports silence within p_report_ms already stands for a member's heartbeats.
 CREATE OR REPLACE FUNCTION queen._kafka_is_unrecorded(

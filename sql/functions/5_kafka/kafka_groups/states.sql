@@ -1,6 +1,6 @@
 /*
  * A Kafka consumer group is a state machine in kafka_groups and kafka_members. No timer drives it: every call locks the
- * group's row and first applies the transitions that are due. This is the classic protocol; 196_kafka_consumers has the
+ * group's row and first applies the transitions that are due. This is the classic protocol; 5_kafka/kafka_consumers has the
  * other.
  *
  * Group state          Meaning

@@ -1,6 +1,6 @@
 /*
  * Deletes rows older than p_days days (at least 1) from the metrics and history tables listed below. Then summarizes
- * the others, as 150_metrics/summaries.sql describes. The hourly sizes are kept for the week that the doctor reads.
+ * the others, as 6_statistics/metrics/summaries.sql describes. The hourly sizes are kept for the week that the doctor reads.
  *
  * Locks:     the rows removed, SKIP LOCKED; then as _summarize_hours.
  * Isolation: READ COMMITTED only.

@@ -1,5 +1,5 @@
 /*
- * The view jobs runs the search of 096_job_search once for each task and state, page by page. Its shape lets PostgreSQL
+ * The view jobs runs the search of 3_jobs/job_search once for each task and state, page by page. Its shape lets PostgreSQL
  * leave out work:
  *
  * - A condition on queue or state applies to the rows that start a search.

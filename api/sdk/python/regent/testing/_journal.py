@@ -1,4 +1,4 @@
-"""The journal of a job in memory. It follows the stored functions in 099_journal."""
+"""The journal of a job in memory. It follows the stored functions in 3_jobs/journal."""
 
 import collections
 import itertools

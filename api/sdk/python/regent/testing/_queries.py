@@ -1,4 +1,4 @@
-"""Applies the filter of a query to the jobs in memory, as the stored functions in 096_job_search do."""
+"""Applies the filter of a query to the jobs in memory, as the stored functions in 3_jobs/job_search do."""
 
 import json
 from typing import Any

@@ -44,7 +44,7 @@ interface Spawn<J> {
   beforeEnd?: Set<JournalEntry>;
 }
 
-/** The journal of a captured job. It follows the stored functions in 099_journal. Times are those of Date.now, which a test can mock. */
+/** The journal of a captured job. It follows the stored functions in 3_jobs/journal. Times are those of Date.now, which a test can mock. */
 export class MemoryJournal<J extends ChildJob> implements Journal {
   private id = randomUUID();
   private readonly entries = new Map<string, JournalEntry>();

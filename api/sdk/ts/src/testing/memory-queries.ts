@@ -1,4 +1,4 @@
-// Answers the requests of queries from the captured jobs, as the stored functions in 096_job_search do.
+// Answers the requests of queries from the captured jobs, as the stored functions in 3_jobs/job_search do.
 import type { JobQuery, JobStepRequest, StoredJob } from '../gen/types.gen.js';
 import type { MemoryJob } from './memory-store.js';
 
