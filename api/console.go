@@ -32,5 +32,6 @@ func (s *Server) withConsole(api http.Handler) http.Handler {
 	if s.cfg.Commit != "" {
 		version += " (" + s.cfg.Commit + ")"
 	}
-	return console.New(console.Config{ReadOnly: readOnly, UserHeader: s.cfg.ConsoleUserHeader, Version: version, Log: s.log}, api)
+	return console.New(console.Config{ReadOnly: readOnly, UserHeader: s.cfg.ConsoleUserHeader, Version: version, Log: s.log,
+		Database: s.parts.Pool.WriteLocally}, api)
 }

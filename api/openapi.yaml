@@ -18068,7 +18068,7 @@ paths:
       summary: Delete a dead letter
       tags:
         - dead letters
-      x-access-level: read-write
+      x-access-level: admin
     get:
       description: Returns the error and the original payload.
       operationId: get-dead-letter
@@ -23123,7 +23123,7 @@ paths:
       summary: Delete the dead letters of a message
       tags:
         - dead letters
-      x-access-level: read-write
+      x-access-level: admin
     get:
       description: Returns the newest message with the transactionId, or its dead letter if the message was deleted.
       operationId: get-message

@@ -52,6 +52,8 @@ type Querier interface {
 	CheckUnencrypted(ctx context.Context, kind string, target string) error
 	// Claim leases messages for a registered group from the given partitions, or from any if there are none.
 	Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error)
+	// ClaimReceipt reports whether a dialog of the console is submitted for the first time, and otherwise what became of it.
+	ClaimReceipt(ctx context.Context, arg ClaimReceiptParams) ([]byte, error)
 	// ClaimTask tries to claim a task and returns no row if it is unavailable. The caller must renew the claim.
 	ClaimTask(ctx context.Context, task string, holder string) ([]TaskClaimRow, error)
 	// ClusterMetrics returns the lifetime push, pop and ack totals of all servers, with the dead letter count and
@@ -181,6 +183,8 @@ type Querier interface {
 	GetDeadLetterSignatures(ctx context.Context, arg GetDeadLetterSignaturesParams) ([]byte, error)
 	// GetGroupControls returns the pause and the limits of a group on a queue.
 	GetGroupControls(ctx context.Context, arg GetGroupControlsParams) ([]byte, error)
+	// GetGroupDeletion returns when a group was last deleted from a queue, or "" if that is not known.
+	GetGroupDeletion(ctx context.Context, arg GetGroupDeletionParams) (string, error)
 	// GetJobV2 returns the status of the job with a reference.
 	GetJobV2(ctx context.Context, arg GetJobV2Params) (JobRowV2, error)
 	// GetJournal returns a page of a job's journal.
@@ -498,6 +502,8 @@ type Querier interface {
 	ReadPartitionV2(ctx context.Context, arg ReadPartitionV2Params) ([]PoppedMessageV2, error)
 	// ReclaimStep removes the rows of deleted queues.
 	ReclaimStep(ctx context.Context, maxRows int32) (StepRow, error)
+	// RecordReceipt records the result of a dialog of the console.
+	RecordReceipt(ctx context.Context, arg RecordReceiptParams) error
 	// RecordTrace records a trace event for a message and returns the trace id.
 	RecordTrace(ctx context.Context, arg RecordTraceParams) (uuid.UUID, error)
 	// RedriveJob redrives or rewinds a dead letter, and returns the entries of its journal that are kept and forgotten.

@@ -33,6 +33,19 @@ CREATE TABLE queen.clock_marks (
     CONSTRAINT clock_marks_pkey PRIMARY KEY (marked_at, xid)
 );
 
+-- What became of each dialog that was submitted in the web console, so that a repeated submission changes nothing. A bulk action has a row only for its latest step.
+CREATE TABLE queen.console_receipts (
+    tenant_id uuid NOT NULL,
+    dialog_id uuid NOT NULL,
+    step integer NOT NULL,
+    state text NOT NULL,
+    outcome json,
+    updated_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+    CONSTRAINT console_receipts_pkey PRIMARY KEY (tenant_id, dialog_id),
+    CONSTRAINT console_receipts_state_check CHECK (state = ANY (ARRAY['running'::text, 'done'::text, 'refused'::text, 'unknown'::text]))
+) WITH (vacuum_truncate=off);
+CREATE INDEX console_receipts_updated_at_idx ON queen.console_receipts USING btree (updated_at);
+
 -- The durable subscription of a group on a queue: where cursors of later partitions start.
 CREATE TABLE queen.consumer_groups_metadata (
     id uuid NOT NULL DEFAULT gen_random_uuid(),

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"strings"
+
+	"github.com/a-h/templ"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -11,12 +14,18 @@ import (
 
 // action is a route that changes something. GET returns a dialog that describes the change, and
 // POST applies it. The query string holds the scope, and the form what the user typed.
+//
+// Every action is applied once for each dialog (receipt.go), and only if its subject is still as the dialog has shown it (subject.go).
 type action struct {
 	needs    permission
 	required []string              // query parameters
 	confirm  func(*request) string // returns what the user must type
 	dialog   func(*request) (ui.Dialog, error)
 	apply    func(*request) (outcome, error)
+	// subject is nil if the action concerns nothing that can change except the queue in its URL, or if apply checks that itself.
+	subject subject
+	// repeatable says that applying the action twice does no more than applying it once.
+	repeatable bool
 }
 
 // outcome is the result of an action.
@@ -24,6 +33,13 @@ type outcome struct {
 	summary  string  // logged, and shown on the next page
 	location string  // the next page; empty reloads the current one
 	progress ui.Node // replaces the dialog instead of leaving the page
+}
+
+// reply is an outcome as the browser gets it, and as its receipt keeps it.
+type reply struct {
+	Summary  string `json:"summary,omitempty"`
+	Location string `json:"location,omitempty"`
+	Progress string `json:"progress,omitempty"` // HTML
 }
 
 const resultCookie = "regent_result"
@@ -54,12 +70,21 @@ func (a action) serveDialog(w http.ResponseWriter, r *request) error {
 	if err := a.check(r); err != nil {
 		return err
 	}
+	// The traits are read first, so that a change while the dialog is being prepared is noticed too.
+	traits, err := a.traits(r)
+	if err != nil {
+		return err
+	}
 	dialog, err := a.dialog(r)
 	if err != nil {
 		return err
 	}
 	if dialog.Submit != "" {
 		dialog.URL, dialog.Confirm = cmp.Or(dialog.URL, r.here()), a.confirmation(r)
+	}
+	if dialog.Submit != "" && !dialog.Preview {
+		dialog.Body = ui.Join(dialog.Body,
+			ui.Hidden(dialogField, newDialogID()), ui.Hidden(stepField, "0"), ui.Hidden(traitsField, encodeTraits(traits)))
 	}
 	r.render(w, http.StatusOK, dialog)
 	return nil
@@ -75,25 +100,42 @@ func (a action) serveChange(w http.ResponseWriter, r *request) error {
 	if want := a.confirmation(r); r.PostForm.Get("confirm") != want {
 		return wire.BadRequest("The name does not match. Type " + want + " to confirm.")
 	}
-	result, err := a.apply(r)
+	result, err := a.once(r)
 	log := r.console.Log.With("action", r.name, "scope", wire.Clip(r.URL.RawQuery, 4096),
 		"subject", cmp.Or(orZero(r.user.Subject), r.applicationUser()), "tenant", r.user.Tenant, "address", r.RemoteAddr)
 	if err != nil {
 		log.WarnContext(r.Context(), "console action failed", "error", err)
 		return err
 	}
-	log.InfoContext(r.Context(), "console action", "result", result.summary)
-	if result.progress != nil {
-		r.render(w, http.StatusOK, result.progress)
+	log.InfoContext(r.Context(), "console action", "result", result.Summary)
+	if result.Progress != "" {
+		r.render(w, http.StatusOK, templ.Raw(result.Progress))
 		return nil
 	}
-	r.setCookie(w, resultCookie, url.QueryEscape(wire.Clip(result.summary, 1000)))
-	if result.location == "" {
+	r.setCookie(w, resultCookie, url.QueryEscape(wire.Clip(result.Summary, 1000)))
+	if result.Location == "" {
 		w.Header().Set("HX-Refresh", "true")
 	} else {
-		w.Header().Set("HX-Redirect", result.location)
+		w.Header().Set("HX-Redirect", result.Location)
 	}
 	return nil
+}
+
+// change applies the action if its dialog is still valid.
+func (a action) change(r *request, s submission) (reply, error) {
+	if s.hasExpired() {
+		return reply{}, conflict("Nothing was changed, because this dialog is more than an hour old. Open it again.")
+	}
+	if err := a.checkSubject(r); err != nil {
+		return reply{}, err
+	}
+	result, err := a.apply(r)
+	if err != nil {
+		return reply{}, err
+	}
+	var progress strings.Builder
+	err = ui.Join(result.progress).Render(r.Context(), &progress)
+	return reply{result.summary, result.location, progress.String()}, err
 }
 
 // takeResult returns the summary of the previous action once.

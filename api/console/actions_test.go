@@ -32,12 +32,11 @@ func TestDeletionsNeedTheNameAndAreLogged(t *testing.T) {
 	require.Regexp(t, `action=delete-queue scope="queue=orders" subject=\S*admin-key`, s.log.String())
 }
 
-func TestRepeatedFormsChangeNothing(t *testing.T) {
+func TestTakenNamesAndIDsAreRefused(t *testing.T) {
 	s := newSite(t)
-	create, push := s.get("create-queue"), s.get("push?queue=orders")
 	for _, want := range []int{http.StatusOK, http.StatusConflict} {
-		require.Equal(t, want, s.submit(create, "queue", "orders").Code)
-		require.Equal(t, want, s.submit(push, "payload", "1").Code)
+		require.Equal(t, want, s.submit(s.get("create-queue"), "queue", "orders").Code)
+		require.Equal(t, want, s.submit(s.get("push?queue=orders"), "payload", "1", "transactionId", "first").Code)
 	}
 }
 

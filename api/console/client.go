@@ -77,11 +77,13 @@ func (r *response) WriteHeader(status int) { r.status = status }
 // failure returns the error in the response. Status 503 is kept only for an outage, which pages
 // report with a banner, and not for a statement timeout or a disabled feature.
 func (r *response) failure() error {
-	var body struct{ Error, Code, Detail string } // key-value and timer routes explain in detail
-	_ = json.Unmarshal(r.Bytes(), &body)          // without a text, the status describes the error
+	var body struct{ Error, Code, Detail, Reason string } // key-value and timer routes explain in detail
+	_ = json.Unmarshal(r.Bytes(), &body)                  // without a text, the status describes the error
 	status := r.status
 	if body.Code == queryCanceled || body.Error == "kv_disabled" {
 		status = http.StatusInternalServerError
 	}
-	return wire.NewError(status, body.Code, cmp.Or(body.Detail, body.Error, http.StatusText(status)))
+	failure := wire.NewError(status, body.Code, cmp.Or(body.Detail, body.Error, http.StatusText(status)))
+	failure.Reason = body.Reason
+	return failure
 }

@@ -1,14 +1,15 @@
 // Package console serves the web console under /console/.
 //
 // The console is a client of the HTTP API. It calls the API's handler in process with the visitor's
-// credentials, so it can do nothing that the visitor could not do directly. It has no database
-// connection and keeps no state between requests.
+// credentials, so it can do nothing that the visitor could not do directly. It keeps no state between
+// requests, and uses the database itself only to make its actions safe to repeat.
 //
 // Every page is one path segment below /console/ and takes names in its query string. All links are
 // relative, so they work behind any path prefix and for any name.
 package console
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/klauspost/compress/gzhttp"
 
 	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/db"
 )
 
 // Config configures the console.
@@ -25,6 +27,8 @@ type Config struct {
 	UserHeader bool
 	Version    string
 	Log        *slog.Logger // receives a line for each change
+	// Database runs queries on the primary.
+	Database func(context.Context, func(context.Context, db.Querier) error) error
 }
 
 type console struct {

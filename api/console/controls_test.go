@@ -58,10 +58,10 @@ func TestDeadLetterABlockingMessageAndChooseItsRecipients(t *testing.T) {
 		s.call("stats/refresh", object{})
 		partitions := s.get("group?queue=orders&group=billing&panel=partitions")
 		require.Contains(t, partitions.text(), "Last error: "+markup)
-		dialog := s.follow(partitions, "Dead-letter")
+		dialog, other := s.follow(partitions, "Dead-letter"), s.follow(partitions, "Dead-letter")
 		require.Contains(t, dialog.text(), markup)
 		s.ok(s.submit(dialog, "reason", "customer deleted"))
-		require.Equal(t, http.StatusConflict, s.submit(dialog).Code, "the group has moved")
+		require.Equal(t, http.StatusConflict, s.submit(other).Code, "the group has moved")
 		require.Contains(t, s.text("dead-letters"), "customer deleted; last error: "+markup)
 
 		target := "redrive?queue=orders"
@@ -75,6 +75,7 @@ func TestDeadLetterABlockingMessageAndChooseItsRecipients(t *testing.T) {
 
 func TestHeadersArePushedCopiedAndShown(t *testing.T) {
 	s := newSite(t)
+	s.call("configure", object{"queue": "orders", "options": object{}})
 	s.call("configure", object{"queue": "orders", "options": object{}})
 	push := s.get("push?queue=orders")
 	for _, invalid := range []string{"a=b", `{"a": 1}`, `["a"]`, `{"a": null}`, `{"a": "1", "a": "2"}`} {

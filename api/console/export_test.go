@@ -12,5 +12,8 @@ func ViewNames() []string {
 	return names
 }
 
+// PageNames returns the path of every page.
+func PageNames() []string { return slices.Collect(maps.Keys(pages())) }
+
 // ActionNames returns the path of every action.
 func ActionNames() []string { return slices.Collect(maps.Keys(actions())) }

@@ -244,7 +244,7 @@ func (s site) populateTask(name string) {
 // contents returns a hash of the rows of each table.
 func (s site) contents() (hashes map[string]string) {
 	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), `
-		SELECT json_object_agg(tablename, md5(query_to_xml(format('SELECT t::text FROM queen.%I t', tablename), true, false, '')::text))
-		FROM pg_tables WHERE schemaname = 'queen' AND tablename <> 'api_keys'`).Scan(&hashes))
+		SELECT json_object_agg(tablename, md5(query_to_xml(format('SELECT t::text FROM %I.%I t ORDER BY 1', schemaname, tablename), true, false, '')::text))
+		FROM pg_tables WHERE schemaname IN ('queen', 'queen_streams') AND tablename NOT IN ('api_keys', 'console_receipts')`).Scan(&hashes))
 	return hashes
 }

@@ -31,10 +31,12 @@ func findJob(r *request) (wire.Job, error) {
 	return get[wire.Job](r, "jobs", with(r.scope("queue", "partition", "transactionId"), query...))
 }
 
+const jobGone = "The job was not found. Retention may have deleted it."
+
 func jobPage(r *request) (ui.Heading, []panel) {
 	j, err := findJob(r)
 	if j.State == "unknown" {
-		err = notFound("The job was not found. Retention may have deleted it.")
+		err = notFound(jobGone)
 	}
 	show := shared(r, func(*request) (wire.Job, error) { return j, err })
 	return ui.Heading{Title: ui.DisplayName(cmp.Or(orZero(j.Details).Task, "Job")), Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}}}, []panel{

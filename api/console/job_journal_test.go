@@ -161,9 +161,10 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 	require.Equal(t, http.StatusForbidden, s.with("Origin", "https://example.com").submit(dialog, "value", "1").Code)
 
 	const value = `{"by":"<ada>","limit":9007199254740993}`
+	other := s.follow(page, "Send signal")
 	s.ok(s.submit(dialog, "value", value))
 	require.Contains(t, s.log.String(), "Sent signal “approved”")
-	require.Contains(t, s.submit(dialog, "value", "2").text(), "already has a signal with this name")
+	require.Contains(t, s.submit(other, "value", "2").text(), "already has a signal with this name")
 	require.Regexp(t, `Signal approved .*`+regexp.QuoteMeta(value), s.text(address+"&panel=journal"))
 	s.sql(`SELECT queen.log_check_jobs_step_v1()`)
 	resumed := s.lease("orders")
@@ -205,9 +206,10 @@ func TestOperatorRewindsAJob(t *testing.T) {
 	preview := s.get(strings.Replace(address, "job", "rewind-job", 1) + "&step=hotel")
 	require.Regexp(t, "Step quote Kept Step hotel Forgotten Step undo Forgotten", preview.text())
 	require.Contains(t, s.text(address), "Step undo")
+	other := s.get(strings.Replace(address, "job", "rewind-job", 1) + "&step=hotel")
 	s.ok(s.submit(preview))
 	require.NotContains(t, s.text(address), "Step hotel")
-	require.Equal(t, http.StatusConflict, s.submit(preview).Code)
+	require.Equal(t, http.StatusConflict, s.submit(other).Code)
 }
 
 func TestBulkRedriveOffersCaughtChildren(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
 )
 
 // page is a route that shows data.
@@ -32,11 +33,11 @@ type loader func(*request) (ui.Node, error)
 
 func (p page) serve(w http.ResponseWriter, r *request) error {
 	if err := r.require(p.required...); err != nil {
-		return err
+		return damagedAddress(err)
 	}
 	heading, panels := p.layout(r)
 	if r.query.Has("panel") {
-		return servePanel(w, r, panels)
+		return p.servePanel(w, r, panels)
 	}
 	loaded, errs := make([]ui.Panel, len(panels)), make([]error, len(panels))
 	var loading sync.WaitGroup
@@ -44,11 +45,10 @@ func (p page) serve(w http.ResponseWriter, r *request) error {
 		loading.Go(func() { loaded[i], errs[i] = part.initial(r) })
 	}
 	loading.Wait()
-	// The first panel shows the subject of the page.
 	status := statusOf(errs[0])
-	if status == http.StatusNotFound {
-		heading.Buttons, heading.Tabs = nil, nil
-		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", errs[0].Error())}}
+	if err := p.missing(r, panels[0], errs[0]); err != nil {
+		status, heading.Buttons, heading.Tabs = http.StatusNotFound, nil, nil
+		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", err.Error())}}
 	}
 	if slices.Contains(p.required, "queue") && r.queue() == "" {
 		warning := ui.Notice(ui.Warning, "An empty name cannot be used as a filter, so charts, trends and lists for this queue may cover all queues.")
@@ -64,12 +64,58 @@ func (p page) serve(w http.ResponseWriter, r *request) error {
 	return nil
 }
 
-func servePanel(w http.ResponseWriter, r *request, panels []panel) error {
+// missing returns why the subject of a page does not exist, or nil. The first panel shows the subject, and failure is its error.
+func (p page) missing(r *request, first panel, failure error) error {
+	isFilteredList := len(p.required) == 0 && first.controls != nil // it stays, so that the filter can be corrected
+	switch status := statusOf(failure); {
+	case status == http.StatusNotFound:
+		return failure
+	case status == http.StatusBadRequest && !isFilteredList:
+		return damagedAddress(failure)
+	case status == http.StatusServiceUnavailable:
+		return nil
+	}
+	return r.missingQueue()
+}
+
+func damagedAddress(cause error) error { return notFound("The address is damaged: " + cause.Error()) }
+
+// missingQueue returns an error if the URL names a queue that does not exist, and for which no timer or schedule waits.
+func (r *request) missingQueue() error {
+	if r.queue() == "" {
+		return nil
+	}
+	_, err := r.findOwnQueue()
+	if status := statusOf(err); status == http.StatusBadRequest {
+		return damagedAddress(err)
+	} else if status != http.StatusNotFound {
+		return nil
+	}
+	// If these lists cannot be read, the pages that show them report that.
+	timers, _ := get[wire.TimerPage](r, apiPath("timers/%s", r.queue()), params("limit", "1"))
+	schedules, _ := get[wire.SchedulePage](r, "schedules", params("queue", r.queue(), "limit", "1"))
+	if len(timers.Rows)+len(schedules.Schedules) > 0 {
+		return nil
+	}
+	return err
+}
+
+func (p page) servePanel(w http.ResponseWriter, r *request, panels []panel) error {
 	i := slices.IndexFunc(panels, func(p panel) bool { return p.id == r.query.Get("panel") })
 	if i < 0 {
 		return notFound("This panel does not exist.")
 	}
 	body, err := panels[i].load(r)
+	if i == 0 {
+		failure := err
+		if panels[0].deferred { // the reloaded page would not have this error
+			failure = nil
+		}
+		if missing := p.missing(r, panels[0], failure); missing != nil {
+			w.Header().Set("HX-Refresh", "true") // an open page loses its other panels and its buttons
+			return missing
+		}
+	}
 	if err == nil {
 		r.render(w, http.StatusOK, body)
 	}

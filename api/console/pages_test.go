@@ -83,7 +83,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 		denied  []string
 	}{
 		"admin":             {s.as("admin", ""), nil},
-		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream"}},
+		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "delete-dead-letters", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream"}},
 		"read-only":         {s.as("read-only", ""), console.ActionNames()},
 		"read-only server":  {s.server(func(cfg *api.Config) { cfg.ReadOnly = true }), console.ActionNames()},
 		"read-only console": {s.server(func(cfg *api.Config) { cfg.Console = api.ConsoleReadOnly }), console.ActionNames()},
@@ -168,7 +168,7 @@ func TestInvalidAddresses(t *testing.T) {
 	for target, want := range map[string]string{
 		"queue":                   "queue is missing",
 		"queue?queue=none":        "Queue none does not exist",
-		"queues?search=%zz":       "malformed",
+		"queues?search=%zz":       "The address is damaged",
 		"queues?sort=color":       "sort",
 		"queues?panel=none":       "This panel does not exist",
 		"messages?from=yesterday": "from must be a time",

@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -107,6 +108,9 @@ func queueHeading(r *request) ui.Heading {
 			heading.Parents, heading.Buttons = []ui.NavLink{{Label: "Tasks", URL: "tasks"}}, nil
 		}
 	}
+	if _, err := r.findOwnQueue(); statusOf(err) == http.StatusNotFound { // it has only timers or schedules so far
+		heading.Buttons = nil
+	}
 	for i, tab := range heading.Tabs {
 		heading.Tabs[i].Current, heading.Tabs[i].URL = tab.URL == r.name, link(tab.URL, "queue", r.queue())
 	}
@@ -137,7 +141,7 @@ func unorderedNotice(r *request) (ui.Node, error) {
 }
 
 func loadQueueCounts(r *request) (ui.Node, error) {
-	q, err := queueStats(r, r.queue())
+	q, err := r.findOwnQueue()
 	if err != nil {
 		return nil, err
 	}

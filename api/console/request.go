@@ -22,8 +22,12 @@ type request struct {
 	user    wire.Identity
 	// findOwnTask is findTask for the queue in the URL. It calls the API only once.
 	findOwnTask func() (*wire.TaskStats, error)
+	// findOwnQueue is queueStats for the queue in the URL. It calls the API only once.
+	findOwnQueue func() (wire.QueueStats, error)
 	// fixedGroup is taskGroupOf for the queue in the URL. It calls the API only once.
 	fixedGroup func() string
+	// isUncertain says that an earlier submission of the same form may have taken effect.
+	isUncertain bool
 }
 
 // handler writes a response, or writes nothing and returns an error.
@@ -40,10 +44,11 @@ func (c *console) public(handle handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, raw *http.Request) {
 		r := &request{Request: raw, console: c, name: strings.TrimPrefix(raw.URL.Path, "/console/"), token: tokenOf(raw)}
 		r.findOwnTask = sync.OnceValues(func() (*wire.TaskStats, error) { return findTask(r, r.queue()) })
+		r.findOwnQueue = sync.OnceValues(func() (wire.QueueStats, error) { return queueStats(r, r.queue()) })
 		r.fixedGroup = sync.OnceValue(func() string { return taskGroupOf(r, r.queue()) })
 		var err error
 		if r.query, err = url.ParseQuery(raw.URL.RawQuery); err != nil {
-			r.fail(w, wire.BadRequest("The address is malformed: "+err.Error()))
+			r.fail(w, damagedAddress(err))
 		} else if err = handle(w, r); err != nil {
 			r.fail(w, err)
 		}
@@ -95,6 +100,8 @@ func (r *request) fail(w http.ResponseWriter, err error) {
 		http.Error(w, err.Error(), status)
 	case status == http.StatusUnauthorized:
 		redirect(w, link("login", "next", r.here()))
+	case status == http.StatusNotFound:
+		r.render(w, status, ui.ErrorPage("Not found", err.Error()))
 	default:
 		r.render(w, status, ui.ErrorPage(http.StatusText(status), err.Error()))
 	}

@@ -13,13 +13,14 @@ func TestScheduleFromCreationToDeletion(t *testing.T) {
 	const scope = "?queue=reports&name=new-year"
 	require.Contains(t, s.get("create-schedule"+scope+"&cron=0+0+30+2+*").text(), "never fires")
 	form := s.get("create-schedule" + scope + "&cron=@yearly&timezone=Asia/Tokyo")
+	other := s.get("create-schedule" + scope + "&cron=@yearly&timezone=Asia/Tokyo")
 	require.Regexp(t, `In Asia/Tokyo Due \w+ \d+-01-01 00:00:00 .*-12-31 15:00:00 UTC`, form.text())
 	require.Contains(t, s.follow(form, "Change the times").Body.String(), `value="Asia/Tokyo"`)
 	require.Contains(t, s.submit(form, "payload", "text").text(), "not valid JSON")
 	s.ok(s.submit(form, "payload", `{"n":  1.50}`, "headers", `{"team": "sales"}`, "messageKey", "report"))
 	require.Contains(t, s.text("schedule"+scope), "Header Value regent-message-key report team sales")
 	require.Equal(t, http.StatusBadRequest, s.send(http.MethodPost, "pause-schedule"+scope+"&paused=no", "").Code)
-	require.Equal(t, http.StatusConflict, s.submit(form, "payload", "2").Code)
+	require.Equal(t, http.StatusConflict, s.submit(other, "payload", "2").Code)
 	require.Equal(t, `{"n":  1.50}`, s.get("schedule-payload"+scope).Body.String())
 	require.Contains(t, s.text("schedule"+scope), "-12-31 15:00:00 UTC")
 

@@ -49,16 +49,20 @@ func (a bulkAction) step(r *request) (outcome, error) {
 	if err != nil || rate < 0 {
 		return outcome{}, wire.BadField("Rate limit", "must be a whole number, 0 or more")
 	}
-	size, nextStep := a.maxStepSize, time.Now()
+	size, dueAt := a.maxStepSize, time.Now()
 	if rate > 0 {
 		size = min(max(rate/stepsPerSecond, 1), a.maxStepSize)
-		nextStep = nextStep.Add(time.Duration(size) * time.Second / time.Duration(rate))
+		dueAt = dueAt.Add(time.Duration(size) * time.Second / time.Duration(rate))
 	}
 	result, err := a.run(new(int32(size)), r.PostForm.Get("after"))
-	progress, summary := a.progress(r.PostForm, result)
+	form := nextStep(r.PostForm)
+	if r.isUncertain {
+		form.Set("interrupted", "true")
+	}
+	progress, summary := a.progress(form, result)
 	progress.Title = a.title
 	if result.next != "" {
-		progress.NextURL, progress.Delay = r.here(), max(time.Until(nextStep), 0)
+		progress.NextURL, progress.Delay = r.here(), max(time.Until(dueAt), 0)
 	}
 	return outcome{summary: summary, progress: progress}, err
 }
@@ -77,7 +81,7 @@ func (a bulkAction) progress(form url.Values, step stepResult) (progress ui.Prog
 		form.Set(count.label, fmt.Sprint(sum))
 		figures, parts = append(figures, ui.Labeled(count.label, ui.Count(sum))), append(parts, fmt.Sprint(count.label, " ", count.n))
 	}
-	note := "Processed " + ui.FormatNumber(float64(progress.Done)) + " of " + atLeast(form.Has("partial")) + ui.Plural(progress.Total, a.noun) + "."
+	note := "Processed " + atLeast(form.Has("interrupted")) + ui.FormatNumber(float64(progress.Done)) + " of " + atLeast(form.Has("partial")) + ui.Plural(progress.Total, a.noun) + "."
 	if step.next != "" {
 		note += " It stays on every page of the console, until you close this tab."
 	} else if progress.Done < progress.Total && !form.Has("interrupted") {
@@ -86,7 +90,7 @@ func (a bulkAction) progress(form url.Values, step stepResult) (progress ui.Prog
 	}
 	body := []ui.Node{
 		ui.If(reason != "", ui.Notice(ui.Warning, "Some dead letters were kept: "+reason)),
-		ui.If(form.Has("interrupted"), ui.Notice(ui.Neutral, "Another page was opened during a step, so these counts may be too low.")),
+		ui.If(form.Has("interrupted"), ui.Notice(ui.Neutral, "The result of a step was lost, so these counts may be too low.")),
 		ui.Figures(figures...), ui.Footer(note),
 	}
 	for _, name := range slices.Sorted(maps.Keys(form)) {

@@ -126,7 +126,7 @@ test('all dead letters of a page can be selected, and a redrive continues on oth
   await applied;
   await link(page, 'Queues').click();
   await expect(job).toContainText('Redrive of payments finished');
-  await expect(job).toContainText('these counts may be too low');
+  await expect(job).toContainText('Processed 6 of 6');
   expect(await server.api('resources/queues/payments/depth?group=charges')).toMatchObject({ pending: 55 });
   await page.reload();
   await expect(job).toBeEmpty();

@@ -38,7 +38,7 @@ func (h *letterBulkHandler) register(api *router) {
 		Description: "Deletes one batch, oldest first." + steps,
 		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.purge)
-	route(api, auth.ReadWrite, huma.Operation{
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-dead-letter", Method: http.MethodDelete, Path: "/api/v1/dlq/{id}", Tags: []string{"dead letters"},
 		Summary: "Delete a dead letter", Description: "Other groups keep their dead letters of the same message.",
 		Errors: []int{http.StatusNotFound},

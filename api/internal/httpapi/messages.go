@@ -44,7 +44,7 @@ func (h *messageHandler) register(api *router) {
 		Errors:      []int{http.StatusNotFound},
 		Responses:   map[string]*huma.Response{"200": jsonReply[wire.MessageDetail](api, "The message.", nil)},
 	}, h.getMessage)
-	route(api, auth.ReadWrite, huma.Operation{
+	route(api, auth.Admin, huma.Operation{
 		OperationID: "delete-message", Method: http.MethodDelete, Path: "/api/v1/messages/{partitionId}/{transactionId}", Tags: []string{"dead letters"},
 		Summary:     "Delete the dead letters of a message",
 		Description: "Applies to all groups and does not change the log. Returns 404 if the message has no dead letter.",

@@ -40,6 +40,9 @@ var groupHistory = []historyTopic{{
 		}
 	},
 	calls: []historyCall{
+		{name: "log_get_group_deletion_v1", sql: `SELECT queen.log_get_group_deletion_v1('q1', 'small', NULL)`},
+		{name: "receipts of the console", sql: `SELECT queen.log_claim_receipt_v1(id, 0, NULL), queen.log_record_receipt_v1(id, 0, 'done', '{}', NULL)
+			FROM gen_random_uuid() id`},
 		{name: "first pop, all", sql: popAsFresh("orders", "")},
 		{name: "first pop, queue mode", sql: `SELECT * FROM queen.pop_v1('orders')`},
 		{name: "first pop, new", sql: popAsFresh("orders", `, p_subscription_mode => 'new'`)},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"strings"
 	"time"
 
@@ -93,6 +94,14 @@ func DisplayName(name string) string {
 	}
 	return name
 }
+
+var lineBreak = regexp.MustCompile(`\s*[\r\n]\s*`)
+
+// oneLine joins the lines of a text, because the style sheet preserves all white space for the sake of names.
+func oneLine(text string) string { return lineBreak.ReplaceAllString(text, " ") }
+
+// optionText preserves repeated spaces in an option element, where no style can.
+func optionText(label string) string { return strings.ReplaceAll(label, "  ", "\u00a0\u00a0") }
 
 // payloadLimit is the number of bytes of a payload that a page shows.
 const payloadLimit = 64 << 10

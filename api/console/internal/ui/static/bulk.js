@@ -1,14 +1,12 @@
 // Runs bulk actions. The server answers each step with a form that requests the next one. The tab's session storage
-// holds that form, so the action continues on whichever console page the tab shows.
+// holds that form, so the action continues on whichever console page the tab shows. If a response is lost, the form is
+// sent again, and the server answers with the result of the first.
 'use strict';
 
 /**
  * html is the server's last response. sent is true while the next one is awaited.
  * @typedef {{html: string, stopped: boolean, sent: boolean}} Action
  */
-
-/** Lets the server finish or abandon the step that the previous page had requested. */
-const resumeMs = 1000;
 
 /** @type {Map<Element, Action & {timer?: number}>} */
 const actions = new Map();
@@ -30,7 +28,7 @@ function saveActions() {
  * Changes an action, and requests its next step after the delay that the server chose.
  * @param {Element} panel @param {Partial<Action>} change
  */
-function updateAction(panel, change, minDelay = 0) {
+function updateAction(panel, change) {
   const action = actions.get(panel);
   if (!action) return;
   clearTimeout(Object.assign(action, change).timer);
@@ -42,7 +40,7 @@ function updateAction(panel, change, minDelay = 0) {
   action.timer = window.setTimeout(() => {
     updateAction(panel, { sent: true });
     form.requestSubmit();
-  }, Math.max(Number(form.dataset.delay), minDelay));
+  }, Number(form.dataset.delay));
 }
 
 /** @param {Element} panel @param {boolean} stopped */
@@ -54,15 +52,12 @@ function showStopped(panel, stopped) {
 }
 
 /** @param {Action} action */
-function addAction(action, minDelay = 0) {
+function addAction(action) {
   const panel = Object.assign(document.createElement('div'), { className: 'bulk panel', innerHTML: action.html });
   actionList()?.append(panel);
   /** @type {Window & {htmx?: {process(root: Element): void}}} */ (window).htmx?.process(panel);
-  if (action.sent) { // the response was lost, and with it the counts of that step
-    nextStep(panel)?.append(Object.assign(document.createElement('input'), { type: 'hidden', name: 'interrupted', value: 'true' }));
-  }
   actions.set(panel, action);
-  updateAction(panel, { sent: false }, minDelay);
+  updateAction(panel, { sent: false });
   return panel;
 }
 
@@ -103,5 +98,5 @@ document.addEventListener('click', ({ target }) => {
 
 document.addEventListener('DOMContentLoaded', () => {
   if (!actionList()) return;
-  for (const action of /** @type {Action[]} */ (JSON.parse(sessionStorage.getItem(actionsKey()) ?? '[]'))) addAction(action, resumeMs);
+  for (const action of /** @type {Action[]} */ (JSON.parse(sessionStorage.getItem(actionsKey()) ?? '[]'))) addAction(action);
 });

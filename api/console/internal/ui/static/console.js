@@ -101,6 +101,7 @@ onExchange('htmx:after:request', ({ sourceElement, response, text }, event) => {
   if (!response || response.status < 400) return showError(sourceElement, '', false);
   event.preventDefault(); // htmx would replace the content with the error
   if (response.status === 401) return location.reload(); // redirects to the login page and back
+  if (response.headers.has('HX-Refresh')) return location.reload(); // the subject of the page is gone
   const plain = response.headers.get('Content-Type')?.startsWith('text/plain');
   showError(sourceElement, (plain && text) || `The request failed with status ${response.status}.`, response.status > 501);
 });

@@ -1,0 +1,352 @@
+package console_test
+
+import (
+	"context"
+	"log/slog"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/api/console"
+	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+)
+
+// actionCase is one use of an action. Whatever it creates is named orders.
+type actionCase struct {
+	prepare func(site) string // returns the URL of the dialog
+	form    []string
+	// changes make the dialog out of date. The keys are part of the refusal.
+	changes map[string]func(site)
+	// ifGone is part of the result if the action succeeds without effect after deleteEverything. Otherwise it must be refused.
+	ifGone string
+	// independent says that deleteEverything does not concern the action.
+	independent bool
+}
+
+// actionCases has a case for each action. A key is the action's name, optionally followed by a space and a variant.
+func actionCases() map[string]actionCase {
+	const group, schedule = "?queue=orders&group=orders", "?queue=orders&name=yearlyorders"
+	log := func(target string) func(site) string {
+		return func(s site) string { s.populate("orders"); return target }
+	}
+	letter := func(action string) func(site) string {
+		return func(s site) string { s.populate("orders"); return action + "?id=" + s.deadLetterID() }
+	}
+	// job prepares a job that has a step and has then been acknowledged. In target, REF is its reference.
+	job := func(target string, ack object) func(site) string {
+		return func(s site) string {
+			r, page := s.start("orders")
+			r.journal("record", object{"name": "quote"})
+			r.ack(maps.Clone(ack))
+			return strings.Replace(target, "REF", strings.TrimPrefix(page, "job?reference="), 1)
+		}
+	}
+	failed, dead, completed := object{"status": "failed", "retryAfterSeconds": 3600}, object{"status": "dlq"}, object{"status": "completed"}
+	api := func(method, route string, body any) func(site) {
+		return func(s site) { s.callWith(method, route, body) }
+	}
+	deleteGroup := api(http.MethodDelete, "consumer-groups/orders/queues/orders?deleteMetadata=true", object{})
+	groupChanges := map[string]func(site){
+		"group orders was deleted":       deleteGroup,
+		"group orders was deleted after": func(s site) { deleteGroup(s); s.consume("orders", "orders", "completed", "") },
+	}
+	controlChanges := map[string]func(site){
+		"limits were changed": api(http.MethodPut, "consumer-groups/orders/queues/orders/controls", object{"maxConcurrency": 9}),
+		"paused or resumed":   api(http.MethodPut, "consumer-groups/orders/queues/orders/controls", object{"paused": true}),
+	}
+	maps.Copy(controlChanges, groupChanges)
+	setSchedule := api(http.MethodPut, "schedules/orders/yearlyorders", object{"cron": "@yearly", "payload": "other"})
+	deleteSchedule := api(http.MethodDelete, "schedules/orders/yearlyorders", object{})
+	scheduleChanges := map[string]func(site){
+		"schedule was changed":      setSchedule,
+		"schedule not found":        deleteSchedule,
+		"deleted and created again": func(s site) { deleteSchedule(s); setSchedule(s) },
+		"paused or resumed":         api(http.MethodPost, "schedules/orders/yearlyorders/pause", object{}),
+	}
+	failsAgain := map[string]func(site){"redriven or enqueued again": func(s site) {
+		s.call("dlq/"+s.deadLetterID()+"/replay", object{})
+		s.lease("orders").ack(object{"status": "dlq"})
+	}}
+	putKey := api(http.MethodPost, "kv", []object{{"op": "put", "ns": "settings", "key": "orders", "value": 2, "forever": true}})
+	return map[string]actionCase{
+		"create-queue": {prepare: func(site) string { return "create-queue" }, form: []string{"queue", "orders"}, independent: true,
+			changes: map[string]func(site){"already exists": func(s site) { s.populate("orders") }}},
+		"delete-queue": {prepare: log("delete-queue?queue=orders"),
+			changes: map[string]func(site){"became a task": func(s site) { s.sql(`SELECT queen.adopt_task_v1('orders')`) }}},
+		"configure": {prepare: log("configure?queue=orders&set.retryLimit=7"), changes: map[string]func(site){
+			"retryLimit was set to 9": api(http.MethodPost, "configure", object{"queue": "orders", "options": object{"retryLimit": 9}})}},
+		"push": {prepare: log("push?queue=orders"), form: []string{"payload", "1", "transactionId", ""}},
+		"push-copy": {form: []string{"transactionId", ""}, prepare: func(s site) string {
+			s.populate("orders")
+			return "push-copy?offset=0&partitionId=" + s.value(`SELECT partition_id FROM queen.log_dlq ORDER BY failed_at DESC LIMIT 1`)
+		}},
+		"seek":         {prepare: log("seek" + group + "&to=earliest"), changes: groupChanges},
+		"delete-group": {prepare: log("delete-group" + group), changes: groupChanges},
+		"pause-queue": {prepare: log("pause-queue?queue=orders&paused=true"),
+			changes: map[string]func(site){"paused or resumed": api(http.MethodPost, "resources/queues/orders/pause", object{})}},
+		"pause-group":         {prepare: log("pause-group" + group + "&paused=true"), changes: controlChanges},
+		"limit-group":         {prepare: log("limit-group" + group), form: []string{"concurrency", "2"}, changes: controlChanges},
+		"dead-letter-message": {prepare: log("dead-letter-message" + group + "&partition=orders&offset=1"), changes: groupChanges},
+		"cancel-job":          {prepare: job("cancel-job?reference=REF", failed)},
+		"retry-job": {prepare: job("retry-job?reference=REF", failed), changes: map[string]func(site){"another attempt": func(s site) {
+			s.call("jobs/retry", object{"queue": "orders"})
+			s.lease("orders").ack(maps.Clone(failed))
+		}}},
+		"signal-job": {form: []string{"value", "1"}, prepare: func(s site) string {
+			r, page := s.start("orders")
+			r.suspend(object{"kind": "signal_wait", "name": "approved"})
+			return "signal-" + page + "&name=approved"
+		}},
+		"rewind-job":            {prepare: job("rewind-job?reference=REF&step=quote", dead), changes: failsAgain},
+		"retry-jobs":            {prepare: job("retry-jobs?queue=orders", failed)},
+		"retry-jobs selected":   {prepare: job("retry-jobs?selected=true&id=REF", failed), ifGone: "no longer applied to 1 job"},
+		"cancel-jobs":           {prepare: job("cancel-jobs?task=orders", failed), ifGone: "Processed 0"},
+		"cancel-jobs selected":  {prepare: job("cancel-jobs?selected=true&id=REF", failed), ifGone: "no longer applied to 1 job"},
+		"redrive-jobs":          {prepare: job("redrive-jobs?queue=orders", dead)},
+		"redrive-jobs selected": {prepare: job("redrive-jobs?selected=true&id=REF", dead), ifGone: "no longer applied to 1 job", changes: failsAgain},
+		"rerun-jobs":            {prepare: job("rerun-jobs?queue=orders", completed)},
+		"replay":                {prepare: letter("replay"), ifGone: "1 no longer existed"},
+		"delete-dead-letters":   {prepare: letter("delete-dead-letters"), ifGone: "1 no longer existed"},
+		"redrive":               {prepare: log("redrive?queue=orders")},
+		"purge":                 {prepare: log("purge?queue=orders")},
+		"purge of all queues":   {prepare: log("purge"), ifGone: "Processed 0"},
+		"cancel-timer": {prepare: log("cancel-timer?queue=orders&key=orders"), changes: map[string]func(site){
+			"timer was moved": api(http.MethodPost, "timers", object{"operations": []object{
+				{"op": "schedule", "queue": "orders", "timerKey": "orders", "delayMs": 7_200_000, "payload": []byte("1")}}}),
+			"timer was replaced": func(s site) {
+				s.sql(`SELECT queen.schedule_v1(queue, '2', deliver_at, timer_key) FROM queen.log_timers`)
+			},
+		}},
+		"create-schedule": {prepare: log("create-schedule?queue=orders&name=new&cron=@daily"), form: []string{"payload", "1"}, changes: map[string]func(site){
+			"already has a schedule": api(http.MethodPut, "schedules/orders/new", object{"cron": "@yearly", "payload": 2})}},
+		"pause-schedule":  {prepare: log("pause-schedule" + schedule + "&paused=true"), changes: scheduleChanges},
+		"fire-schedule":   {prepare: log("fire-schedule" + schedule), changes: scheduleChanges},
+		"delete-schedule": {prepare: log("delete-schedule" + schedule), changes: scheduleChanges},
+		"delete-key":      {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
+		"delete-stream":   {prepare: log("delete-stream?name=orders")},
+		"pause": {prepare: log("pause?traffic=pops&paused=true"), independent: true,
+			changes: map[string]func(site){"pops were paused": api(http.MethodPost, "system/maintenance/pop", object{"enabled": true})}},
+	}
+}
+
+func (s site) deadLetterID() string {
+	return s.value(`SELECT id FROM queen.log_dlq ORDER BY failed_at DESC LIMIT 1`)
+}
+
+// deleteEverything deletes what populate and start create for the name orders.
+func (s site) deleteEverything() {
+	for _, route := range []string{"timers/orders/orders", "schedules/orders/yearlyorders", "kv/settings/orders", "resources/queues/orders"} {
+		s.ok(s.send(http.MethodDelete, "/api/v1/"+route, ""))
+	}
+	s.ok(s.send(http.MethodDelete, "/streams/v1/queries/orders", ""))
+}
+
+var typedName = regexp.MustCompile(`Type “(.*)” to confirm`)
+
+// confirm submits a dialog with the case's input and the name that the dialog asks for.
+func (c actionCase) confirm(s site, dialog response) response {
+	s.t.Helper()
+	if match := typedName.FindStringSubmatch(dialog.text()); match != nil {
+		return s.submit(dialog, append([]string{"confirm", match[1]}, c.form...)...)
+	}
+	return s.submit(dialog, c.form...)
+}
+
+// result returns what the user reads after an action.
+func (r response) result() string {
+	cookie, _ := url.QueryUnescape(r.Header().Get("Set-Cookie"))
+	summary, _, _ := strings.Cut(cookie[strings.Index(cookie, "=")+1:], "; ")
+	return summary + r.text()
+}
+
+//test:quick
+func TestEveryActionHasACase(t *testing.T) {
+	require.Subset(t, slices.Collect(maps.Keys(actionCases())), console.ActionNames())
+}
+
+func TestEveryActionIsAppliedOnce(t *testing.T) {
+	for name, c := range actionCases() {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			dialog := s.get(c.prepare(s))
+			before := s.contents()
+			first := s.ok(c.confirm(s, dialog))
+			after := s.contents()
+			require.NotEqual(t, before, after)
+
+			second := s.ok(c.confirm(s.server(), dialog))
+			require.Contains(t, second.result(), first.result(), "another server has the result")
+			require.Equal(t, first.Header().Get("HX-Redirect"), second.Header().Get("HX-Redirect"))
+			require.Equal(t, after, s.contents())
+
+			s.sql(`UPDATE queen.console_receipts SET state = 'running', outcome = NULL, updated_at = now() - interval '1 minute'`)
+			third := c.confirm(s, dialog)
+			require.Less(t, third.Code, http.StatusInternalServerError, third.text())
+			now := s.contents()
+			now["ended_attempts"] = after["ended_attempts"] // it also counts the steps of bulk actions
+			require.Equal(t, after, now, "the first server has stopped before it could complete the receipt")
+		})
+	}
+}
+
+func TestEveryActionNoticesAChange(t *testing.T) {
+	for name, c := range actionCases() {
+		check := func(variant string, change func(site), accept func(*testing.T, response)) {
+			t.Run(name+"/"+variant, func(t *testing.T) {
+				s := newSite(t)
+				dialog := s.get(c.prepare(s))
+				change(s)
+				before := s.contents()
+				accept(t, c.confirm(s, dialog))
+				require.Equal(t, before, s.contents())
+			})
+		}
+		for want, change := range c.changes {
+			check(want, change, func(t *testing.T, r response) {
+				require.Equal(t, http.StatusConflict, r.Code, r.result())
+				require.Contains(t, r.text(), want)
+			})
+		}
+		gone := func(t *testing.T, r response) {
+			if r.Code == http.StatusOK && c.ifGone != "" {
+				require.Contains(t, r.result(), c.ifGone)
+			} else {
+				require.Contains(t, []int{http.StatusConflict, http.StatusNotFound}, r.Code, r.result())
+			}
+		}
+		if !c.independent {
+			check("deleted", site.deleteEverything, gone)
+			check("created again", func(s site) { s.deleteEverything(); c.prepare(s) }, gone)
+		}
+	}
+}
+
+// The console only mirrors the API's rules, so an action that it offers must also pass them.
+func TestReadWriteKeyCanUseWhatItIsOffered(t *testing.T) {
+	for name, c := range actionCases() {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			target, worker := c.prepare(s), s.as("read-write", "")
+			if dialog := worker.get(target); dialog.Code != http.StatusForbidden {
+				worker.ok(c.confirm(worker, dialog))
+			}
+		})
+	}
+}
+
+func TestOnlyAdminsDeleteDeadLetters(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	worker, id := s.as("read-write", ""), s.deadLetterID()
+	for _, request := range [][3]string{
+		{http.MethodPost, "delete-dead-letters?id=" + id, "confirm=delete"},
+		{http.MethodPost, "purge?queue=orders&to=2999-01-01", "confirm=orders&rate=0"},
+		{http.MethodDelete, "/api/v1/dlq/" + id},
+		{http.MethodDelete, "/api/v1/dlq?queue=orders"},
+		{http.MethodDelete, "/api/v1/messages/" + s.value("SELECT partition_id FROM queen.log_dlq") + "/firstorders"},
+		{http.MethodPost, "/api/v1/dlq/purge", `{"queue": "orders"}`},
+	} {
+		require.Equal(t, http.StatusForbidden, worker.send(request[0], request[1], request[2]).Code, request)
+	}
+	require.Equal(t, id, s.deadLetterID())
+}
+
+func TestConcurrentSubmissionsFireOnce(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	dialog := s.get("fire-schedule?queue=orders&name=yearlyorders")
+	results := make([]response, 4)
+	var submitting sync.WaitGroup
+	for i := range results {
+		submitting.Go(func() { results[i] = s.submit(dialog) })
+	}
+	submitting.Wait()
+	id := s.value(`SELECT transaction_id FROM queen.log_timers WHERE timer_key <> 'orders'`) // fails unless there is one
+	for _, r := range results {
+		require.Contains(t, s.ok(r).result(), id)
+	}
+	s.ok(s.submit(s.get("fire-schedule?queue=orders&name=yearlyorders")))
+	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.log_timers WHERE timer_key <> 'orders'`), "a new dialog fires again")
+}
+
+// loseResponse makes the API's next response to a change the error of a connection that broke during the commit.
+func (s site) loseResponse(route string) site {
+	api, isLost := s.handler, false
+	s.handler = console.New(s.consoleConfig(), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if isLost || !strings.HasSuffix(r.URL.Path, route) {
+			api.ServeHTTP(w, r)
+			return
+		}
+		isLost = true
+		api.ServeHTTP(httptest.NewRecorder(), r)
+		http.Error(w, `{"error": "the database is unavailable", "reason": "`+wire.OutcomeUnknown+`"}`, http.StatusServiceUnavailable)
+	}))
+	return s
+}
+
+func (s site) consoleConfig() console.Config {
+	return console.Config{Log: slog.New(slog.DiscardHandler), Database: func(ctx context.Context, fn func(context.Context, db.Querier) error) error {
+		return fn(ctx, db.New(s.db.Pool))
+	}}
+}
+
+func TestBulkTotalsAfterLostResponses(t *testing.T) {
+	for action, c := range map[string]struct{ status, route, afterOutage, pending string }{
+		"redrive":    {"dlq", "/dlq/redrive", "finished.*Processed at least 3 of 4", "4"},
+		"rerun-jobs": {"completed", "/jobs/rerun", "may have taken effect", "2"},
+	} {
+		prepare := func(t *testing.T) (site, response) {
+			s := newSite(t)
+			s.defineTask("orders")
+			for i := range 4 {
+				s.enqueue("orders", object{"payload": i})
+				s.lease("orders").ack(object{"status": c.status})
+			}
+			return s, s.ok(actionCase{form: []string{"rate", "4"}}.confirm(s, s.get(action+"?queue=orders")))
+		}
+		const pending = `SELECT count(*) FROM queen.jobs WHERE state = 'pending'`
+		t.Run(action+"/from the server", func(t *testing.T) {
+			s, progress := prepare(t)
+			for len(progress.elements("hx-post")) > 0 {
+				s.ok(s.submit(progress))
+				progress = s.ok(s.submit(progress))
+			}
+			require.Regexp(t, "finished.*Processed 4 of 4", progress.text())
+			require.Equal(t, "4", s.value(pending))
+		})
+		t.Run(action+"/from the database", func(t *testing.T) {
+			s, progress := prepare(t)
+			require.Equal(t, http.StatusServiceUnavailable, s.loseResponse(c.route).submit(progress).Code)
+			for len(progress.elements("hx-post")) > 0 {
+				progress = s.submit(progress)
+			}
+			require.Regexp(t, c.afterOutage, progress.text())
+			require.Equal(t, c.pending, s.value(pending))
+		})
+	}
+}
+
+func TestOldDialogsAndReceiptsExpire(t *testing.T) {
+	s := newSite(t)
+	s.ok(s.submit(s.get("create-queue"), "queue", "orders"))
+	s.sql(`UPDATE queen.console_receipts SET updated_at = now() - interval '8 days'`)
+	old := s.submit(s.get("create-queue"), "queue", "other", "dialog.id", "0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70")
+	require.Contains(t, old.text(), "more than an hour old")
+	require.Equal(t, "refused", s.value(`SELECT state FROM queen.console_receipts`))
+}
+
+func TestReceiptsBelongToTheirTenant(t *testing.T) {
+	s := newSite(t)
+	dialog := s.get("create-queue")
+	s.ok(s.submit(dialog, "queue", "private"))
+	require.Equal(t, "Created queue mine.", s.as("admin", "00000000-0000-0000-0000-0000000000aa").submit(dialog, "queue", "mine").result())
+}
