@@ -59,7 +59,7 @@ func New(cfg Config, conns *pgxpool.Pool, log *slog.Logger) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, log: log, stopping: make(chan struct{})}
 	s.owner = components.Own(&s.parts)
-	s.parts.Counters = metrics.NewCounters(cfg.Uncounted)
+	s.parts.Counters = metrics.NewCounters()
 	s.parts.Drain = sync.OnceFunc(func() { close(s.stopping) })
 	s.parts.Budget = admission.New(cfg.MaxInflightBytes, cfg.MaxItems)
 	s.parts.Pool = pool.New(cfg.pool(), conns, s.observeCall)

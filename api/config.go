@@ -75,7 +75,6 @@ type Config struct {
 	TrustedProxy     bool          // QUEEN_KV_TRUSTED_PROXY: what sets that header is trusted; TenancyHeader needs it
 	RoleTenant       bool          // REGENT_ROLE_TENANT: set Tenant to that of the database role at the start
 	Tenant           uuid.UUID     // no variable: the tenant of callers without credentials; zero is the default tenant
-	Uncounted        bool          // no variable: count nothing, to measure what counting costs
 	AllowWithoutAuth bool          // no variable: listen beyond this machine although nobody has to log in
 
 	DatabaseURL      string          // DATABASE_URL, else built from PG_*

@@ -41,18 +41,13 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		})
 	}
 	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(q, server.WatchFeed, log))
-	if !cfg.Uncounted {
-		loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
-			workers.Metrics(q, server, cfg.MetricsFlush, log))
-	}
+	loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
+		workers.Metrics(q, server, cfg.MetricsFlush, log))
 	for _, loop := range loops {
 		loop.Unchanged = components.Of(server).Notifier.Unchanged
 		loop.Failed = components.Of(server).Pool.NoteFailure
 	}
 	stopAll := workers.Start(ctx, loops...)
-	if cfg.Uncounted {
-		return stopAll
-	}
 	return func() {
 		stopAll()
 		flushLast(context.WithoutCancel(ctx), q, server, log)

@@ -32,7 +32,7 @@ func (c *cell) application(ctx context.Context, result *Result) error {
 	if !ok || c.meter == nil {
 		return errors.New("the target is not an application with its own database")
 	}
-	if err := errors.Join(c.meter.settle(ctx, false), c.awaitIdle(ctx), c.holdSnapshot(ctx)); err != nil {
+	if err := errors.Join(c.meter.settle(ctx, false), c.awaitIdle(ctx)); err != nil {
 		return err
 	}
 	if err := app.WarmUp(ctx, c.warmUpTime()); err != nil {

@@ -26,15 +26,15 @@ var (
 )
 
 // Generator makes the payloads of one producer: JSON objects of one size with
-// few fields, since peers that index the fields pay for each. The same seed and stream give the same payloads.
+// few fields, since peers that index the fields pay for each. Every generator makes the same payloads.
 type Generator struct {
 	pool []string
 	next int
 }
 
 // NewGenerator makes a generator of payloads of size bytes.
-func NewGenerator(seed, stream uint64, size int) *Generator {
-	random := rand.New(rand.NewPCG(seed, stream))
+func NewGenerator(size int) *Generator {
+	random := rand.New(rand.NewPCG(1, 0))
 	g := &Generator{pool: make([]string, distinct)}
 	for i := range g.pool {
 		g.pool[i] = payload(random, size)

@@ -40,8 +40,6 @@ type receipts struct {
 	inFlight       chan struct{} // one a call that is under way, where that is bounded
 }
 
-func newReceipts() *receipts { return &receipts{} }
-
 // record counts messages that were received, and lets a producer go on for each
 // call of so many that is now complete.
 func (r *receipts) record(n, call int) {
@@ -97,10 +95,6 @@ func (c *cell) phase(ctx context.Context, kind Kind, length time.Duration) (tall
 		for i := range c.consumers {
 			w.start(func() (tally, error) { return c.take(ctx, i, deadline) })
 		}
-	case Probe:
-		for i := range c.consumers {
-			w.start(func() (tally, error) { return c.probe(ctx, i, deadline) })
-		}
 	case EndToEnd:
 		c.endToEnd(ctx, w, deadline)
 	}
@@ -138,7 +132,7 @@ func (c *cell) push(ctx context.Context, i int, deadline time.Time) (tally, erro
 func (c *cell) take(ctx context.Context, i int, deadline time.Time) (tally, error) {
 	var t tally
 	enough := int64(c.share * float64(c.Preload))
-	for time.Now().Before(deadline) && c.receipts.received.Load() < enough {
+	for time.Now().Before(deadline) && (c.Preload == 0 || c.receipts.received.Load() < enough) {
 		start := time.Now()
 		n, err := c.consumers[i].Take(ctx, c.Batch, func([]string) {})
 		if err != nil {
@@ -154,58 +148,6 @@ func (c *cell) take(ctx context.Context, i int, deadline time.Time) (tally, erro
 		c.receipts.received.Add(int64(n))
 	}
 	return t, nil
-}
-
-// probe measures single takes until the deadline.
-func (c *cell) probe(ctx context.Context, i int, deadline time.Time) (tally, error) {
-	var t tally
-	first, prepares := c.consumers[i].(Preparer)
-	for time.Now().Before(deadline) {
-		if prepares {
-			if err := first.Prepare(ctx); err != nil {
-				return t, err
-			}
-		}
-		start := time.Now()
-		n, err := c.consumers[i].Take(ctx, c.Batch, func([]string) {})
-		if err != nil {
-			return t, err
-		}
-		t.latencies = append(t.latencies, time.Since(start))
-		t.calls++
-		t.messages += int64(n)
-	}
-	return t, nil
-}
-
-// preload stores what take is going to work on, in calls of the same batch.
-func (c *cell) preload(ctx context.Context) error {
-	if c.Preload == 0 {
-		perSecond := map[bool]int{true: 20_000, false: 200_000}[c.Batch < 50]
-		c.Preload = int(c.Duration.Seconds() * float64(perSecond))
-		if c.Batch >= 500 {
-			c.Preload *= 2
-		}
-	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	w := &workerGroup{cancel: cancel}
-	each := (c.Preload + c.Producers - 1) / c.Producers
-	for i := range c.producers {
-		w.start(func() (tally, error) {
-			batch := make([]string, max(c.Batch, min(100, each)))
-			for left := each; left > 0; left -= len(batch) {
-				batch = batch[:min(left, len(batch))]
-				c.sources[i].Fill(batch)
-				if err := c.producers[i].Push(ctx, batch); err != nil {
-					return tally{}, err
-				}
-			}
-			return tally{}, nil
-		})
-	}
-	w.group.Wait()
-	return context.Cause(ctx)
 }
 
 // endToEnd starts producers that note the time of sending and consumers that

@@ -1,11 +1,9 @@
 package benchkit
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 )
 
@@ -13,15 +11,12 @@ import (
 type Result struct {
 	Target        string   `json:"target"`
 	Op            string   `json:"op"`
-	Unit          string   `json:"unit"` // what the figures call a message
-	Size          int      `json:"size"`
 	Producers     int      `json:"producers"`
 	Batch         int      `json:"batch"`
 	Partitions    int      `json:"partitionsPerProducer"`
 	PayloadBytes  int      `json:"payloadBytes"`
 	Dedup         string   `json:"dedup"`
 	IDs           string   `json:"ids"`
-	Ack           string   `json:"ack"`
 	Seconds       float64  `json:"seconds"`
 	Messages      int64    `json:"messages"`
 	Calls         int64    `json:"calls"`
@@ -31,19 +26,14 @@ type Result struct {
 	P99ms         float64  `json:"p99Ms"`
 	WALBytes      *float64 `json:"walBytesPerMessage"`
 	StoredBytes   *float64 `json:"storedBytesPerMessage"`
-	ServerBytes   *float64 `json:"serverResidentBytes"`
 	PostgresCPU   *float64 `json:"postgresCpuSeconds"`
 	PostgresCPUus *float64 `json:"postgresCpuMicrosPerMessage"`
-	ServerCPUus   *float64 `json:"serverCpuMicrosPerMessage"`
+	ServerCPUus   *float64 `json:"serverCpuMicrosPerMessage,omitempty"`
 	ClientCPUus   *float64 `json:"clientCpuMicrosPerMessage,omitempty"`
-	PageBytes     int      `json:"pageBytes,omitempty"` // of the largest console page
 	Version       string   `json:"serverVersion"`
-	Bare          *Result  `json:"bare,omitempty"` // the baseline of the same work, or the same calls undisturbed
 
 	// Instructions has the mean instructions that PostgreSQL executed for a call, by function. Such a run has no times.
 	Instructions map[string]float64 `json:"instructions,omitempty"`
-	// Buffers has the mean shared buffers that PostgreSQL read for a call, by the number of its messages.
-	Buffers map[int]float64 `json:"buffers,omitempty"`
 	// Counts has figures that do not depend on the machine's speed, by their units.
 	Counts map[string]float64 `json:"counts,omitempty"`
 	// Waits is set if the latencies are the waits of jobs for their first start.
@@ -61,36 +51,24 @@ type Waits struct {
 
 // Line is the result for a person.
 func (r *Result) Line() string {
-	shape := fmt.Sprintf("%dx%d", r.Producers, r.Batch)
-	if r.Unit != "message" {
-		shape = strconv.Itoa(r.Size)
-	}
-	line := fmt.Sprintf("%s %s %s: %.0f %ss/s, %.0f calls/s, p50 %.2f ms, p99 %.2f ms",
-		r.Target, r.Op, shape, r.MessagesPerS, r.Unit, r.CallsPerS, r.P50ms, r.P99ms)
+	line := fmt.Sprintf("%s %dx%d: %.0f messages/s, %.0f calls/s, p50 %.2f ms, p99 %.2f ms",
+		r.Op, r.Producers, r.Batch, r.MessagesPerS, r.CallsPerS, r.P50ms, r.P99ms)
 	for _, f := range []struct {
 		value *float64
 		text  string
 	}{
-		{r.WALBytes, "WAL %.0f B/"}, {r.StoredBytes, "stored %.0f B/"}, {r.PostgresCPUus, "PostgreSQL CPU %.2f µs/"},
-		{r.ServerCPUus, "server CPU %.2f µs/"}, {r.ClientCPUus, "client CPU %.2f µs/"},
+		{r.WALBytes, "WAL %.0f B"}, {r.StoredBytes, "stored %.0f B"}, {r.PostgresCPUus, "PostgreSQL CPU %.2f µs"},
 	} {
 		if f.value != nil {
-			line += fmt.Sprintf(", "+f.text+r.Unit, *f.value)
+			line += fmt.Sprintf(", "+f.text+"/message", *f.value)
 		}
-	}
-	if r.ServerBytes != nil {
-		line += fmt.Sprintf(", server %.0f MB", *r.ServerBytes/1e6)
-	}
-	if r.Bare != nil {
-		line += "; " + r.Bare.Line()
 	}
 	return line
 }
 
 func newResult(o Options) *Result {
-	return &Result{Target: o.Target, Op: o.Op, Unit: cmp.Or(o.Unit, "message"), Size: o.Size, Producers: o.Producers, Batch: o.Batch, Partitions: o.Partitions, PayloadBytes: o.Payload,
-		Dedup: newChoice(&o.Dedup, "on", "off").String(), IDs: newChoice(&o.ClientIDs, "client", "minted").String(),
-		Ack: newChoice(&o.AckByID, "id", "position").String()}
+	return &Result{Target: o.Target, Op: o.Op, Producers: o.Producers, Batch: o.Batch, Partitions: o.Partitions, PayloadBytes: o.Payload,
+		Dedup: newChoice(&o.Dedup, "on", "off").String(), IDs: newChoice(&o.ClientIDs, "client", "minted").String()}
 }
 
 // add takes in what the workers did in the measured part.

@@ -61,7 +61,7 @@ type applicationFlags struct {
 	returns, reconnect                    bool
 
 	// These are set by the command "retention".
-	keyOption        string
+	keyed            bool
 	retentionSeconds int
 }
 
@@ -149,8 +149,8 @@ func (a *application) complete(o *benchkit.Options) error {
 		return errors.New("--partitions and --spread must not be negative, and --batch must be 1")
 	case a.partitions == 0 && !a.unordered && a.spread == 0:
 		return errors.New("--partitions 0 needs --unordered or --spread")
-	case o.Op == "mixed" && (o.Rate == 0 || a.partitions > 0 || a.batches || o.Snapshot > 0):
-		return errors.New("--op mixed needs --rate and --partitions 0, and takes neither --batches nor --old-snapshot")
+	case o.Op == "mixed" && (o.Rate == 0 || a.partitions > 0 || a.batches):
+		return errors.New("--op mixed needs --rate and --partitions 0, and does not take --batches")
 	case o.Op == "drain" && o.Preload == 0:
 		return errors.New("--op drain with --task or --partitions 0 needs --preload")
 	case a.handlers < 0 || a.handlers == 0 && (a.client != "go" || !a.system.isRegent()):
@@ -178,7 +178,7 @@ func (a *application) fixture(name string, o benchkit.Options) *benchkit.Fixture
 	case !a.installsItself():
 		return a.contents(o).fixture(o)
 	}
-	key := fmt.Sprintln(name, a.tree, a.client == "django", o.Preload, o.Payload, o.Seed)
+	key := fmt.Sprintln(name, a.tree, a.client == "django", o.Preload, o.Payload)
 	return &benchkit.Fixture{Key: key, Fill: func(ctx context.Context, dsn string) error {
 		cfg := a.processConfig(dsn, o)
 		cfg.Install, cfg.Consume = true, false
@@ -196,7 +196,7 @@ func (f applicationFlags) processConfig(dsn string, o benchkit.Options) processC
 		SDK: filepath.Join(f.tree, "bin/bench/sdk/index.js"), Program: regentBinary(f.tree),
 		Consume: o.Op != "push", Handlers: f.handlers, ReportEvery: o.Preload / progressSteps,
 		Rate: o.Rate, Partitions: f.partitions, Via: f.via, Batches: f.batches, Returns: f.returns, Reconnect: f.reconnect,
-		KeyOption: f.keyOption, RetentionSeconds: f.retentionSeconds,
+		Keyed: f.keyed, RetentionSeconds: f.retentionSeconds,
 	}
 	if o.Op == "mixed" {
 		cfg.Mixed, cfg.Payloads = true, mixedPayloads(o)

@@ -33,6 +33,8 @@ const (
 	// hostPosition reads what the whole cluster has used. It assigns no transaction id, and needs a checkpoint before it.
 	hostPosition = `SELECT (pg_current_wal_insert_lsn() - '0/0')::float8, pg_snapshot_xmax(pg_current_snapshot())::text::float8,
 		next_multixact_id::text::float8 FROM pg_control_checkpoint()`
+	// buffersRead counts the reads of tables and indexes outside the catalogs. It is exact within a transaction.
+	buffersRead = `SELECT sum(pg_stat_get_xact_blocks_fetched(oid))::bigint FROM pg_class WHERE oid >= 16384`
 )
 
 // hostTarget counts what a queue costs the application's database. Its counts hardly depend on the machine's speed.
@@ -54,7 +56,6 @@ func newHostCmd() *cobra.Command {
 		},
 		map[string]benchkit.Kind{"messages": benchkit.External, "snapshot": benchkit.External, "idle": benchkit.External})
 	m.addTreeFlag(&t.tree)
-	m.setDefault("size", "1")
 	m.Flags().StringVar(&t.shape, "queue", orderedShape, fmt.Sprintf("one of %q", hostShapes))
 	m.complete = func(o *benchkit.Options) error {
 		if !slices.Contains(hostShapes, t.shape) {

@@ -5,8 +5,10 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
 	"net"
+	"net/http"
 	"net/url"
 	"strconv"
 	"sync/atomic"
@@ -24,9 +26,9 @@ const (
 	idleWarmUp = 35 * time.Second
 )
 
-// countIdle counts the statements and connections of eight processes without work, each with workers for --size queues.
+// countIdle counts the statements and connections of eight processes without work, each with a worker.
 // For Regent a process is a server with the pool of an embedded one.
-func (t *hostTarget) countIdle(ctx context.Context) error {
+func (t *hostTarget) countIdle(ctx context.Context) (failure error) {
 	proxy, err := startCountingProxy(t.dsn)
 	if err != nil {
 		return err
@@ -37,11 +39,11 @@ func (t *hostTarget) countIdle(ctx context.Context) error {
 		start = startIdleRiver
 	}
 	for range idleProcesses {
-		stop, err := start(ctx, proxy.dsn, emptyQueues(max(t.options.Size, 1)))
+		stop, err := start(ctx, proxy.dsn)
 		if err != nil {
 			return err
 		}
-		defer stop()
+		defer func() { failure = errors.Join(failure, stop()) }()
 	}
 	time.Sleep(idleWarmUp)
 	began, before := time.Now(), proxy.statements.Load()
@@ -51,30 +53,49 @@ func (t *hostTarget) countIdle(ctx context.Context) error {
 	return ctx.Err()
 }
 
-func (t *hostTarget) startIdleRegent(ctx context.Context, dsn string, queues []string) (stop func(), err error) {
+func (t *hostTarget) startIdleRegent(ctx context.Context, dsn string) (stop func() error, err error) {
 	s, err := startServer(t.tree, dsn, "DB_POOL_SIZE=8")
 	if err != nil {
 		return nil, err
 	}
-	pops := startWaitingPops(ctx, s.url, queues)
-	if err := pops.check(); err != nil {
-		pops.Close()
-		s.Close()
-		return nil, err
-	}
-	return func() { pops.Close(); s.Close() }, nil
+	ctx, cancel := context.WithCancel(ctx)
+	failed := make(chan error, 1)
+	go func() { failed <- keepPopWaiting(ctx, s.url) }()
+	return func() error {
+		defer s.Close()
+		cancel()
+		return <-failed
+	}, nil
 }
 
-func startIdleRiver(ctx context.Context, dsn string, queues []string) (stop func(), err error) {
+// keepPopWaiting repeats the request of a worker with default options until ctx ends. It fails if it receives a message.
+func keepPopWaiting(ctx context.Context, server string) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, server+"/api/v1/pop/queue/"+queue+"?consumerGroup="+consumerGroup+
+		"&subscriptionMode=all&batch=100&partitions=1&leases=1&leaseSeconds=60&isolateCrashes=true&worker=bench&wait=true&timeout=20000", nil)
+	if err != nil {
+		return err
+	}
+	for {
+		res, err := http.DefaultClient.Do(req)
+		if ctx.Err() != nil {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		res.Body.Close()
+		if res.StatusCode != http.StatusNoContent {
+			return fmt.Errorf("a waiting pop: %s", res.Status)
+		}
+	}
+}
+
+func startIdleRiver(ctx context.Context, dsn string) (stop func() error, err error) {
 	pool, err := pgxpool.New(ctx, dsn)
 	if err != nil {
 		return nil, err
 	}
-	config := &river.Config{Logger: quiet(), Queues: map[string]river.QueueConfig{}, Workers: river.NewWorkers()}
+	config := &river.Config{Logger: quiet(), Queues: map[string]river.QueueConfig{queue: {MaxWorkers: 1}}, Workers: river.NewWorkers()}
 	river.AddWorker(config.Workers, river.WorkFunc(func(context.Context, *river.Job[payloadJob]) error { return nil }))
-	for _, name := range queues {
-		config.Queues[name] = river.QueueConfig{MaxWorkers: 1}
-	}
 	client, err := river.NewClient(riverpgxv5.New(pool), config)
 	if err == nil {
 		err = client.Start(ctx)
@@ -83,7 +104,10 @@ func startIdleRiver(ctx context.Context, dsn string, queues []string) (stop func
 		pool.Close()
 		return nil, err
 	}
-	return func() { _ = client.Stop(context.Background()); pool.Close() }, nil
+	return func() error {
+		defer pool.Close()
+		return client.Stop(context.Background())
+	}, nil
 }
 
 // countingProxy counts what clients send to PostgreSQL, including the pings of their pools. Unlike pg_stat_statements, it

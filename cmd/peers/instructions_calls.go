@@ -81,19 +81,13 @@ func (c *countedCalls) expect(ctx context.Context, conn *pgx.Conn, query string,
 	return fmt.Errorf("handled %d of %d messages", handled, len(c.payloads))
 }
 
-// push gives each message a random id.
 func (c *countedCalls) push(ctx context.Context) error {
 	partitions, each := c.next()
-	var names, ids []string
+	var names []string
 	for i := range c.payloads {
-		names, ids = append(names, partitions[i/each].Name), append(ids, uuid.NewString())
+		names = append(names, partitions[i/each].Name)
 	}
-	if len(ids) == 1 {
-		return c.expect(ctx, c.first, `SELECT count(*) FROM queen.push_v1($1, $2, $3, $4) WHERE status = 'queued'`,
-			queue, c.payloads[0], names[0], ids[0])
-	}
-	return c.expect(ctx, c.first, `SELECT count(*) FROM queen.push_many_v1($1, $2, $3, $4) WHERE status = 'queued'`,
-		queue, c.payloads, names, ids)
+	return pushWithRandomIDs(ctx, c.first, c.payloads, names)
 }
 
 // pushAsServer gives the messages rising ids, as the clients do. The prefix puts them above the random ones.
@@ -166,27 +160,18 @@ func (c *countedCalls) complete(ctx context.Context, partitions []uuid.UUID, lea
 
 // popAndAck acknowledges with one ack_lease_v1 call, or with one ack_v1 call per partition.
 func (c *countedCalls) popAndAck(ctx context.Context, byID bool) error {
-	rows, _ := c.first.Query(ctx, `SELECT partition_id, transaction_id, lease_id, payload
-		FROM queen.pop_v1($1, $2, $3, p_max_partitions => $2)`, queue, len(c.payloads), consumerGroup)
-	var partition uuid.UUID
-	var id, lease string
-	ids := map[uuid.UUID][]string{}
-	tag, err := pgx.ForEachRow(rows, []any{&partition, &id, &lease, nil}, func() error {
-		ids[partition] = append(ids[partition], id)
-		return nil
-	})
+	batch, err := popBatch(ctx, c.first, len(c.payloads))
 	if err != nil {
 		return err
-	} else if int(tag.RowsAffected()) != len(c.payloads) {
-		return fmt.Errorf("received %d of %d messages", tag.RowsAffected(), len(c.payloads))
+	} else if len(batch.payloads) != len(c.payloads) {
+		return fmt.Errorf("received %d of %d messages", len(batch.payloads), len(c.payloads))
 	}
 	if !byID {
-		return checkAck(c.second.QueryRow(ctx, `SELECT count(*) FILTER (WHERE success) = $3 FROM queen.ack_lease_v1($1, $2)`,
-			lease, consumerGroup, len(ids)))
+		return batch.ackLease(ctx, c.second)
 	}
 	var acks pgx.Batch
-	for partition, ids := range ids {
-		acks.Queue(`SELECT bool_and(success) FROM queen.ack_v1($1, $2, $3, $4)`, partition, ids, lease, consumerGroup).QueryRow(checkAck)
+	for partition, ids := range batch.ids {
+		acks.Queue(`SELECT bool_and(success) FROM queen.ack_v1($1, $2, $3, $4)`, partition, ids, batch.lease, consumerGroup).QueryRow(checkAck)
 	}
 	return c.second.SendBatch(ctx, &acks).Close()
 }

@@ -22,7 +22,7 @@ const warmUpStep, maxWarmUpSteps = 4 * time.Second, 40
 // fetchedRecords is the length of the partition that the consumers of a fetch workload read again and again.
 func fetchedRecords(o benchkit.Options) int { return min(1000*o.Batch, 300_000) }
 
-var kafkaKinds = map[string]benchkit.Kind{"push": benchkit.Push, "take": benchkit.Probe, "e2e": benchkit.EndToEnd}
+var kafkaKinds = map[string]benchkit.Kind{"push": benchkit.Push, "take": benchkit.Take, "e2e": benchkit.EndToEnd}
 
 // kafkaTarget is Regent's Kafka listener or Apache Kafka, used through franz-go without compression. Each producer has
 // a partition of its own, and consumers read the first.
@@ -50,8 +50,8 @@ func newKafkaCmd() *cobra.Command {
 		if (t.address == "") != (t.pid == 0) || t.address != "" && t.system == current {
 			return errors.New("--broker and --broker-pid must be given together, with --system kafka or kafka-flush")
 		}
-		if o.Op == "e2e" && (o.Producers != 1 || o.Batch != 1 || o.Consumers > 1 || o.Groups > 1) {
-			return errors.New("--op e2e needs --producers 1 and --batch 1, and has one consumer")
+		if o.Op == "e2e" && (o.Producers != 1 || o.Batch != 1) {
+			return errors.New("--op e2e needs --producers 1 and --batch 1")
 		}
 		return nil
 	}

@@ -26,8 +26,8 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	root := &cobra.Command{Use: "peers", Short: "Compare Regent with its released version and other queues", SilenceErrors: true, SilenceUsage: true}
-	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newKVCmd(),
-		newWaitingCmd(), newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newBuffersCmd(), newHostCmd(), newRetentionCmd(), newStepsCmd())
+	root.AddCommand(newSuiteCmd(), newApplicationCmd(), newSQLCmd(), newRiverCmd(), newPlainCmd(),
+		newKafkaCmd(), newRebalanceCmd(), newInstructionsCmd(), newGuardCmd(), newHostCmd(), newRetentionCmd(), newStepsCmd())
 	if err := root.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "peers:", err)
 		os.Exit(1)
@@ -56,6 +56,7 @@ func newMeasurement(name, short string, setup benchkit.Setup, kinds map[string]b
 	m.Command = &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(*cobra.Command, []string) error { return m.run() }}
 	m.options.AddFlags(m.Flags())
 	m.Flags().StringVar(&m.options.Op, "op", m.ops()[0], "workload: "+strings.Join(m.ops(), ", "))
+	m.Flags().IntVar(&m.options.Preload, "preload", 0, "messages that a take or a drain starts from")
 	m.Flags().BoolVar(&m.keepFixture, "keep-fixture", false, "leave the initial data on the --dsn server for later runs")
 	m.Flags().StringVar(&m.profile, "perf", "", "profile the whole machine with perf record into this file, after the set-up")
 	return m

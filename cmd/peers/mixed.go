@@ -43,7 +43,7 @@ type jobStart struct {
 // mixedJobs returns the jobs of a run. Every system gets the same ones. The shares are exact in each 1,000 jobs, and
 // the order is random within them.
 func mixedJobs(o benchkit.Options) (jobs []job) {
-	random := rand.New(rand.NewPCG(o.Seed, 0))
+	random := rand.New(rand.NewPCG(1, 0))
 	for n := int((mixedWarmUp + o.Duration).Seconds() * float64(o.Rate)); len(jobs) < n; {
 		for _, draw := range random.Perm(1000)[:min(1000, n-len(jobs))] {
 			j := job{Number: len(jobs), WorkMs: quickJobMs, Fails: draw%100 < failingJobs}

@@ -10,7 +10,7 @@ import (
 )
 
 func TestMixedJobsHaveTheirShares(t *testing.T) {
-	jobs := mixedJobs(benchkit.Options{Rate: 100, Duration: 30*time.Second - mixedWarmUp, Seed: 1})
+	jobs := mixedJobs(benchkit.Options{Rate: 100, Duration: 30*time.Second - mixedWarmUp})
 	kinds := map[job]int{}
 	for n, j := range jobs {
 		require.Equal(t, n, j.Number)

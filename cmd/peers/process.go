@@ -67,8 +67,8 @@ type processConfig struct {
 	Via         string            `json:"via"`
 
 	// Only the Go application reads these.
-	KeyOption        string `json:"keyOption,omitempty"`
-	RetentionSeconds int    `json:"retentionSeconds,omitempty"`
+	Keyed            bool `json:"keyed,omitempty"`
+	RetentionSeconds int  `json:"retentionSeconds,omitempty"`
 }
 
 type processReport struct {

@@ -34,7 +34,7 @@ var groupProtocols = []struct {
 // rebalanceRun is a group of franz-go consumers with their default settings.
 type rebalanceRun struct {
 	target   *kafkaTarget
-	proxy    *countingProxy // nil for Apache Kafka
+	proxy    *countingProxy
 	joins    int
 	idleTime time.Duration
 
@@ -52,18 +52,17 @@ type partitionReads struct {
 }
 
 func newRebalanceCmd() *cobra.Command {
-	r := &rebalanceRun{target: &kafkaTarget{}}
+	r := &rebalanceRun{target: &kafkaTarget{system: current}}
 	cmd := &cobra.Command{
 		Use: "rebalance", Short: "Measure how long a Kafka group pauses when a member joins, and what it costs when idle", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if r.target.system != current && r.target.system != "kafka" || r.joins < 1 || r.idleTime <= 0 {
-				return errors.New("--system must be regent or kafka, and --joins and --idle must be positive")
+			if r.joins < 1 || r.idleTime <= 0 {
+				return errors.New("--joins and --idle must be positive")
 			}
 			return r.run(cmd)
 		},
 	}
 	cmd.Flags().StringVar(&r.target.tree, "tree", ".", "built source tree of the Regent version to measure")
-	cmd.Flags().StringVar(&r.target.system, "system", current, "regent or kafka")
 	cmd.Flags().IntVar(&r.joins, "joins", 5, "how often a member joins; the medians are printed")
 	cmd.Flags().DurationVar(&r.idleTime, "idle", 30*time.Second, "how long Regent's statements are counted")
 	return cmd
@@ -71,26 +70,18 @@ func newRebalanceCmd() *cobra.Command {
 
 func (r *rebalanceRun) run(cmd *cobra.Command) error {
 	ctx, t := cmd.Context(), r.target
-	if t.system == current {
-		dsn, stop, err := benchkit.StartServer(ctx, quiet())
-		if err != nil {
-			return err
-		}
-		defer func() { _ = stop() }()
-		if r.proxy, err = startCountingProxy(dsn); err != nil {
-			return err
-		}
-		defer r.proxy.Close()
-		t.dsn = r.proxy.dsn
-		if err := t.startRegent(ctx); err != nil {
-			return err
-		}
-	} else {
-		a, err := startApache(ctx)
-		if err != nil {
-			return err
-		}
-		t.broker, t.address = a, a.address
+	dsn, stop, err := benchkit.StartServer(ctx, quiet())
+	if err != nil {
+		return err
+	}
+	defer func() { _ = stop() }()
+	if r.proxy, err = startCountingProxy(dsn); err != nil {
+		return err
+	}
+	defer r.proxy.Close()
+	t.dsn = r.proxy.dsn
+	if err := t.startRegent(ctx); err != nil {
+		return err
 	}
 	defer t.Close()
 	out := cmd.OutOrStdout()
@@ -228,9 +219,6 @@ func (r *rebalanceRun) awaitReaders(ctx context.Context, members int) error {
 }
 
 func (r *rebalanceRun) idleStatements() string {
-	if r.proxy == nil {
-		return ""
-	}
 	time.Sleep(2 * groupRest)
 	began, before := time.Now(), r.proxy.statements.Load()
 	time.Sleep(r.idleTime)

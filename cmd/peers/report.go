@@ -20,11 +20,6 @@ type outcome struct {
 
 // values returns a system's figure in each round.
 func (o outcome) values(f figure, system string) (values []float64) {
-	if system == baseline {
-		for _, r := range o.results[current] {
-			values = append(values, f.read(r.Bare))
-		}
-	}
 	for _, r := range o.results[system] {
 		values = append(values, f.read(r))
 	}
@@ -133,9 +128,6 @@ func cpuColumns(results []*benchkit.Result) []string {
 func summary(r *benchkit.Result) string {
 	if r.Instructions != nil {
 		return fmt.Sprintf("counted %d functions", len(r.Instructions))
-	}
-	if r.Buffers != nil {
-		return "counted the buffers"
 	}
 	if r.Counts != nil {
 		return "counted"

@@ -13,25 +13,17 @@ import (
 
 // newRetentionCmd returns the command that measures a task together with the deletion of its finished jobs.
 func newRetentionCmd() *cobra.Command {
-	a := &application{applicationFlags: applicationFlags{client: "go", task: true}}
+	a := &application{applicationFlags: applicationFlags{client: "go", via: "client", task: true}}
 	counts := map[string]float64{}
 	setup := func(ctx context.Context, dsn string, o benchkit.Options) (benchkit.Target, error) {
-		var target benchkit.Target = &sustainedRun{application: a, dsn: dsn, counts: counts}
-		if o.Op == "delete" {
-			target = &deletionRun{application: a, dsn: dsn, counts: counts}
-		}
 		o.Op = "e2e"
 		_, err := a.start(ctx, dsn, o)
-		return target, err
+		return &sustainedRun{application: a, dsn: dsn, counts: counts}, err
 	}
 	m := newMeasurement("retention", "Measure a task in Go together with the deletion of its finished jobs", setup,
-		map[string]benchkit.Kind{"sustained": benchkit.External, "delete": benchkit.External})
-	m.Long = `With --op sustained, jobs are enqueued and run for --seconds, and deleted after --retention. The figures are
-those of the last fifth of the run, which must begin well after the first deletion.
-
-With --op delete, jobs are enqueued and run for --seconds, and then made a day older, so that Regent deletes them and
-their ids. The figures are those of the deletion, and the latencies those of pushes to the partition that it has reached.`
-	m.setDefault("op", "sustained")
+		map[string]benchkit.Kind{"sustained": benchkit.External})
+	m.Long = `Jobs are enqueued and run for --seconds, and deleted after --retention. The figures are those of the last fifth of
+the run, which must begin well after the first deletion.`
 	m.setDefault("producers", "32")
 	m.setDefault("batch", "1")
 	m.setDefault("seconds", "600")
@@ -39,11 +31,8 @@ their ids. The figures are those of the deletion, and the latencies those of pus
 	f := m.Flags()
 	f.StringVar(&a.systemName, "system", "regent", "regent or river")
 	f.IntVar(&a.partitions, "keys", 0, "give each job one of so many keys, at random; River has the key only in its payload")
-	f.StringVar(&a.keyOption, "key-option", "order_by", "the task's option for the key: order_by or partition_by")
-	f.IntVar(&a.retentionSeconds, "retention", 60, "seconds for which a completed job is kept, with --op sustained")
-	f.StringVar(&a.via, "via", "client", "how to enqueue: client or transaction")
+	f.IntVar(&a.retentionSeconds, "retention", 60, "seconds for which a completed job is kept")
 	f.IntVar(&a.handlers, "handlers", 100, "handlers that run at once")
-	f.BoolVar(&a.returns, "returns", false, "let the task return a small value")
 	m.complete = a.completeRetention
 	m.amend = func(r *benchkit.Result) {
 		a.amend(r)
@@ -59,21 +48,15 @@ their ids. The figures are those of the deletion, and the latencies those of pus
 // completeRetention checks the flags of the command "retention" and chooses the fixture.
 func (a *application) completeRetention(o *benchkit.Options) error {
 	switch {
-	case a.systemName != "regent" && (a.systemName != "river" || o.Op == "delete"):
-		return errors.New("--system must be regent, or with --op sustained river")
-	case a.keyOption != "order_by" && a.keyOption != "partition_by":
-		return errors.New("--key-option must be order_by or partition_by")
-	case a.via != "client" && a.via != "transaction":
-		return errors.New("--via must be client or transaction")
+	case a.systemName != "regent" && a.systemName != "river":
+		return errors.New("--system must be regent or river")
 	case a.partitions < 0 || a.handlers < 1 || a.retentionSeconds < 1 || o.Batch != 1:
 		return errors.New("--keys must not be negative, --handlers and --retention must be at least 1, and --batch must be 1")
-	case o.Op == "sustained" && o.Duration.Seconds() < 2*float64(a.retentionSeconds):
+	case o.Duration.Seconds() < 2*float64(a.retentionSeconds):
 		return fmt.Errorf("--seconds must be at least twice --retention, which is %d", a.retentionSeconds)
 	}
 	a.system, o.Target = systems[a.systemName], a.systemName
-	if a.partitions == 0 {
-		a.keyOption = ""
-	}
+	a.keyed = a.partitions > 0
 	o.Fixture = riverFixture(0, *o)
 	if a.system.isRegent() {
 		o.Fixture = &benchkit.Fixture{Fill: func(ctx context.Context, dsn string) error { return migrate(ctx, a.tree, dsn) }}

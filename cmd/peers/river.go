@@ -24,7 +24,7 @@ func (j payloadJob) MarshalJSON() ([]byte, error) { return []byte(j.payload), ni
 
 // riverFixture installs River with some completed jobs, as in a queue that has been in use, and --preload available ones.
 func riverFixture(completed int, o benchkit.Options) *benchkit.Fixture {
-	return &benchkit.Fixture{Key: fmt.Sprint("river", completed, o.Preload, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
+	return &benchkit.Fixture{Key: fmt.Sprint("river", completed, o.Preload, o.Payload), Fill: func(ctx context.Context, dsn string) error {
 		p, err := newRiverProducer(ctx, dsn)
 		if err != nil {
 			return err
@@ -37,11 +37,8 @@ func riverFixture(completed int, o benchkit.Options) *benchkit.Fixture {
 		if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
 			return fmt.Errorf("migrate: %w", err)
 		}
-		batch := payloads(o, 1000)
-		for left := completed + o.Preload; left > 0; left -= len(batch) {
-			if err := p.Push(ctx, batch[:min(left, len(batch))]); err != nil {
-				return err
-			}
+		if err := pushBacklog(ctx, p, completed+o.Preload, o); err != nil {
+			return err
 		}
 		_, err = p.pool.Exec(ctx, `UPDATE river_job SET state = 'completed', finalized_at = now() WHERE id <= $1`, completed)
 		return err

@@ -60,8 +60,19 @@ func (s *server) Close() {
 // payloads returns the first n payloads of a run.
 func payloads(o benchkit.Options, n int) []string {
 	p := make([]string, n)
-	benchkit.NewGenerator(o.Seed, 0, o.Payload).Fill(p)
+	benchkit.NewGenerator(o.Payload).Fill(p)
 	return p
+}
+
+// pushBacklog stores n messages in batches.
+func pushBacklog(ctx context.Context, p benchkit.Producer, n int, o benchkit.Options) error {
+	batch := payloads(o, 1000)
+	for left := n; left > 0; left -= len(batch) {
+		if err := p.Push(ctx, batch[:min(left, len(batch))]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // queueContents describes a queue that has been in use: the group has consumed one message of each partition.
@@ -74,10 +85,6 @@ type queueContents struct {
 	backlog    int  // messages that the group has not consumed, spread evenly
 	// randomIDs gives the messages ids like those of the SQL workloads, not the time-ordered ones of the clients.
 	randomIDs bool
-	// backingOff means that the first message of each partition has failed instead, and is retried tomorrow.
-	backingOff  bool
-	retrying    int // messages of an unordered queue that have failed, and are retried during the next day
-	emptyQueues int // further queues
 }
 
 // spreads reports whether the queue chooses the partitions of the messages.
@@ -86,27 +93,16 @@ func (q queueContents) spreads() bool { return q.partitions == 0 && (q.unordered
 // consumed is the number of messages that the group has received.
 func (q queueContents) consumed() int {
 	if q.spreads() {
-		return 1000 + q.retrying
+		return 1000
 	}
 	return q.partitions
 }
 
-// These statements consume the first message of up to 1,000 partitions, and return a row for each.
-const (
-	completeFirst = `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`
-	failFirst     = `SELECT queen.log_ack_v2(array_agg(partition_id), array_agg($2::text), array_agg(lease_id), array_agg(1),
-			array_agg(transaction_id), array_agg('failed'::text), p_retry_after_ms => array_agg(86400000))
-		FROM queen.pop_v1($1, 1000, $2, p_max_partitions => 1000)`
-)
-
-// reopenConsumed leaves the first $1 consumed messages as a failed ack would. A million real acks would take minutes.
-const reopenConsumed = `WITH cursors AS (UPDATE queen.log_consumers SET next_due = now() + '1 hour' RETURNING *)
-	INSERT INTO queen.log_open_messages (partition_id, consumer_group, "offset", due_at, failures, last_error_at, last_error)
-	SELECT partition_id, consumer_group, n, next_due + random() * interval '1 day', 1, now(), 'connection refused'
-	FROM cursors, generate_series(0, committed) n ORDER BY n LIMIT $1`
+// completeFirst consumes the first message of up to 1,000 partitions, and returns a row for each.
+const completeFirst = `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
-	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload, o.Seed), Fill: func(ctx context.Context, dsn string) error {
+	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload), Fill: func(ctx context.Context, dsn string) error {
 		if err := migrate(ctx, q.tree, dsn); err != nil {
 			return err
 		}
@@ -130,9 +126,6 @@ func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
 
 func (q queueContents) fill(ctx context.Context, conn *pgx.Conn, o benchkit.Options) error {
 	if _, err := conn.Exec(ctx, `SET synchronous_commit = off`); err != nil {
-		return err
-	}
-	if err := createEmptyQueues(ctx, conn, q.emptyQueues); err != nil {
 		return err
 	}
 	if err := q.configure(ctx, conn); err != nil {
@@ -175,16 +168,12 @@ func (q queueContents) fillConsumed(ctx context.Context, conn *pgx.Conn, o bench
 	if err := q.push(ctx, conn, q.consumed(), 1, payloads(o, 1000)); err != nil {
 		return err
 	}
-	consume := completeFirst
-	if q.backingOff {
-		consume = failFirst
-	}
 	group := new(consumerGroup)
 	if q.task {
 		group = nil
 	}
 	for left := q.consumed(); left > 0; {
-		tag, err := conn.Exec(ctx, consume, queue, group)
+		tag, err := conn.Exec(ctx, completeFirst, queue, group)
 		if err != nil {
 			return err
 		}
@@ -193,11 +182,7 @@ func (q queueContents) fillConsumed(ctx context.Context, conn *pgx.Conn, o bench
 		}
 		left -= int(tag.RowsAffected())
 	}
-	if q.retrying == 0 {
-		return nil
-	}
-	_, err := conn.Exec(ctx, reopenConsumed, q.retrying)
-	return err
+	return nil
 }
 
 func (q queueContents) partitionName(n int) string {

@@ -42,7 +42,7 @@ func newSuiteCmd() *cobra.Command {
 		Long: `Starts a private PostgreSQL with fsync on, and runs the systems of each workload in alternation.
 The flags other than --released can also be set in the environment: --rows as BENCH_ROWS, and so on.
 
-The default topics are tasks-go, tasks-ts, tasks-py, tasks-django, applications, unordered, mixed, sql, status, kv and
+The default topics are tasks-go, tasks-ts, tasks-py, tasks-django, applications, mixed, sql and
 kafka, which needs Java and Maven. Each command that --list prints also runs alone, and with --perf FILE profiles the
 machine after its set-up. A drain needs a larger backlog to last longer:
 
@@ -197,9 +197,7 @@ func (s *suite) tree(r run) string {
 func (s *suite) commandLine(r run) []string {
 	tree, args := s.tree(r), strings.Fields(r.command)
 	line := slices.Concat([]string{os.Args[0]}, args)
-	if args[0] == "bench" {
-		line[0] = regentBinary(tree)
-	} else if r.system == released {
+	if r.system == released {
 		line = append(line, "--tree", tree)
 	}
 	if s.seconds != "" || !slices.Contains(args, "--seconds") {
@@ -209,7 +207,7 @@ func (s *suite) commandLine(r run) []string {
 }
 
 func (s *suite) runOnce(ctx context.Context, r run) (_ *benchkit.Result, err error) {
-	line := append(s.commandLine(r), "--dsn", s.dsn)
+	line := append(s.commandLine(r), "--dsn", s.dsn, "--keep-fixture")
 	if line[1] == "kafka" && r.system != current && r.system != released {
 		if s.apache == nil {
 			if s.apache, err = startApache(ctx); err != nil {
@@ -217,11 +215,6 @@ func (s *suite) runOnce(ctx context.Context, r run) (_ *benchkit.Result, err err
 			}
 		}
 		line = append(line, "--broker", s.apache.address, "--broker-pid", fmt.Sprint(s.apache.cmd.Process.Pid))
-	}
-	if line[1] == "bench" {
-		line = append(line, "--output", "json")
-	} else {
-		line = append(line, "--keep-fixture")
 	}
 	cmd := exec.CommandContext(ctx, line[0], line[1:]...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }

@@ -19,7 +19,7 @@ func TestRowsHaveUniqueNamesAndCompareWithSystemsThatRun(t *testing.T) {
 			for _, r := range w.rows {
 				for _, c := range r.comparisons {
 					runs := slices.ContainsFunc(w.runs, func(r run) bool { return r.system == c.system })
-					require.True(t, runs || c.system == baseline || c.system == absolute, "%s: %s", w.name, c.system)
+					require.True(t, runs || c.system == absolute, "%s: %s", w.name, c.system)
 				}
 			}
 		}
@@ -27,7 +27,7 @@ func TestRowsHaveUniqueNamesAndCompareWithSystemsThatRun(t *testing.T) {
 }
 
 func TestSelectsRowsAndSystemsByName(t *testing.T) {
-	s := suite{rows: []string{"go-delay*", "kv-get"}, systems: []string{"regent", "river"}}
+	s := suite{rows: []string{"go-delay*", "sql-push-1-wide"}, systems: []string{"regent", "river"}}
 	workloads, err := s.selected()
 	require.NoError(t, err)
 	var runs []string
@@ -36,7 +36,7 @@ func TestSelectsRowsAndSystemsByName(t *testing.T) {
 			runs = append(runs, w.name+" "+r.system)
 		}
 	}
-	require.Equal(t, []string{"go-delay regent", "go-delay river", "go-delay-sql regent", "go-delay-sql river", "kv-get regent"}, runs)
+	require.Equal(t, []string{"go-delay regent", "go-delay river", "go-delay-sql regent", "go-delay-sql river", "sql-push-1-wide regent"}, runs)
 
 	s.rows = append(s.rows, "go-drian")
 	_, err = s.selected()

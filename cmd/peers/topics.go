@@ -16,13 +16,9 @@ var topics = []topic{
 	{"tasks-py", true, pythonTaskWorkloads},
 	{"tasks-django", true, djangoTaskWorkloads},
 	{"applications", true, applicationWorkloads},
-	{"unordered", true, unorderedWorkloads},
 	{"mixed", true, mixedWorkloads},
 	{"sql", true, sqlWorkloads},
-	{"status", true, statusWorkloads},
-	{"kv", true, kvWorkloads},
 	{"kafka", true, kafkaWorkloads},
-	{"waiting", false, waitingWorkloads},
 	{"host", false, hostWorkloads},
 	{"retention", false, retentionWorkloads},
 	{"steps", false, stepWorkloads},
@@ -73,40 +69,17 @@ var sqlWorkloads = []workload{
 	newWorkload("sql-push-100-wide", "SQL: push 100, 10,000 partitions", "sql --op push --partitions 10000").guardedRow(rate),
 	newWorkload("sql-pop-100-wide", "SQL: pop and ack 100, 10,000 partitions", "sql --op take --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-1", "SQL: push 1, 16 partitions", "sql --op push --batch 1").
-		beside("river", "river --batch 1").beside("plain", plain+"push --batch 1").once("river", "plain").
+		beside("river", "river --batch 1").beside("plain", "plain --op push --batch 1").once("river", "plain").
 		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
 	newWorkload("sql-push-1-wide", "SQL: push 1, 10,000 partitions", "sql --op push --batch 1 --partitions 10000").guardedRow(rate),
 	newWorkload("sql-pop-1", "SQL: pop and ack 1, 16 partitions", "sql --op take --batch 1"+deepBacklog).
-		beside("plain", plain+"take --batch 1").once("plain").guardedRow(rate, comparison{"plain", 0}),
+		beside("plain", "plain --op take --batch 1 --preload 30000").once("plain").guardedRow(rate, comparison{"plain", 0}),
 	newWorkload("sql-pop-1-wide", "SQL: pop and ack 1, 10,000 partitions", "sql --op take --batch 1 --partitions 10000 --preload 30000").guardedRow(rate),
 	newWorkload("sql-push-100", "SQL: push 100, 16 partitions", "sql --op push").
-		beside("river", "river").beside("plain", plain+"push").once("river", "plain").
+		beside("river", "river").beside("plain", "plain --op push").once("river", "plain").
 		guardedRow(rate, comparison{"river", 0}, comparison{"plain", 0}),
 	newWorkload("sql-pop-100", "SQL: pop and ack 100, 16 partitions", "sql --op take"+deepBacklog).
-		beside("plain", plain+"take --preload 200000").once("plain").guardedRow(rate, comparison{"plain", 0}),
-	newWorkload("sql-pop-100-by-id", "SQL: the same with ack_v1", "sql --op take --ack id"+deepBacklog).guardedRow(rate),
+		beside("plain", "plain --op take --preload 200000").once("plain").guardedRow(rate, comparison{"plain", 0}),
 	newWorkload("sql-both-wide", "SQL: 4 producers, 4 consumers, 10,000 partitions", "sql --op e2e --producers 4 --batch 1 --partitions 10000").
 		guardedRow(rate),
-}
-
-// plain starts a command that uses an ordinary table.
-const plain = "bench --target plain --op "
-
-// waitingWorkloads last ten seconds, which is the interval at which a server repairs its ready lists.
-var waitingWorkloads = []workload{
-	idlePopsWorkload("waiting-one", "a pop on one empty queue", "--queues 1"),
-	idlePopsWorkload("waiting-queues", "a pop on each of 2,000 empty queues", "--queues 2000"),
-	idlePopsWorkload("waiting-backoff", "a pop, 55,000 partitions in a back-off", "--backing-off 55000"),
-}
-
-func idlePopsWorkload(name, title, flags string) workload {
-	return newWorkload(name, "Waiting: "+title, "waiting --seconds 10 "+flags).inRounds(1).
-		guardedRow(cores, comparison{absolute, 0.08})
-}
-
-const readRoute = "sql --op read --producers 1 --batch 1 --partitions 10000 --path /api/v1/"
-
-var statusWorkloads = []workload{
-	newWorkload("queue-detail-10k", "Queue detail, 10,000 partitions", readRoute+"resources/queues/"+queue).inRounds(1).guardedRow(p50),
-	newWorkload("queue-status-10k", "Queue status, 10,000 partitions", readRoute+"status/queues/"+queue).inRounds(1).guardedRow(p50),
 }

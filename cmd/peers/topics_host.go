@@ -11,7 +11,9 @@ var hostWorkloads = slices.Concat(
 	hostShapeWorkloads(orderedShape, "16 partitions"),
 	hostShapeWorkloads(unorderedShape, "unordered"),
 	hostShapeWorkloads(partitionEachShape, "a partition per message"),
-	[]workload{hostIdleWorkload("host-idle", "one queue", "1"), hostIdleWorkload("host-idle-35", "35 queues", "35")},
+	[]workload{besideRiver("host-idle", "Host: 8 idle processes", "--op idle --seconds 30", orderedShape).
+		guardedRow(counted(hostStatements), comparison{absolute, 40}, comparison{"river", 0}).
+		guardedRow(counted(hostConnections), comparison{absolute, 24}, comparison{"river", 0})},
 )
 
 func counted(name string) figure {
@@ -27,12 +29,6 @@ func hostShapeWorkloads(shape, title string) []workload {
 		snapshot = row(snapshot, call)
 	}
 	return []workload{messages, snapshot}
-}
-
-func hostIdleWorkload(name, title, queues string) workload {
-	return besideRiver(name, "Host: 8 idle processes, "+title, "--op idle --seconds 30 --size "+queues, orderedShape).
-		guardedRow(counted(hostStatements), comparison{absolute, 40}, comparison{"river", 0}).
-		guardedRow(counted(hostConnections), comparison{absolute, 24}, comparison{"river", 0})
 }
 
 func besideRiver(name, title, flags, shape string) workload {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"strconv"
-
 	"regent.local/regent/cmd/benchkit"
 )
 
@@ -15,13 +13,6 @@ const (
 	// spreadQueue is what comes closest to a job queue among ordered ones.
 	spreadQueue = "application --spread 64 --partitions 0"
 )
-
-var unorderedWorkloads = []workload{
-	newWorkload("unordered-drain-wide", "Unordered, Go: drain 10,000 partitions", "application --op drain --partitions 10000 --unordered").
-		beside("ordered", "application --op drain --partitions 10000").guardedRow(rate, comparison{"ordered", 0.9}),
-	newWorkload("unordered-backoff", "Unordered: claim beside 1,000,000 in a back-off", "buffers --size 1000000").
-		beside("base", "buffers").inRounds(1).guardedRow(buffers(1), comparison{"base", 1.2}).guardedRow(buffers(32), comparison{"base", 1.2}),
-}
 
 // mixedWorkloads run once, because each run has 3,000 jobs and lasts more than half a minute.
 var mixedWorkloads = []workload{
@@ -55,10 +46,6 @@ func (w workload) waitRows() workload {
 	p90 := figure{"p90 ms", true, func(r *benchkit.Result) float64 { return r.Waits.P90ms }}
 	return w.inRounds(1).row(late, append([]comparison{{absolute, 0}}, others...)...).row(unstarted, others...).
 		guardedRow(p90, others...).guardedRow(p99, append([]comparison{{absolute, 100}}, others...)...)
-}
-
-func buffers(leases int) figure {
-	return figure{"buffers for " + strconv.Itoa(leases), true, func(r *benchkit.Result) float64 { return r.Buffers[leases] }}
 }
 
 func unorderedInstructions(name, title, flags string) workload {

@@ -12,8 +12,6 @@ import (
 const (
 	current  = "regent"
 	released = "released"
-	// baseline is not run by the suite. It is the comparison that Regent's own result contains.
-	baseline = "baseline"
 	// absolute marks a target for the figure itself.
 	absolute = ""
 )
@@ -34,7 +32,7 @@ type workload struct {
 // run is how one system does a workload.
 type run struct {
 	system string
-	// command is a command line of peers, or of regent if it starts with "bench".
+	// command is a command line of peers.
 	command string
 	// once is set for a system that is mainly listed for reference. It runs only in the first round, to save time.
 	once bool
@@ -117,16 +115,13 @@ func (f figure) at(rate int) figure {
 }
 
 var (
-	rate    = figure{"messages/s", false, func(r *benchkit.Result) float64 { return r.MessagesPerS }}
-	cpuRate = figure{"messages/CPU s", false, func(r *benchkit.Result) float64 { return 1e6 / orZero(r.PostgresCPUus) }}
-	p50     = figure{"median ms", true, func(r *benchkit.Result) float64 { return r.P50ms }}
-	p99     = figure{"p99 ms", true, func(r *benchkit.Result) float64 { return r.P99ms }}
+	rate = figure{"messages/s", false, func(r *benchkit.Result) float64 { return r.MessagesPerS }}
+	p50  = figure{"median ms", true, func(r *benchkit.Result) float64 { return r.P50ms }}
+	p99  = figure{"p99 ms", true, func(r *benchkit.Result) float64 { return r.P99ms }}
 	// cost is the CPU time of PostgreSQL and the server.
 	cost = figure{"CPU µs/message", true, func(r *benchkit.Result) float64 { return orZero(r.PostgresCPUus) + orZero(r.ServerCPUus) }}
 	// totalCost also includes the application.
 	totalCost = figure{"CPU µs/job", true, func(r *benchkit.Result) float64 { return cost.read(r) + orZero(r.ClientCPUus) }}
-	// cores is the cost divided by the elapsed time.
-	cores = figure{"cores", true, func(r *benchkit.Result) float64 { return cost.read(r) * r.MessagesPerS / 1e6 }}
 )
 
 func orZero(v *float64) float64 {

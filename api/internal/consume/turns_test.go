@@ -39,7 +39,7 @@ func newTestConsumer(t *testing.T) *testConsumer {
 	deps := Deps{
 		Pool:     pool.New(cfg, conns, func(error) {}),
 		Batch:    batch.Config{Flushers: 1, WaitSlots: 1, Timeout: time.Minute, Traffic: batch.NewTraffic(2), Tasks: &tasks},
-		Counters: metrics.NewCounters(false), Log: slog.New(slog.DiscardHandler),
+		Counters: metrics.NewCounters(), Log: slog.New(slog.DiscardHandler),
 	}
 	deps.Waiting = waiting.New(waiting.Config{}, waiting.Deps{
 		Database: deps.Pool, Announcements: notify.New(deps.Pool, deps.Log), Counters: deps.Counters, Log: deps.Log, Tasks: &tasks,

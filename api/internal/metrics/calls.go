@@ -50,9 +50,6 @@ type callRing struct {
 
 // ObserveCall records the duration and size of a successful call.
 func (c *Counters) ObserveCall(kind CallKind, began time.Time, items int) {
-	if c.disabled {
-		return
-	}
 	r := &c.calls[kind]
 	at := (r.fired.Add(1) - 1) % ringSize
 	r.items.Add(int64(items))

@@ -88,23 +88,22 @@ type padded struct {
 
 // Counters holds the counters of a server. It is safe for concurrent use.
 type Counters struct {
-	disabled bool
-	total    [numCounters]padded
-	maxLag   atomic.Int64 // microseconds, since the last flush
-	queues   sync.Map     // Key to *QueueCounters
-	known    atomic.Int64 // number of entries in queues
-	calls    [callKinds]callRing
-	timers   timerCounters
+	total  [numCounters]padded
+	maxLag atomic.Int64 // microseconds, since the last flush
+	queues sync.Map     // Key to *QueueCounters
+	known  atomic.Int64 // number of entries in queues
+	calls  [callKinds]callRing
+	timers timerCounters
 }
 
-// NewCounters returns zeroed counters. Disabled counters ignore updates, to measure what counting costs.
-func NewCounters(disabled bool) *Counters {
-	return &Counters{disabled: disabled, timers: newTimerCounters()}
+// NewCounters returns zeroed counters.
+func NewCounters() *Counters {
+	return &Counters{timers: newTimerCounters()}
 }
 
 // Add increases a counter by n.
 func (c *Counters) Add(t Counter, n int) {
-	if n != 0 && !c.disabled {
+	if n != 0 {
 		c.total[t].Add(int64(n))
 	}
 }
@@ -114,9 +113,6 @@ func (c *Counters) Get(t Counter) int64 { return c.total[t].Load() }
 
 // Queue returns the counters of a queue, creating them if necessary.
 func (c *Counters) Queue(key Key) *QueueCounters {
-	if c.disabled {
-		return &discard
-	}
 	if found, ok := c.queues.Load(key); ok {
 		return found.(*QueueCounters)
 	}

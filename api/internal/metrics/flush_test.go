@@ -11,7 +11,7 @@ import (
 // An idle queue's counters are removed without losing a late update, and their number is limited.
 func TestQueueCountersAreBounded(t *testing.T) {
 	t.Parallel()
-	counters := NewCounters(false)
+	counters := NewCounters()
 	c := NewCollector(CollectorConfig{}, counters)
 	key := ByName(ident.QueueKey{Queue: "q"})
 	one := []queueDocument{{Queue: "q", PushMessages: 1}}

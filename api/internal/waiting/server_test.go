@@ -38,7 +38,7 @@ func newTestServer(d *fakeDatabase, repair time.Duration) *testServer {
 	s.ctx, s.leave = context.WithCancel(context.Background())
 	s.Tracker = New(
 		Config{Repair: repair, ProbeInitial: 100 * time.Millisecond, ProbeMax: time.Second, ProbeThreshold: 3, ProbeFactor: 2},
-		Deps{Database: d, Announcements: d, Counters: metrics.NewCounters(false), Log: slog.New(slog.NewTextHandler(faults{}, &slog.HandlerOptions{Level: slog.LevelError})), Tasks: &s.tasks, WhileWaiting: func(context.Context) {}})
+		Deps{Database: d, Announcements: d, Counters: metrics.NewCounters(), Log: slog.New(slog.NewTextHandler(faults{}, &slog.HandlerOptions{Level: slog.LevelError})), Tasks: &s.tasks, WhileWaiting: func(context.Context) {}})
 	return s
 }
 

@@ -115,9 +115,12 @@ func (t *restTarget) Consumer(_ context.Context, i int) (benchkit.Consumer, erro
 	return &restConsumer{restWorker: w, group: benchGroup(i, t.o), ack: w.request(http.MethodPost, "api/v1/ack/batch")}, nil
 }
 
-// client is for what is not measured itself. Its calls end with their context.
-func (t *restTarget) client() (*client.HTTP, error) {
-	return client.NewHTTP(t.url, os.Getenv("REGENT_TOKEN"), client.Retrier{})
+// benchGroup is the group of consumer i: queue mode where there is one group.
+func benchGroup(i int, o benchkit.Options) string {
+	if o.Groups == 1 {
+		return "__QUEUE_MODE__"
+	}
+	return fmt.Sprintf("g%d", i%o.Groups)
 }
 
 // worker has a connection of its own.

@@ -80,7 +80,7 @@ func (l *load) call(ctx context.Context, caller, rate int, started time.Time) {
 		o := l.Payloads[n%len(l.Payloads)]
 		o.Sent = time.Now().UnixMicro()
 		partition := l.partition()
-		if l.KeyOption != "" {
+		if l.Keyed {
 			o.Key = partition
 		}
 		check(l.client.push(context.Background(), partition, o))

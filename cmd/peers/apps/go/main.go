@@ -30,7 +30,7 @@ type config struct {
 	Rate             int    // pushes per second; 0: no limit
 	Partitions       int    // 0: pushes name none
 	Via              string // client or transaction
-	KeyOption        string // the option that gives a task the partition as its key: order_by, partition_by or none
+	Keyed            bool   // a task is ordered by the partition as its key
 	RetentionSeconds int    // of River's completed jobs; 0: its default
 }
 
@@ -40,7 +40,7 @@ type order struct {
 	Type     string `json:"type"`
 	Customer string `json:"customer"`
 	Note     string `json:"note"`
-	Key      string `json:"key,omitempty"` // only with a KeyOption
+	Key      string `json:"key,omitempty"` // only if Keyed
 	Job      *job   `json:"job,omitempty"` // only in the mixed workload
 }
 

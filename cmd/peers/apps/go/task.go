@@ -20,11 +20,8 @@ type taskClient[R any] struct {
 
 func newTask(cfg config) (client, error) {
 	options := regent.TaskOptions[order]{Concurrency: cfg.Handlers}
-	switch key := func(o order) string { return o.Key }; cfg.KeyOption {
-	case "order_by":
-		options.OrderBy = key
-	case "partition_by":
-		options.PartitionBy = key
+	if cfg.Keyed {
+		options.OrderBy = func(o order) string { return o.Key }
 	}
 	if cfg.Returns {
 		c := &taskClient[receipt]{}

@@ -21,16 +21,3 @@ func (w workload) costRows(target float64) workload {
 	return w.guardedRow(rate, comparison{"kafka", 0}, comparison{"kafka-flush", 0}).
 		guardedRow(cost, comparison{"kafka", target}, comparison{"kafka-flush", 0})
 }
-
-var kvWorkloads = []workload{
-	kvWorkload("get", "kv_get_v1", 0.5),
-	kvWorkload("put", "kv_put_v1", 0.5),
-	kvWorkload("apply-get", "kv_apply_v1, one get", 0),
-	kvWorkload("apply-put", "kv_apply_v1, one put", 0),
-}
-
-// kvWorkload has a target over a bare statement on a plain table.
-func kvWorkload(op, title string, target float64) workload {
-	return newWorkload("kv-"+op, title, "kv --op "+op).inRounds(1).
-		guardedRow(rate.in("calls/s"), comparison{baseline, target}).guardedRow(cpuRate.in("calls/CPU s"), comparison{baseline, 0})
-}
