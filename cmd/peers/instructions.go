@@ -162,17 +162,17 @@ func (r *instructionRun) fill(ctx context.Context, dsn string) error {
 		_, err := conn.Exec(ctx, `SELECT queen.define_job_queue_v1($1, '{}')`, queue)
 		return err
 	}
+	if r.task {
+		if _, err := conn.Exec(ctx, `SELECT queen.define_job_queue_v1($1, jsonb_build_object('ordered', $2::boolean))`, queue, !r.unordered); err != nil {
+			return err
+		}
+	}
 	contents := queueContents{partitions: r.partitions, unordered: r.unordered, randomIDs: true}
 	warmUp, counted := r.calls()
 	// Three steps consume. A narrow queue is filled with batches of 100, and every partition needs some.
 	contents.backlog = max(4*(warmUp+counted)*r.batch, 2*r.partitions, 10_000)
 	if err := contents.fill(ctx, conn, benchkit.DefaultOptions()); err != nil {
 		return err
-	}
-	if r.task {
-		if _, err := conn.Exec(ctx, `SELECT queen.define_job_queue_v1($1, jsonb_build_object('ordered', $2::boolean))`, queue, !r.unordered); err != nil {
-			return err
-		}
 	}
 	// A minute passes, in which maintenance settles the heads and marks the clock.
 	if _, err := conn.Exec(ctx, `SELECT setval('queen.steady_clock', nextval('queen.steady_clock') + 60000000);

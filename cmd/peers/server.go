@@ -98,8 +98,10 @@ func (q queueContents) consumed() int {
 	return q.partitions
 }
 
-// completeFirst consumes the first message of up to 1,000 partitions, and returns a row for each.
-const completeFirst = `SELECT FROM queen.pop_v1($1, 1000, $2, p_auto_ack => true, p_max_partitions => 1000)`
+// completeFirst consumes the first message of up to 1,000 partitions, and returns their number.
+const completeFirst = `WITH popped AS (SELECT lease_id FROM queen.pop_v1($1, 1000, $2, p_max_partitions => 1000))
+	SELECT count(*) FROM popped
+	WHERE (SELECT bool_and(success) FROM (SELECT DISTINCT lease_id FROM popped) l, queen.ack_lease_v1(l.lease_id, $2))`
 
 func (q queueContents) fixture(o benchkit.Options) *benchkit.Fixture {
 	return &benchkit.Fixture{Key: fmt.Sprint(q, o.Payload), Fill: func(ctx context.Context, dsn string) error {
@@ -173,14 +175,14 @@ func (q queueContents) fillConsumed(ctx context.Context, conn *pgx.Conn, o bench
 		group = nil
 	}
 	for left := q.consumed(); left > 0; {
-		tag, err := conn.Exec(ctx, completeFirst, queue, group)
-		if err != nil {
+		var completed int
+		if err := conn.QueryRow(ctx, completeFirst, queue, group).Scan(&completed); err != nil {
 			return err
 		}
-		if tag.RowsAffected() == 0 {
+		if completed == 0 {
 			return fmt.Errorf("%d of the first messages were not delivered", left)
 		}
-		left -= int(tag.RowsAffected())
+		left -= completed
 	}
 	return nil
 }
