@@ -108,47 +108,6 @@ func (q *Queries) Claim(ctx context.Context, arg ClaimParams) ([]SliceRow, error
 	return items, nil
 }
 
-const pending = `-- name: Pending :many
-SELECT p.item::integer AS item FROM queen.log_pending_v1(
-    p_queues => $1::text[],
-    p_partitions => ($2::varchar[])::text[],
-    p_consumer_groups => $3::text[],
-    p_tenant_ids => $4::uuid[]) AS p (item)
-`
-
-type PendingParams struct {
-	Queues         []string
-	Partitions     []*string
-	ConsumerGroups []string
-	TenantIds      []uuid.UUID
-}
-
-// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
-func (q *Queries) Pending(ctx context.Context, arg PendingParams) ([]int32, error) {
-	rows, err := q.db.Query(ctx, pending,
-		arg.Queues,
-		arg.Partitions,
-		arg.ConsumerGroups,
-		arg.TenantIds,
-	)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	var items []int32
-	for rows.Next() {
-		var item int32
-		if err := rows.Scan(&item); err != nil {
-			return nil, err
-		}
-		items = append(items, item)
-	}
-	if err := rows.Err(); err != nil {
-		return nil, err
-	}
-	return items, nil
-}
-
 const popDiscoveryV2 = `-- name: PopDiscoveryV2 :many
 SELECT conflation, conflation_conflict, partition_id, partition, head_offset, skipped, lease_id, lease_expires_at, delivery_attempt, created_at, id_base, segment_base, message_ids, first_offset, last_offset, payloads, transaction_ids, keys, trace_ids, producer_subs, offsets, headers, handling, due_in_seconds, last_attempt_to, journaled FROM queen.log_pop_discovery_v2(
     p_namespace => $1::text,

@@ -465,8 +465,6 @@ type Querier interface {
 	PauseQueue(ctx context.Context, queue string, tenantID *uuid.UUID) ([]byte, error)
 	// PauseSchedule pauses or resumes a schedule.
 	PauseSchedule(ctx context.Context, arg PauseScheduleParams) (ScheduleRow, error)
-	// Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
-	Pending(ctx context.Context, arg PendingParams) ([]int32, error)
 	// PopDiscoveryV2 is PopV2 for all queues with the given labels.
 	PopDiscoveryV2(ctx context.Context, arg PopDiscoveryV2Params) ([]PopRowV2, error)
 	// PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.

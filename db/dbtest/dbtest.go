@@ -59,11 +59,6 @@ func WithParallelism(n int) Option {
 	}
 }
 
-// WithLeakOptions adds options to the goroutine-leak check.
-func WithLeakOptions(opts ...goleak.Option) Option {
-	return func(h *harness) { h.leaks = append(h.leaks, opts...) }
-}
-
 // Main runs the tests of a package and exits: call it from TestMain. A server
 // is started when the first test asks for a database, or never; with
 // REGENT_TEST_DSN set (a superuser's connection string) that server is used.
@@ -80,7 +75,7 @@ func Main(m *testing.M, opts ...Option) {
 		code = max(code, 1)
 	}
 	if code == 0 {
-		if err := goleak.Find(shared.leaks...); err != nil {
+		if err := goleak.Find(); err != nil {
 			fmt.Fprintln(os.Stderr, "dbtest:", err)
 			code = 1
 		}

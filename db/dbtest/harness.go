@@ -17,7 +17,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
-	"go.uber.org/goleak"
 
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
@@ -48,7 +47,6 @@ func hasState(err error, state string) bool {
 type harness struct {
 	migrate  func(ctx context.Context, dsn string, log *slog.Logger) error
 	settings map[string]string
-	leaks    []goleak.Option
 	seeded   bool // the server starts from a copy of the seed
 	// dropTimeout limits the first attempt to drop a database.
 	dropTimeout time.Duration

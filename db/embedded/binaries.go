@@ -2,7 +2,6 @@ package embedded
 
 import (
 	"context"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -16,18 +15,10 @@ var ErrNoBinaries = pgbin.ErrNoBinaries
 
 // FindBinaries returns the directory that contains postgres and initdb. It tries, in order: explicit, PG_BINDIR, the
 // directory of `postgres` in PATH, `pg_config --bindir`, the newest package directory, and a private copy that
-// EnsureBinaries has installed. A named directory that lacks the programs is a separate error; if none is named and
+// Start has installed. A named directory that lacks the programs is a separate error; if none is named and
 // nothing is found, the error is ErrNoBinaries.
 func FindBinaries(explicit string) (dir string, err error) {
 	return pgbin.Find(context.Background(), explicit, 0)
-}
-
-// EnsureBinaries is like FindBinaries, but may install the programs, and reports progress to log. As root on Debian or a
-// derivative, it installs the postgresql package without a default cluster. For other users it puts a private copy in
-// their cache directory, with apt-get or micromamba. If it has no way, it returns an error that matches ErrNoBinaries and
-// includes the command to run.
-func EnsureBinaries(ctx context.Context, explicit string, log io.Writer) (dir string, err error) {
-	return pgbin.Ensure(ctx, explicit, 0, log)
 }
 
 // binariesFor prefers the programs of the version that made the cluster, if there is one.

@@ -140,7 +140,7 @@ func (l *launcher) runInitdb(ctx context.Context, dir string) error {
 	if !l.opts.Durable {
 		args = append(args, "--no-sync")
 	}
-	out, err := l.command(ctx, "initdb", append(args, l.opts.InitArgs...)...).CombinedOutput()
+	out, err := l.command(ctx, "initdb", args...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("run initdb: %w\n%s", err, lastLines(string(out)))
 	}

@@ -63,12 +63,10 @@ type Options struct {
 	// Settings are further server settings. The address, the port and the
 	// socket cannot be set.
 	Settings map[string]string
-	// InitArgs are appended to the default initdb arguments (UTF8, locale C). They apply only to the first start.
-	InitArgs []string
 	// Log receives the launcher's messages; nil discards them.
 	Log *slog.Logger
-	// Install allows Start to install the server programs, as EnsureBinaries
-	// does.
+	// Install allows Start to install the server programs. As root on Debian or a derivative, it installs the postgresql
+	// package without a default cluster. For other users it puts a private copy in their cache directory.
 	Install bool
 	// TCP opens a port on 127.0.0.1 with a generated password.
 	TCP bool

@@ -477,9 +477,3 @@ func TestInvalidOptionsAreRejected(t *testing.T) {
 	}
 	require.NoDirExists(t, "x")
 }
-
-func TestInitArgs(t *testing.T) {
-	t.Parallel()
-	s := startServer(t, Options{DataDir: newDir(t), InitArgs: []string{"--wal-segsize=1"}})
-	require.Equal(t, "1MB", query[string](t, s.DSN(), "SELECT current_setting('wal_segment_size')"))
-}

@@ -87,14 +87,6 @@ SELECT * FROM queen.log_claim_v1(
     p_unordered_batch => @unordered_batch::integer,
     p_refuse_jobs => @refuse_jobs::boolean);
 
--- name: Pending :many
--- Pending returns the positions of the (queue, partition, group) entries that may have messages to deliver.
-SELECT p.item::integer AS item FROM queen.log_pending_v1(
-    p_queues => @queues::text[],
-    p_partitions => (@partitions::varchar[])::text[],
-    p_consumer_groups => @consumer_groups::text[],
-    p_tenant_ids => @tenant_ids::uuid[]) AS p (item);
-
 -- name: PopFill :one
 -- PopFill returns the number of messages available to a pop and the queue's minPopWaitTime.
 SELECT * FROM queen.log_pop_fill_v1(

@@ -166,7 +166,7 @@ func (f *fixture) archived(queue string) []record { return f.decode(f.files(queu
 
 // problems returns the kinds of problem that Verify finds.
 func (f *fixture) problems(queue string, filter Filter) (kinds []string) {
-	results, err := f.archive().Verify(f.t.Context(), queue, filter)
+	results, err := f.archive().Verify(f.t.Context(), queue, filter, nil)
 	require.NoError(f.t, err)
 	for _, p := range results[0].Problems {
 		kinds = append(kinds, p.Kind)

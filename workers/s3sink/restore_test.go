@@ -220,7 +220,7 @@ func TestRemovedNewestWindowsAreFound(t *testing.T) {
 	status, objects := f.status("q"), f.files("q")
 	commits := map[string]Commit{"q": CommitOf(status.Windows, status.ArchivedUntil, status.LastCommitAt), "idle": {}}
 	verify := func(filter Filter) (kinds []string) {
-		results, err := f.archive().VerifyAgainst(t.Context(), "", filter, commits)
+		results, err := f.archive().Verify(t.Context(), "", filter, commits)
 		require.NoError(t, err)
 		require.Len(t, results, 1)
 		require.True(t, results[0].EndChecked)

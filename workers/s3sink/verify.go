@@ -26,13 +26,9 @@ func (v Verification) Intact() bool {
 	return !slices.ContainsFunc(v.Problems, func(p Problem) bool { return p.Kind != "lost" && p.Kind != "pending" })
 }
 
-// Verify downloads and decodes the selected objects of a queue, or of all queues if queue is empty.
-func (a *Archive) Verify(ctx context.Context, queue string, f Filter) ([]Verification, error) {
-	return a.VerifyAgainst(ctx, queue, f, nil)
-}
-
-// VerifyAgainst is Verify, and also checks that the archive reaches the commits, which are keyed by queue.
-func (a *Archive) VerifyAgainst(ctx context.Context, queue string, f Filter, commits map[string]Commit) (results []Verification, err error) {
+// Verify downloads and decodes the selected objects of a queue, or of all queues if queue is empty. It also checks that
+// the archive reaches the commits, which are keyed by queue.
+func (a *Archive) Verify(ctx context.Context, queue string, f Filter, commits map[string]Commit) (results []Verification, err error) {
 	queues := map[string]string{escapeName(queue): queue}
 	if queue == "" {
 		if queues, err = a.queues(ctx, commits); err != nil {

@@ -49,7 +49,7 @@ func TestUnusualQueueNames(t *testing.T) {
 		f.drain(f.sink(), name)
 		require.Equal(t, fmt.Sprint(i), payloads(f.archived(name)))
 	}
-	results, err := f.archive().Verify(t.Context(), "", Filter{})
+	results, err := f.archive().Verify(t.Context(), "", Filter{}, nil)
 	require.NoError(t, err)
 	require.Len(t, results, len(names))
 	for _, v := range results {

@@ -151,9 +151,8 @@ type request struct {
 	key      kmsg.Key
 	clientID string
 	caller   *auth.Caller // nil before authentication
-	charge   *admission.Hold
-	named    int // the result of namedIn
-	calls    int // to the database, so far
+	named    int          // the result of namedIn
+	calls    int          // to the database, so far
 }
 
 // begin decodes a request and starts its handler.
@@ -165,7 +164,7 @@ func (c *connection) begin(frame []byte, charge *admission.Hold) (reply, error) 
 	if err != nil {
 		return nil, err
 	}
-	r := &request{connection: c, api: apis[kmsg.Key(in.Key())], key: kmsg.Key(in.Key()), clientID: head.clientID, charge: charge}
+	r := &request{connection: c, api: apis[kmsg.Key(in.Key())], key: kmsg.Key(in.Key()), clientID: head.clientID}
 	if r.api.rule != auth.Public {
 		if r.caller, err = c.identify(); err != nil {
 			return nil, err

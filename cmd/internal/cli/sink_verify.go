@@ -56,7 +56,7 @@ func (f *sinkVerifyFlags) run(cmd *cobra.Command, queue string) error {
 	err := f.with(cmd, func(archive *s3sink.Archive, filter s3sink.Filter) error {
 		commits, err := f.commits(cmd, archive.Destination())
 		if err == nil {
-			results, err = archive.VerifyAgainst(cmd.Context(), queue, filter, commits)
+			results, err = archive.Verify(cmd.Context(), queue, filter, commits)
 		}
 		return err
 	})

@@ -87,7 +87,7 @@ func measureHot(t *testing.T, conn *pgx.Conn, few, many guarded) {
 		"ack of a batch":      {`SELECT p.first_offset, a.* FROM queen.log_pop_v2('$queue', 'p', 'g', 5) WITH ORDINALITY p, LATERAL queen.log_ack_v2(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], '{1}', p.transaction_ids, '{completed}') a`, 80},
 		"ack up to an offset": {`SELECT a.* FROM queen.log_pop_v2('$queue', 'p', 'g', 1) p, LATERAL queen.log_ack_upto_v1(ARRAY[p.partition_id], '{g}', ARRAY[p.lease_id], ARRAY[p.last_offset]) a WHERE a.lease_released`, 40},
 		"extend":              {`SELECT e.* FROM queen.log_pop_v2('$queue', 'p', 'g', 1) p, LATERAL queen.log_extend_lease_v1(p.lease_id) e WHERE e.renewed = 1`, 40},
-		"probe":               {`SELECT * FROM queen.log_pending_v1('{$queue}', '{NULL}', '{g}', '{NULL}')`, 25},
+		"probe":               {`SELECT * FROM queen.log_seconds_until_ready_v1('{$queue}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}')`, 25},
 		"settle":              {`SELECT * FROM queen.log_settle_heads_step_v1(2, 3, clock_timestamp() + interval '1 hour')`, 25},
 		"look for a push":     {`SELECT * FROM queen.log_find_push_v1('$partition', 12, clock_timestamp() + interval '1 s')`, 25},
 		"read the last":       {`SELECT * FROM queen.read_v1('$queue', 'p', NULL, 3)`, 40},

@@ -156,7 +156,6 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"log_claim_v1", `SELECT p.lease_id` + claimed},
 		{"log_claim_v1, no list", `SELECT queen.log_claim_v1('$q', 'g', p_batch => 10, p_max_partitions => 10)`},
 		{"log_list_pending_v2", `SELECT queen.log_list_pending_v2('{$q}', '{g}', '{true}', 1000, '{NULL}')`},
-		{"log_pending_v1", `SELECT queen.log_pending_v1('{$q}', '{NULL}', '{g}', '{NULL}')`},
 		{"log_seconds_until_ready_v1", `SELECT queen.log_seconds_until_ready_v1('{$q}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}')`},
 		{"log_check_partitions_v1", `SELECT queen.log_check_partitions_v1(ARRAY[$id], '{g}')`},
 		{"log_check_controls_v2", `SELECT queen.log_check_controls_v2('$q', 'g')`},

@@ -17,10 +17,10 @@ BEGIN
     ASSERT v_at BETWEEN v_before + p_low * interval '1 s' AND clock_timestamp() + p_high * interval '1 s', (v_at - v_before)::text;
     IF p_low > 0 THEN
         ASSERT pg_temp.lease(p_queue, 1) IS NULL AND NOT EXISTS (SELECT FROM queen.pop_v1(p_queue, 1, 'g'));
-        ASSERT NOT EXISTS (SELECT FROM queen.log_pending_v1(ARRAY[p_queue, p_queue], '{p,NULL}', '{g,g}', '{NULL,NULL}'));
+        ASSERT NOT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1(ARRAY[p_queue, p_queue], '{p,NULL}', '{NULL,NULL}', '{NULL,NULL}', '{g,g}', '{NULL,NULL}') s WHERE s <= 0);
         UPDATE queen.log_consumers SET retry_at = v_before WHERE partition_id = v_id;
     END IF;
-    ASSERT (SELECT count(*) = 2 FROM queen.log_pending_v1(ARRAY[p_queue, p_queue], '{p,NULL}', '{g,g}', '{NULL,NULL}'));
+    ASSERT (SELECT count(*) = 2 FROM queen.log_seconds_until_ready_v1(ARRAY[p_queue, p_queue], '{p,NULL}', '{NULL,NULL}', '{NULL,NULL}', '{g,g}', '{NULL,NULL}') s WHERE s <= 0);
 END $$;
 
 DO $$

@@ -140,10 +140,10 @@ BEGIN
     -- At 200 s all visible messages after offset 1 are compacted, so nothing is reported, delivered or leased.
     UPDATE queen.queues SET delayed_processing = 200 WHERE name = 'read';
     ASSERT pg_temp.pop('read', 9) = '1:="e"' AND pg_temp.pop('read', 9) = '' AND pg_temp.cursor('read') = 1, 'delayed';
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pending_v1('{read}', '{p}', '{g}', ARRAY[NULL]::uuid[])), 'the probe agrees';
+    ASSERT NOT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{read}', '{p}', '{NULL}', '{NULL}', '{g}', ARRAY[NULL]::uuid[]) s WHERE s <= 0), 'the probe agrees';
     ASSERT (SELECT count(*) FROM queen.pop_v1('read', 1, 'c', 'p', 60, false, NULL, 'all', NULL, true) m WHERE m."offset" = 1) = 1, 'the last visible value is the one at 1';
     UPDATE queen.queues SET delayed_processing = 0 WHERE name = 'read';
-    ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{read}', '{p}', '{g}', ARRAY[NULL]::uuid[])) AND pg_temp.pop('read', 9) = '5:a=2 6:f=4', 'not delayed';
+    ASSERT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{read}', '{p}', '{NULL}', '{NULL}', '{g}', ARRAY[NULL]::uuid[]) s WHERE s <= 0) AND pg_temp.pop('read', 9) = '5:a=2 6:f=4', 'not delayed';
 END $$;
 
 -- Looking up a push with an unknown commit outcome after some of its messages were removed.

@@ -35,8 +35,8 @@ BEGIN
     ASSERT NOT EXISTS (SELECT FROM queen.pop_v1('a.pause', 1, 'g', p_auto_ack => true));
     ASSERT NOT EXISTS (SELECT FROM queen.pop_discovery_v1('a', p_group => 'g'));
     ASSERT NOT EXISTS (SELECT FROM queen.log_claim_v1('a.pause', 'g', ARRAY(SELECT id FROM queen.log_partitions)));
-    ASSERT NOT EXISTS (SELECT FROM queen.log_pending_v1('{a.pause,a.pause}', ARRAY[NULL, 'p3'], '{g,g}',
-        ARRAY[NULL, NULL]::uuid[]));
+    ASSERT NOT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{a.pause,a.pause}', ARRAY[NULL, 'p3'], '{NULL,NULL}', '{NULL,NULL}', '{g,g}',
+        ARRAY[NULL, NULL]::uuid[]) s WHERE s <= 0);
     ASSERT pg_temp.pop('a.pause', 10, 'other') = 6, 'another group is not paused';
     PERFORM pg_temp.complete('a.pause', 1);
     ASSERT (SELECT s.pending FROM queen.list_group_status_v1('a.pause') s WHERE s.consumer_group = 'g') = 5;

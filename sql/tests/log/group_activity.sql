@@ -88,7 +88,7 @@ BEGIN
     ASSERT pg_temp.active('__QUEUE_MODE__') AND NOT pg_temp.active('g'), 'by labels';
     PERFORM queen.log_touch_groups_v1('{}', '{}', '{}', '{}', '{}');
     PERFORM pg_temp.age();
-    PERFORM queen.log_push_v1('{q}', '{p}', '{1}', '{1}'), queen.log_queue_depth_v1('q'), queen.list_consumer_groups_v1(), queen.log_pending_v1('{q}', '{NULL}', '{g}', '{NULL}'), queen.log_fetch_v2('{q}', '{p}', '{0}');
+    PERFORM queen.log_push_v1('{q}', '{p}', '{1}', '{1}'), queen.log_queue_depth_v1('q'), queen.list_consumer_groups_v1(), queen.log_seconds_until_ready_v1('{q}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}'), queen.log_fetch_v2('{q}', '{p}', '{0}');
     ASSERT NOT pg_temp.active('g') AND NOT pg_temp.active('__QUEUE_MODE__'), 'pushes and reads record no activity';
 
     -- Rows that are left over.

@@ -231,7 +231,7 @@ BEGIN
     ASSERT pg_temp.pop('window', 10) = '{}' OR clock_timestamp() >= v_before + interval '1 s', 'not yet';
     PERFORM pg_temp.expire('window');
     UPDATE queen.log_segments SET created_at = clock_timestamp() - interval '31 s' WHERE partition_id = v_id AND base_offset = 0;
-    ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{window}', '{p}', '{g}', ARRAY[NULL::uuid])), 'the watcher sees it';
+    ASSERT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{window}', '{p}', '{NULL}', '{NULL}', '{g}', ARRAY[NULL::uuid]) s WHERE s <= 0), 'the watcher sees it';
     ASSERT pg_temp.shape(pg_temp.pop('window', 1)) = 'p:0-0', 'it does not starve';
     ASSERT pg_temp.ack('window', 0, (pg_temp.cursor('window')).worker_id), 'acked';
     ASSERT pg_temp.pop('window', 10) = '{}', 'what is left is young';

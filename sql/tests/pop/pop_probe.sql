@@ -1,4 +1,4 @@
--- log_pending_v1, log_pop_fill_v1, read_v1: what can be seen without taking anything.
+-- log_seconds_until_ready_v1, log_pop_fill_v1, read_v1: what can be seen without taking anything.
 BEGIN;
 
 CREATE FUNCTION pg_temp.partition_id(p_queue text, p_partition text DEFAULT 'p') RETURNS uuid LANGUAGE sql AS $$
@@ -8,7 +8,7 @@ CREATE FUNCTION pg_temp.push(p_queue text, p_count integer, p_partition text DEF
     SELECT queen.log_push_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[p_count], array_fill('1'::text, ARRAY[p_count]))
 $$;
 CREATE FUNCTION pg_temp.maybe(p_queue text, p_partition text, p_group text) RETURNS boolean LANGUAGE sql AS $$
-    SELECT EXISTS (SELECT FROM queen.log_pending_v1(ARRAY[p_queue], ARRAY[p_partition], ARRAY[p_group], '{NULL}'))
+    SELECT s <= 0 FROM queen.log_seconds_until_ready_v1(ARRAY[p_queue], ARRAY[p_partition], '{NULL}', '{NULL}', ARRAY[p_group], '{NULL}') s
 $$;
 CREATE FUNCTION pg_temp.take(p_queue text, p_group text, p_batch integer, p_auto boolean DEFAULT true, p_partition text DEFAULT NULL) RETURNS bigint LANGUAGE sql AS $$
     SELECT coalesce(sum(cardinality(r.payloads)), 0) FROM queen.log_pop_v2(p_queue, p_partition, p_group, p_batch, 0, NULL, p_auto, 'all') r
@@ -34,10 +34,11 @@ BEGIN
     ASSERT pg_temp.maybe('probe', NULL, 'g'), 'leases that ended';
     PERFORM pg_temp.take('probe', 'g', 10);
     ASSERT NOT pg_temp.maybe('probe', NULL, 'g'), 'all consumed';
-    -- An emptied partition is not pending until the next push.
+    -- An emptied partition is pending only until the cursor has passed the deleted messages.
     PERFORM pg_temp.push('probe', 2);
     v_id := pg_temp.partition_id('probe');
     PERFORM queen._move_log_start(v_id, 100);
+    ASSERT pg_temp.maybe('probe', NULL, 'g') AND pg_temp.take('probe', 'g', 10) = 0, 'a cursor behind the log start';
     ASSERT NOT pg_temp.maybe('probe', NULL, 'g') AND NOT pg_temp.maybe('probe', 'p', 'h'), 'what is below the log start is nothing';
     PERFORM pg_temp.push('probe', 1);
     ASSERT pg_temp.maybe('probe', 'p', 'g') AND pg_temp.take('probe', 'g', 10) = 1, 'a push after an emptied log';
@@ -63,8 +64,9 @@ BEGIN
     UPDATE queen.log_segments SET created_at = clock_timestamp() WHERE partition_id = v_id AND base_offset = 7;
     ASSERT NOT pg_temp.maybe('probe', 'p', 'g'), 'an absurd window does not fail';
     UPDATE queen.queues SET window_buffer = 0 WHERE name = 'probe';
-    ASSERT (SELECT array_agg(x ORDER BY x) FROM queen.log_pending_v1('{probe,probe,nowhere,nowhere,probe}', '{p,none,NULL,p,NULL}', '{g,g,g,g,g}', '{NULL,NULL,NULL,NULL,NULL}') x) = '{0,4}', 'positions of the triples';
-    ASSERT pg_temp.maybe('probe', 'p', 'g') AND NOT EXISTS (SELECT FROM queen.log_pending_v1('{probe}', '{p}', '{g}', '{00000000-0000-0000-0000-0000000000aa}')), 'a tenant sees its own';
+    ASSERT (SELECT array_agg(s <= 0) FROM queen.log_seconds_until_ready_v1('{probe,probe,nowhere,nowhere,probe}', '{p,none,NULL,p,NULL}', '{NULL,NULL,NULL,NULL,NULL}',
+        '{NULL,NULL,NULL,NULL,NULL}', '{g,g,g,g,g}', '{NULL,NULL,NULL,NULL,NULL}') s) = '{t,f,f,f,t}', 'a result for each entry, in order';
+    ASSERT pg_temp.maybe('probe', 'p', 'g') AND NOT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{probe}', '{p}', '{NULL}', '{NULL}', '{g}', '{00000000-0000-0000-0000-0000000000aa}') s WHERE s <= 0), 'a tenant sees its own';
 END $$;
 
 -- A partition without a cursor is pending despite a delay, until a pop creates the cursor that retention waits for.
@@ -87,7 +89,7 @@ BEGIN
             v_name := CASE v_form WHEN 'pinned' THEN v_form END;
             v_group := CASE v_form WHEN 'mode' THEN '__QUEUE_MODE__' ELSE v_form END;
             v_probe := CASE v_form WHEN 'labels' THEN 'SELECT s <= 0 FROM queen.log_seconds_until_ready_v1(''{NULL}'', ARRAY[$2], ARRAY[$1], ''{NULL}'', ARRAY[$3], ''{NULL}'') s'
-                ELSE 'SELECT EXISTS (SELECT FROM queen.log_pending_v1(ARRAY[$1], ARRAY[$2], ARRAY[$3], ''{NULL}''))' END;
+                ELSE 'SELECT pg_temp.maybe($1, $2, $3)' END;
             v_pop := CASE v_form WHEN 'labels' THEN 'SELECT count(partition_id) FROM queen.log_pop_discovery_v2($1, NULL, $3, p_waited_ms => 1) WHERE $2 IS NULL'
                 ELSE 'SELECT count(partition_id) FROM queen.log_pop_v2($1, $2, $3, p_waited_ms => 1)' END;
             EXECUTE v_pop INTO v_got USING v_gate, v_name, v_group; -- waiting since before the message

@@ -87,9 +87,9 @@ BEGIN
             UPDATE queen.queues q SET delayed_processing = CASE v_gate WHEN 1 THEN 3600 ELSE 0 END, window_buffer = CASE v_gate WHEN 2 THEN 3600 ELSE 0 END WHERE q.id = v_queue;
             v_cap := CASE v_gate WHEN 1 THEN 1 ELSE 10 END;
             ASSERT pg_temp.pop('sparse', v_cap) = '7', format('%s, gate %s, cap %s', v_place, v_gate, v_cap);
-            ASSERT v_gate = 2 OR NOT EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'the others, to the probe';
+            ASSERT v_gate = 2 OR NOT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{sparse}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}') s WHERE s <= 0), 'the others, to the probe';
             UPDATE queen.log_consumers c SET worker_id = NULL, lease_expires_at = NULL, batch_end = NULL WHERE c.partition_id = v_due;
-            ASSERT v_gate = 2 OR EXISTS (SELECT FROM queen.log_pending_v1('{sparse}', '{NULL}', '{g}', '{NULL}')), 'it, to the probe';
+            ASSERT v_gate = 2 OR EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{sparse}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}') s WHERE s <= 0), 'it, to the probe';
         END LOOP;
     END LOOP;
     ASSERT pg_temp.pop('sparse', 10) = '7' AND pg_temp.pop('sparse', 10) = '', 'the others are not due';
@@ -142,7 +142,7 @@ BEGIN
         ASSERT v_lost IS NULL, format('step %s lost %s', v_steps, v_lost);
         ASSERT pg_temp.pop('stops', 50) = '1 8 15 22 29 36', 'all are found, step ' || v_steps;
         PERFORM pg_temp.free('stops');
-        ASSERT EXISTS (SELECT FROM queen.log_pending_v1('{stops}', '{NULL}', '{g}', '{NULL}'));
+        ASSERT EXISTS (SELECT FROM queen.log_seconds_until_ready_v1('{stops}', '{NULL}', '{NULL}', '{NULL}', '{g}', '{NULL}') s WHERE s <= 0);
         EXIT WHEN r_mark.last_empty_scan_at = now() OR v_steps > 20; -- the mark
     END LOOP;
     -- Seven a step: the last one has only five, and so does not stop.
