@@ -97,7 +97,8 @@ func (a action) serveChange(w http.ResponseWriter, r *request) error {
 	if err := r.readForm(w, maxFormBytes); err != nil {
 		return err
 	}
-	if want := a.confirmation(r); r.PostForm.Get("confirm") != want {
+	// A name that is shown in quotes may be typed without them.
+	if want, typed := a.confirmation(r), r.PostForm.Get("confirm"); typed != want && (typed == "" || ui.DisplayName(typed) != want) {
 		return wire.BadRequest("The name does not match. Type " + want + " to confirm.")
 	}
 	result, err := a.once(r)

@@ -145,3 +145,15 @@ func TestAPushToATaskLetsTheWorkerReadAnObjectByName(t *testing.T) {
 		require.Equal(t, want, marked, queue)
 	}
 }
+
+func TestNameWithRepeatedSpacesIsShownAndTypedExactly(t *testing.T) {
+	s := newSite(t)
+	s.populate("a  b")
+	for _, page := range []string{"groups", "dead-letters"} {
+		require.NotContains(t, s.text(page), `\"`, "%s quotes a name twice", page)
+	}
+	group, queue := s.get("delete-group?queue=a++b&group=a++b"), s.get("delete-queue?queue=a++b")
+	require.Equal(t, http.StatusBadRequest, s.submit(group, "confirm", "a b").Code)
+	s.ok(s.submit(group, "confirm", "a  b"))
+	s.ok(s.submit(queue, "confirm", `"a  b"`))
+}

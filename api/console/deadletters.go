@@ -107,7 +107,7 @@ func deadLetterCells(letter wire.DeadLetter, ofTask bool) []ui.Node {
 		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(wire.FirstID(letter.TransactionID, letter.Headers))), errorExcerpt(letter.ErrorMessage),
 		ui.Join(ui.Name(letter.Queue), ui.If(function != "" && !letter.IsEncrypted, ui.Note(wire.Clip(function, excerptBytes)))),
 		ui.Unless(ofTask && isInternalPartition(letter.Partition), ui.Name(letter.Partition)),
-		ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), ui.Name(groupName(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
+		ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), ui.Name(groupLabel(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
 	}
 }
 

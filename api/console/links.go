@@ -63,18 +63,22 @@ func (r *request) filters(names ...string) url.Values {
 func queueLink(queue string) ui.Node { return ui.Link(link("queue", "queue", queue), ui.Name(queue)) }
 
 func groupLink(queue, group string) ui.Node {
-	return ui.Link(link("group", "queue", queue, "group", group), ui.Name(groupName(group)))
+	return ui.Link(link("group", "queue", queue, "group", group), ui.Name(groupLabel(group)))
 }
 
 // queueMode is the internal name for consumers that pop without a group.
 const queueMode = "__QUEUE_MODE__"
 
-func groupName(group string) string {
+// groupLabel is the argument of ui.Name for a group.
+func groupLabel(group string) string {
 	if group == queueMode {
 		return "(no group)"
 	}
-	return ui.DisplayName(group)
+	return group
 }
+
+// groupName names a group in a sentence.
+func groupName(group string) string { return ui.DisplayName(groupLabel(group)) }
 
 var plainWord = regexp.MustCompile(`^[\w.,:/@-][\w.,:/@=-]*$`)
 

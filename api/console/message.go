@@ -112,7 +112,7 @@ func messageTraces(r *request, state wire.MessageState) (ui.Node, error) {
 	table := ui.NewTable("Traces", ui.Col("Time"), ui.Col("Event"), ui.Col("Group"), ui.Col("Data"))
 	omitted := max(len(list.Traces)-maxTraces, 0)
 	for _, trace := range list.Traces[omitted:] {
-		table.Add(trace.ID, ui.Time(trace.CreatedAt), ui.Name(trace.EventType), ui.Name(groupName(trace.ConsumerGroup)), ui.Prose(wire.Clip(cmp.Or(trace.DataPreview, string(trace.Data)), 500)))
+		table.Add(trace.ID, ui.Time(trace.CreatedAt), ui.Name(trace.EventType), ui.Name(groupLabel(trace.ConsumerGroup)), ui.Prose(wire.Clip(cmp.Or(trace.DataPreview, string(trace.Data)), 500)))
 	}
 	return ui.Join(table.Or(ui.Paragraph("No consumer has recorded a trace for this message.")),
 		ui.If(omitted > 0, ui.Footer(ui.Plural(omitted, "earlier event")+" not shown."))), err

@@ -61,7 +61,7 @@ func queueSize(q wire.QueueStats) ui.Node {
 // heldBy names the group that keeps completed messages from being deleted, and links to the details.
 func heldBy(q wire.QueueStats) ui.Node {
 	return ui.Optional(q.HeldBy, func(group string) ui.Node {
-		return ui.Link(link("retention", "queue", q.Name)+"#pins", ui.Name(groupName(group)))
+		return ui.Link(link("retention", "queue", q.Name)+"#pins", ui.Name(groupLabel(group)))
 	})
 }
 

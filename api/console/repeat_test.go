@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/console"
@@ -333,6 +334,20 @@ func TestBulkTotalsAfterLostResponses(t *testing.T) {
 			require.Equal(t, c.pending, s.value(pending))
 		})
 	}
+}
+
+func TestFullDiskDoesNotPreventADeletion(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	cfg := s.consoleConfig()
+	cfg.Database = func(context.Context, func(context.Context, db.Querier) error) error {
+		return &pgconn.PgError{Code: "53100", Message: "could not extend file: No space left on device"}
+	}
+	s.handler = console.New(cfg, s.handler)
+	require.Equal(t, http.StatusServiceUnavailable, s.submit(s.get("fire-schedule?queue=orders&name=yearlyorders")).Code)
+	require.Equal(t, "1", s.value(`SELECT count(*) FROM queen.log_timers`))
+	s.ok(s.submit(s.get("delete-queue?queue=orders"), "confirm", "orders"))
+	require.Contains(t, s.text("queues"), "No queues yet")
 }
 
 func TestOldDialogsAndReceiptsExpire(t *testing.T) {
