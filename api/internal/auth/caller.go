@@ -50,6 +50,11 @@ func WithCaller(ctx context.Context, c *Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
+// WithTenant returns a context for the requests of an anonymous caller of a tenant.
+func WithTenant(ctx context.Context, tenant uuid.UUID) context.Context {
+	return WithCaller(ctx, &Caller{tenant: tenant})
+}
+
 func callerOf(ctx context.Context) *Caller {
 	c, _ := ctx.Value(callerKey{}).(*Caller)
 	return c

@@ -69,7 +69,7 @@ func (h *replayer) replayByID(ctx context.Context, args db.ReplayDeadLetterParam
 // replayEncrypted retries a rejected replay with the payload encrypted, because the stored
 // functions have no key. They use the envelope only for an encrypted queue.
 func (h *replayer) replayEncrypted(ctx context.Context, refused []db.ReplayRow, args db.ReplayDeadLetterParams) ([]db.ReplayRow, *statusReply) {
-	if refused[0].Result != "failed" || codec.Deref(refused[0].Code) != "QN409" {
+	if refused[0].Result != "failed" || codec.Deref(refused[0].Code) != "QN409" || pool.IsDirect(ctx) {
 		return refused, nil
 	}
 	args.ID = refused[0].DlqID

@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/notify"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -303,6 +304,7 @@ func (h *groupHandler) resetInSteps(ctx context.Context, what string, begin func
 		if errors.As(err, &failed) {
 			failed.Text += "; the change has begun, and the group is paused until maintenance has completed it"
 			failed.Retryable, failed.Reason = false, wire.OutcomeUnknown
+			pool.SetFailure(ctx, nil) // the error of this step would suggest that nothing has changed
 		}
 	}
 	return reply, err

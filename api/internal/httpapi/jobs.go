@@ -13,6 +13,7 @@ import (
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
@@ -174,11 +175,12 @@ func (h *jobHandler) call(ctx context.Context, what string, in *jobInput,
 }
 
 // dropUnreadable removes an output or progress that no key of this server decrypts, because a client would take the envelope for it.
+// The command line shows envelopes.
 func (h *jobHandler) dropUnreadable(ctx context.Context, row *db.JobRowV2) error {
 	cipher := h.keyring.For(auth.Tenant(ctx))
 	_, readsOutput := cipher.TryDecrypt(string(row.Output))
 	_, readsProgress := cipher.TryDecrypt(string(row.Progress))
-	if readsOutput && readsProgress {
+	if readsOutput && readsProgress || pool.IsDirect(ctx) {
 		return nil
 	}
 	encrypted, err := h.keyring.EncryptedQueues(ctx, auth.Tenant(ctx), []string{row.Queue})

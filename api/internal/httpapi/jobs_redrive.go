@@ -9,6 +9,7 @@ import (
 
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
@@ -49,7 +50,7 @@ func (h *jobRedriveHandler) redrive(ctx context.Context, in *redriveJobInput) (*
 		}
 		return json.Unmarshal(document, &response)
 	}
-	if err = h.pool.Write(ctx, call); err != nil && dberr.From(err).Code == "QN409" && dberr.From(err).Detail == "payload" {
+	if err = h.pool.Write(ctx, call); err != nil && dberr.From(err).Code == "QN409" && dberr.From(err).Detail == "payload" && !pool.IsDirect(ctx) {
 		if args.SealedPayload, err = h.encryptLetter(ctx, in.Reference); err == nil {
 			err = h.pool.Write(ctx, call)
 		}

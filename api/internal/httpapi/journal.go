@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
@@ -184,7 +185,7 @@ func (h *journalHandler) children(ctx context.Context, in *childrenInput) (*type
 	for i := range page.Children {
 		child := &page.Children[i]
 		openResult(h.keyring.For(auth.Tenant(ctx)), &child.Output, child.Error, &child.Encrypted)
-		if child.Encrypted {
+		if child.Encrypted && !pool.IsDirect(ctx) {
 			return nil, errUnreadableJournal
 		}
 	}

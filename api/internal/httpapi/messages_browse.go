@@ -8,6 +8,7 @@ import (
 	"regent.local/regent/api/internal/auth"
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/encryption"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -101,6 +102,7 @@ func (h *messageHandler) getMessage(ctx context.Context, in *MessagePath) (*rawR
 		return nil, h.fail(ctx, "get a message", err)
 	case len(rows) == 0:
 		return nil, wire.NewError(http.StatusNotFound, "", "Message not found")
+	case pool.IsDirect(ctx): // an operator may be examining the damage
 	case rows[0].Status != "dead_letter" && rows[0].Payload == nil, rows[0].Payload != nil && !codec.IsJSON(*rows[0].Payload):
 		return nil, wire.NewError(http.StatusInternalServerError, "", "frame decode failed")
 	}

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"crypto/rand"
+	"encoding/hex"
 	"net/http"
 	"net/url"
 	"reflect"
@@ -11,7 +12,13 @@ import (
 
 // The names "" and "/" are valid, but neither ServeMux nor Huma accepts them as path parameters. They are routed
 // under placeholders that no client can know.
-var emptyPlaceholder, slashPlaceholder = rand.Text(), rand.Text()
+var (
+	placeholderPrefix                  = rand.Text()
+	emptyPlaceholder, slashPlaceholder = Placeholder(""), Placeholder("/")
+)
+
+// Placeholder returns a path segment that the routes of this process take for a name.
+func Placeholder(name string) string { return placeholderPrefix + hex.EncodeToString([]byte(name)) }
 
 // beforeName lists the path segments that a possibly empty name follows.
 var beforeName = []string{"queue", "queues", "partition", "partitions", "consumer-groups"}
@@ -67,9 +74,8 @@ func restoreNames(in reflect.Value) {
 			restoreNames(in.Field(i))
 		}
 	case in.Kind() != reflect.String || !in.CanSet():
-	case in.String() == emptyPlaceholder:
-		in.SetString("")
-	case in.String() == slashPlaceholder:
-		in.SetString("/")
+	case strings.HasPrefix(in.String(), placeholderPrefix):
+		name, _ := hex.DecodeString(in.String()[len(placeholderPrefix):]) // Placeholder has encoded it
+		in.SetString(string(name))
 	}
 }

@@ -162,7 +162,7 @@ func firingOf(row db.TimerResultRow) wire.ScheduleFiring {
 // renderSchedule appends the payload itself, which an encoder would reformat.
 func renderSchedule(keys encryption.Cipher, row db.ScheduleRow) ([]byte, error) {
 	var out bytes.Buffer
-	schedule, err := scheduleOf(row)
+	schedule, err := ScheduleOf(row)
 	if err == nil {
 		err = writeJSON(&out, schedule)
 	}
@@ -173,14 +173,14 @@ func renderSchedule(keys encryption.Cipher, row db.ScheduleRow) ([]byte, error) 
 func schedulePageOf(rows []db.ScheduleRow) (page wire.SchedulePage, err error) {
 	page.Schedules = make([]wire.PeriodicSchedule, len(rows))
 	for i := 0; i < len(rows) && err == nil; i++ {
-		page.Schedules[i], err = scheduleOf(rows[i])
+		page.Schedules[i], err = ScheduleOf(rows[i])
 		page.Next = codec.Deref(rows[i].NextPage)
 	}
 	return page, err
 }
 
-// scheduleOf converts a row, without its payload.
-func scheduleOf(row db.ScheduleRow) (s wire.PeriodicSchedule, err error) {
+// ScheduleOf converts a row, without its payload.
+func ScheduleOf(row db.ScheduleRow) (s wire.PeriodicSchedule, err error) {
 	s = wire.PeriodicSchedule{
 		Status: codec.Deref(row.Status), Queue: row.Queue, Name: row.Name, Cron: row.Cron, Timezone: row.Timezone,
 		Partition: row.Partition, CatchUp: row.CatchUp, Paused: row.Paused, Next: allInUTC(row.Next),

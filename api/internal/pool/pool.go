@@ -64,6 +64,7 @@ func (p *Pool) CallConn(ctx context.Context, fn func(context.Context, *pgx.Conn)
 	started := time.Now()
 	for try := 1; ; try++ {
 		err := p.CallOnce(ctx, fn)
+		SetFailure(ctx, err)
 		if err == nil || !p.shouldRetry(err, try, time.Since(started)) {
 			p.observe(err)
 			return err
@@ -198,8 +199,12 @@ func (p *Pool) CallOnce(ctx context.Context, fn func(context.Context, *pgx.Conn)
 }
 
 // detached returns a context that ignores the client's cancellation and expires shortly after factor times the
-// statement timeout. PostgreSQL's own timeout should fire first, because it keeps the connection.
+// statement timeout. PostgreSQL's own timeout should fire first, because it keeps the connection. That of a DirectRequest
+// ends only with the request.
 func (p *Pool) detached(ctx context.Context, factor int32) (context.Context, context.CancelFunc) {
+	if request := directOf(ctx); request != nil {
+		return context.WithCancel(request.ctx)
+	}
 	ctx = context.WithoutCancel(ctx)
 	if p.cfg.StatementTimeout <= 0 {
 		return context.WithCancel(ctx)

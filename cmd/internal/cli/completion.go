@@ -134,7 +134,7 @@ func groupNames(ctx context.Context, cmd *cobra.Command) ([]string, error) {
 // completionClient connects using the flags typed so far.
 func completionClient(ctx context.Context, cmd *cobra.Command) (client.Client, error) {
 	if err := target.RejectEmptyAddress(cmd); err != nil {
-		return nil, err
+		return client.Client{}, err
 	}
 	value := func(flag string) string {
 		if f := cmd.Flags().Lookup(flag); f != nil {
@@ -147,7 +147,7 @@ func completionClient(ctx context.Context, cmd *cobra.Command) (client.Client, e
 		f := tailFlags{target: remote, dataDir: folder}
 		dsn, err := f.resolveDSN(cmd)
 		if err != nil {
-			return nil, err
+			return client.Client{}, err
 		}
 		remote.DSN = dsn
 	}

@@ -101,8 +101,12 @@ func runRedrive(cmd *cobra.Command, f *redriveFlags, args []string) error {
 	lines := f.format.Resolve(cmd.OutOrStdout(), "json") == "ndjson"
 	var sum tally
 	var all []client.ReplayResult
-	options := client.RedriveOptions{Step: f.step, DryRun: f.dryRun || !f.yes, IncludeCaught: f.includeCaught, Recipients: f.recipients}
-	err = c.Redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
+	options := client.RedriveOptions{Step: f.step, IncludeCaught: f.includeCaught, Recipients: f.recipients}
+	redrive := c.Redrive
+	if f.dryRun || !f.yes {
+		redrive = c.PreviewRedrive
+	}
+	err = redrive(cmd.Context(), f.filter, options, func(done []client.ReplayResult, of int) error {
 		sum.add(done).of = of
 		term.Progress(cmd.Context(), "%s", sum.soFar())
 		switch {

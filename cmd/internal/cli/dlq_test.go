@@ -120,26 +120,6 @@ func compacted(t *testing.T, text json.RawMessage) string {
 	return string(out)
 }
 
-// fakeRedriver redrives from memory and records the step sizes.
-type fakeRedriver struct {
-	client.Client
-	pending []client.ReplayResult
-	steps   []int
-}
-
-func (p *fakeRedriver) Redrive(_ context.Context, _ client.DeadLetterFilter, o client.RedriveOptions, each func(done []client.ReplayResult, of int) error) error {
-	for len(p.pending) > 0 {
-		n := min(o.Step, len(p.pending))
-		p.steps = append(p.steps, n)
-		part := p.pending[:n]
-		p.pending = p.pending[n:]
-		if err := each(part, 0); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func TestRedriveRateLimit(t *testing.T) {
 	t.Parallel()
 	f := redriveFlags{rate: 200}
@@ -148,14 +128,11 @@ func TestRedriveRateLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		cmd := &cobra.Command{}
 		cmd.SetContext(t.Context())
-		p := &fakeRedriver{pending: make([]client.ReplayResult, 150)}
-		done, began := 0, time.Now()
-		require.NoError(t, p.Redrive(t.Context(), f.filter, client.RedriveOptions{Step: f.step}, func(o []client.ReplayResult, _ int) error {
-			done += len(o)
-			return f.pace(cmd, done)
-		}))
+		began := time.Now()
+		for done := f.step; done <= 150; done += f.step {
+			require.NoError(t, f.pace(cmd, done))
+		}
 		require.Equal(t, 750*time.Millisecond, time.Since(began), "150 at 200 per second, on the fake clock")
-		require.Equal(t, []int{50, 50, 50}, p.steps)
 	})
 
 	require.Equal(t, "1 moved, 1 gone so far", (&tally{}).add([]client.ReplayResult{{Result: "moved"}, {Result: "gone"}}).soFar())

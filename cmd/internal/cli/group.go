@@ -353,10 +353,8 @@ Requires --yes; --dry-run previews the change.`,
 			}
 			defer c.Close()
 			queue := firstOf(args[1:])
-			if _, overHTTP := c.(*client.HTTP); overHTTP { // fail before the first request
-				if err := client.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil {
-					return err
-				}
+			if err := c.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil { // before the preview
+				return err
 			}
 			return changeGroup(cmd, c, format, args[0], queue, dryRun, yes, "delete", func() (json.RawMessage, error) {
 				return c.DeleteGroup(cmd.Context(), args[0], queue, keep)

@@ -1,8 +1,8 @@
 package cli
 
 import (
-	"context"
 	"encoding/json"
+	"net/http"
 	"strconv"
 	"testing"
 
@@ -12,19 +12,19 @@ import (
 	"regent.local/regent/cmd/internal/client"
 )
 
-// pagedSearch returns one page of references for each call.
-type pagedSearch struct {
-	client.Client
-	pages [][]string
-}
-
-func (s pagedSearch) LocateJobs(_ context.Context, _, _, after string) (json.RawMessage, error) {
-	i, _ := strconv.Atoi(after)
-	page := wire.LocatedJobs{References: s.pages[i]}
-	if i+1 < len(s.pages) {
-		page.Partial, page.Next = true, strconv.Itoa(i+1)
-	}
-	return json.Marshal(page)
+// pagedSearch returns a client whose server has one page of references for each call.
+func pagedSearch(t *testing.T, pages [][]string) client.Client {
+	c, err := client.NewHTTP(stubServer(t, func(w http.ResponseWriter, r *http.Request) {
+		i, _ := strconv.Atoi(r.URL.Query().Get("after"))
+		page := wire.LocatedJobs{References: pages[i]}
+		if i+1 < len(pages) {
+			page.Partial, page.Next = true, strconv.Itoa(i+1)
+		}
+		_ = json.NewEncoder(w).Encode(page)
+	}).URL, "", client.Retrier{})
+	require.NoError(t, err)
+	t.Cleanup(c.Close)
+	return client.Client{Routes: c.Routes, Backend: c}
 }
 
 func TestLocateJobSearchesToTheEnd(t *testing.T) {
@@ -40,7 +40,7 @@ func TestLocateJobSearchesToTheEnd(t *testing.T) {
 		{changesJob, [][]string{{a}, nil, {b}}, "several jobs"},
 		{readsJob, [][]string{nil, nil}, "no job has this id"},
 	} {
-		got, err := locateJob(t.Context(), pagedSearch{pages: c.pages}, c.access, "x", "")
+		got, err := locateJob(t.Context(), pagedSearch(t, c.pages), c.access, "x", "")
 		if err != nil {
 			got = err.Error()
 		}

@@ -60,7 +60,7 @@ func newKVListCmd() *cobra.Command {
 }
 
 // listKV joins pages until it has limit keys or there are no more.
-func listKV(ctx context.Context, c client.KVStore, request wire.KVListRequest, limit int) (wire.KVPage, error) {
+func listKV(ctx context.Context, c client.Client, request wire.KVListRequest, limit int) (wire.KVPage, error) {
 	all := wire.KVPage{Rows: []wire.KVEntry{}, NextAfter: &request.After}
 	for all.NextAfter != nil && len(all.Rows) < limit {
 		request.After, request.Limit = *all.NextAfter, new(int32(min(limit-len(all.Rows), 1000)))

@@ -28,7 +28,7 @@ func (a *applied) planSchedules(cmd *cobra.Command, c client.Client, encrypted b
 	if wanted == nil {
 		return nil
 	}
-	if _, overSQL := c.(*client.SQL); overSQL && encrypted && len(wanted) > 0 {
+	if c.IsDirect() && encrypted && len(wanted) > 0 {
 		return fmt.Errorf("queue %q is encrypted: set its schedules over HTTP", a.Queue)
 	}
 	declared, err := client.DeclaredSchedules(ctx, c, a.Queue)

@@ -84,14 +84,13 @@ func exportSchedules(ctx context.Context, c client.Client, queue string) (map[st
 		return nil, err
 	}
 	definitions := map[string]wire.ScheduleRequest{}
-	_, overSQL := c.(*client.SQL)
 	for _, entry := range listed {
 		switch s, err := c.Schedule(ctx, queue, entry.Name); {
 		case err != nil:
 			return nil, err
 		case s == nil: // deleted since it was listed
 		case declared[s.Name]:
-		case s.Encrypted && overSQL:
+		case s.Encrypted && c.IsDirect():
 			return nil, fmt.Errorf("the payload of schedule %q is encrypted: export queue %q over HTTP", s.Name, queue)
 		default:
 			d := wire.ScheduleRequest{Cron: s.Cron, Timezone: &s.Timezone, Payload: s.Payload, Partition: &s.Partition,

@@ -100,7 +100,7 @@ func scheduleToChange(cmd *cobra.Command, c client.Client, args []string) (wire.
 	if s == nil {
 		return d, cmp.Or(err, fmt.Errorf(noSchedule+"; give a PAYLOAD to create it", args[0], args[1]))
 	}
-	if _, overSQL := c.(*client.SQL); overSQL && s.Encrypted {
+	if c.IsDirect() && s.Encrypted {
 		return d, fmt.Errorf("the payload of schedule %q is encrypted: change it over HTTP", s.Name)
 	}
 	d.Payload, d.Timezone, d.Partition, d.CatchUp = s.Payload, &s.Timezone, &s.Partition, &s.CatchUp

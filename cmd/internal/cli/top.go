@@ -186,7 +186,7 @@ func queueRows(ctx context.Context, c client.Client) ([]topQueue, error) {
 		return nil, err
 	}
 	listed, err := listedQueueRows(text)
-	if own, ok := c.(*client.SQL); ok && err == nil && !slices.ContainsFunc(listed, func(q topQueue) bool { return q.Approximate }) {
+	if own, ok := c.Backend.(*client.SQL); ok && err == nil && !slices.ContainsFunc(listed, func(q topQueue) bool { return q.Approximate }) {
 		return liveQueueRows(ctx, own, listed)
 	}
 	return listed, err

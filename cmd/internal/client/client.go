@@ -1,5 +1,5 @@
-// Package client gives the commands one interface to Regent, with an HTTP and a SQL
-// implementation. It retries a call only when that cannot apply it twice.
+// Package client gives the commands one interface to Regent. It calls the routes, either of a server or, with --dsn, in
+// this process. It retries a call only when that cannot apply it twice.
 package client
 
 import (
@@ -19,61 +19,34 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// Client is the set of operations that commands use. Both implementations return the HTTP API's
-// types.
-type Client interface {
-	KVStore
-	TimerClient
-	ScheduleClient
-	ControlClient
-	JobClient
-	JournalClient
-	WorkerClient
+// Client has the operations that commands use.
+type Client struct {
+	*Routes
+	Backend
+}
+
+// Backend has the operations that *HTTP and *SQL implement separately. Their routes call functions that are granted
+// only to queen_server, so *SQL calls the public ones.
+type Backend interface {
 	// Push stores items in order and returns one result per item.
 	Push(ctx context.Context, items []PushItem) ([]PushResult, error)
 	// Pop claims messages; none is not an error.
 	Pop(ctx context.Context, req PopRequest) ([]Message, error)
 	Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error)
-	Queues(ctx context.Context) (json.RawMessage, error)
-	// Queue returns a queue in detail. If it has more than maxPartitions, they may be left out.
-	Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error)
-	Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error)
-	RetentionPreview(ctx context.Context, name string) (json.RawMessage, error)
-	DeleteQueue(ctx context.Context, name string) (json.RawMessage, error)
-	// Sinks returns the progress of each archived queue.
-	Sinks(ctx context.Context) (json.RawMessage, error)
-	// StreamPartitions returns a page of the partitions in which a stream query has state, by id.
-	StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error)
-	// Groups lists consumer groups, with one entry per queue.
-	Groups(ctx context.Context) (json.RawMessage, error)
-	// Group returns a group's cursors by queue; beyond ManyPartitions, at most that many with pending messages.
-	Group(ctx context.Context, name string) (json.RawMessage, error)
-	// Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue.
-	Lagging(ctx context.Context, group string) (json.RawMessage, error)
-	Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error)
-	// DeleteGroup deletes a group from one queue, or from all if queue is empty.
-	DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error)
-	// Messages returns a page of messages, newest first.
-	Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error)
-	// Message returns one message in detail.
-	Message(ctx context.Context, a MessageAddress) (BrowsedMessage, error)
-	// DeleteMessage deletes the dead letters of a message and counts them.
-	DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
-	// RetryMessage replays the newest dead letter of a message, for all groups or only the one that failed.
-	RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error)
-	// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
-	DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error)
-	// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.
-	MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error)
-	// DeadLetterSummary counts the matching dead letters by cause.
-	DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (wire.DeadLetterSummary, error)
-	// DeleteDeadLetters deletes the matching dead letters and counts them.
-	DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (int, error)
-	// Replay moves one dead letter.
-	Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error)
-	// Redrive replays all matching dead letters, oldest first. It calls each for each part of the results, with the
-	// expected total, or 0 if unknown.
-	Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error
+	// Enqueue stores a job with the rules of its task.
+	Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error)
+	// Signal sends a signal to a job. The value is JSON text.
+	Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error)
+	// ScheduleTimer creates or replaces a timer.
+	ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error)
+	// DeleteTimer cancels a timer. An absent one is not an error.
+	DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error)
+	// PutSchedule creates or replaces a schedule.
+	PutSchedule(ctx context.Context, queue, name string, definition wire.ScheduleRequest) (wire.PeriodicSchedule, error)
+	// ApplyKV executes one operation. A write is not repeated if it may have committed.
+	ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error)
+	// PreviewRedrive reports what Redrive would do. No route does that, and *SQL can predict more than *HTTP.
+	PreviewRedrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each RedriveProgress) error
 	Close()
 }
 
@@ -204,13 +177,21 @@ func MissingQueue(ctx context.Context, c Client, queue string) error {
 func Open(ctx context.Context, cmd *cobra.Command, t *target.Flags) (Client, error) {
 	to, err := t.Resolve(cmd)
 	if err != nil {
-		return nil, err
+		return Client{}, err
 	}
 	retry := NewRetrier(time.Duration(t.RetryFor), cmd)
 	if to.DSN != "" {
-		return OpenSQL(ctx, to.DSN, retry)
+		c, err := OpenSQL(ctx, to.DSN, retry)
+		if err != nil {
+			return Client{}, err
+		}
+		return Client{c.Routes, c}, nil
 	}
-	return NewHTTP(to.URL, to.Token, retry)
+	c, err := NewHTTP(to.URL, to.Token, retry)
+	if err != nil {
+		return Client{}, err
+	}
+	return Client{c.Routes, c}, nil
 }
 
 // CheckResultCount fails unless the server returned one result per item.

@@ -48,10 +48,12 @@ type ReplayOptions struct {
 // RedriveOptions say how dead letters are moved.
 type RedriveOptions struct {
 	Step          int
-	DryRun        bool
 	IncludeCaught bool // also the child jobs whose parents have continued without them
 	Recipients
 }
+
+// RedriveProgress receives each part of the results, with the expected total, or 0 if that is unknown.
+type RedriveProgress func(done []ReplayResult, of int) error
 
 // ReplayResult is the result for one dead letter: moved, movable (dry run), gone, or duplicate,
 // failed, caught or busy, which keep it. Unknown fields are omitted.

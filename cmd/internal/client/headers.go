@@ -1,7 +1,6 @@
 package client
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -54,21 +53,4 @@ func decodeHeaders(text json.RawMessage) (headers wire.Headers, err error) {
 		err = Decode(text, &headers)
 	}
 	return headers, err
-}
-
-// readHeaders runs a query that returns the headers of several messages.
-func (c *SQL) readHeaders(ctx context.Context, query func() ([]json.RawMessage, error)) ([]wire.Headers, error) {
-	var texts []json.RawMessage
-	err := c.Run(ctx, RetryIdempotent, func() (err error) {
-		texts, err = query()
-		return err
-	})
-	headers := make([]wire.Headers, len(texts))
-	for i := 0; i < len(texts) && err == nil; i++ {
-		headers[i], err = decodeHeaders(texts[i])
-	}
-	if err != nil {
-		return nil, fmt.Errorf("read headers: %w", err)
-	}
-	return headers, nil
 }

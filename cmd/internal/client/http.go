@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"net/url"
 	"time"
 
+	"regent.local/regent/api"
 	regent "regent.local/regent/api/sdk/go"
+	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -25,13 +28,19 @@ const (
 	JSONType = "application/json"
 )
 
-// HTTP implements Client over the HTTP API. It reads the generated client's raw responses, so that
+// Routes calls the routes of the HTTP API. It reads the generated client's raw responses, so that
 // payloads are unchanged, and does its own retries.
+type Routes struct {
+	*rest.ClientWithResponses
+	base   *url.URL    // of a server, or nil
+	direct *api.Direct // the routes in this process, or nil
+	retry  Retrier
+}
+
+// HTTP implements Backend with the routes of a server.
 type HTTP struct {
-	*regent.Client
-	base  *url.URL
-	http  *http.Client
-	retry Retrier
+	*Routes
+	http *http.Client
 }
 
 // NewHTTP returns a client for the API at base. It sends no request.
@@ -54,19 +63,22 @@ func NewHTTP(base, token string, retry Retrier) (*HTTP, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make client: %w", err)
 	}
-	return &HTTP{Client: sdk, base: u, http: plain, retry: retry}, nil
+	return &HTTP{&Routes{ClientWithResponses: sdk.ClientWithResponses, base: u, retry: retry}, plain}, nil
 }
+
+// IsDirect reports whether the client is connected to the database, and so has no encryption keys.
+func (c *Routes) IsDirect() bool { return c.direct != nil }
 
 // send makes one request with the generated client.
 type send func(ctx context.Context) (*http.Response, error)
 
 // Call returns the body of a 2xx response, empty for 204.
-func (c *HTTP) Call(ctx context.Context, policy RetryPolicy, send send) ([]byte, error) {
+func (c *Routes) Call(ctx context.Context, policy RetryPolicy, send send) ([]byte, error) {
 	return c.callFor(ctx, CallTimeout, policy, send)
 }
 
 // callFor is Call with a custom timeout.
-func (c *HTTP) callFor(ctx context.Context, timeout time.Duration, policy RetryPolicy, send send) (body []byte, err error) {
+func (c *Routes) callFor(ctx context.Context, timeout time.Duration, policy RetryPolicy, send send) (body []byte, err error) {
 	err = c.retry.do(ctx, policy, func() error {
 		body, err = c.once(ctx, timeout, send)
 		return err
@@ -74,12 +86,18 @@ func (c *HTTP) callFor(ctx context.Context, timeout time.Duration, policy RetryP
 	return body, err
 }
 
-func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]byte, error) {
+func (c *Routes) once(ctx context.Context, timeout time.Duration, send send) ([]byte, error) {
+	if c.IsDirect() {
+		timeout = math.MaxInt64 // the user's statement timeout applies
+	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := send(ctx)
 	if refusal, ok := errors.AsType[*regent.Error](err); ok { // the server is older than this program
 		return nil, term.WithCode(term.ExitServer, errors.New(refusal.Text))
+	}
+	if err != nil && c.IsDirect() {
+		return nil, &SQLError{Err: err}
 	}
 	if err != nil {
 		return nil, c.wrapNetworkError(err)
@@ -90,15 +108,25 @@ func (c *HTTP) once(ctx context.Context, timeout time.Duration, send send) ([]by
 		return nil, &NetworkError{Err: fmt.Errorf("read response: %w", err)}
 	}
 	if resp.StatusCode >= 300 {
-		return nil, NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
+		refusal := NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
+		refusal.isDirect = c.IsDirect()
+		return nil, refusal
 	}
 	return body, nil
 }
 
-// CheckPathNames rejects empty and dot names, which would resolve to another route.
-func CheckPathNames(names ...string) error {
+// segment returns what stands for a name in a path.
+func (c *Routes) segment(name string) string {
+	if c.IsDirect() {
+		return c.direct.Segment(name)
+	}
+	return name
+}
+
+// CheckPathNames rejects empty and dot names, which a server would resolve to another route.
+func (c *Routes) CheckPathNames(names ...string) error {
 	for _, name := range names {
-		if name == "" || name == "." || name == ".." {
+		if at := c.segment(name); at == "" || at == "." || at == ".." {
 			return fmt.Errorf("the name %q cannot be used in a URL path; use --dsn", name)
 		}
 	}
@@ -113,5 +141,5 @@ func Decode(body []byte, into any) error {
 	return nil
 }
 
-// Close implements Client.
+// Close implements Backend.
 func (c *HTTP) Close() { c.http.CloseIdleConnections() }

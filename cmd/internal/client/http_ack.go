@@ -8,7 +8,7 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Ack implements Client.
+// Ack implements Backend.
 func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckResult, error) {
 	request := rest.AckBatchRequest{ConsumerGroup: Optional(group), Acknowledgments: make([]rest.AckItem, len(items))}
 	for i, it := range items {

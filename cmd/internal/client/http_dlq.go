@@ -11,8 +11,8 @@ import (
 	"regent.local/regent/cmd/internal/term"
 )
 
-// DeadLetters implements Client.
-func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
+// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
+func (c *Routes) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
 	rows, skip := int32(limit), int32(offset)
 	params := &rest.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Limit: &rows, Offset: &skip, Preview: optionalTrue(preview)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListDeadLetters(ctx, params) })
@@ -25,8 +25,8 @@ func (c *HTTP) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offse
 	return list.Messages, Decode(body, &list)
 }
 
-// MatchingDeadLetters implements Client.
-func (c *HTTP) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
+// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.
+func (c *Routes) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
 	params := &rest.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		From: formatTime(f.Since), To: formatTime(f.Until), Limit: new(int32(MaxPage)), Preview: optionalTrue(true)}
@@ -44,8 +44,8 @@ func (c *HTTP) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]D
 	})
 }
 
-// DeadLetterSummary implements Client.
-func (c *HTTP) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summary wire.DeadLetterSummary, err error) {
+// DeadLetterSummary counts the matching dead letters by cause.
+func (c *Routes) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summary wire.DeadLetterSummary, err error) {
 	params := &rest.SummarizeDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		From: formatTime(f.Since), To: formatTime(f.Until)}
@@ -57,8 +57,8 @@ func (c *HTTP) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summa
 	return summary, err
 }
 
-// DeleteDeadLetters implements Client.
-func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
+// DeleteDeadLetters deletes the matching dead letters and counts them.
+func (c *Routes) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
 	request := letterBatch(f, MaxPage)
 	for {
 		var step wire.PurgeResponse
@@ -77,14 +77,14 @@ func (c *HTTP) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total
 	}
 }
 
-// Replay does not retry after a lost response: a moved dead letter would be reported as gone.
-func (c *HTTP) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error) {
-	if err := CheckPathNames(id); err != nil {
+// Replay moves one dead letter. It does not retry after a lost response: a moved dead letter would be reported as gone.
+func (c *Routes) Replay(ctx context.Context, id string, o ReplayOptions) (ReplayResult, error) {
+	if err := c.CheckPathNames(id); err != nil {
 		return ReplayResult{DlqID: id, Result: "gone"}, nil
 	}
 	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition), OnlyGroup: &o.OnlyGroup, AllGroups: &o.AllGroups}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), id, request)
+		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), c.segment(id), request)
 	})
 	return parseReplay(id, "replay "+id, body, err)
 }
@@ -114,11 +114,8 @@ func parseReplay(id, verb string, body []byte, err error) (ReplayResult, error) 
 	return response.explained(), err
 }
 
-// Redrive repeats the bulk route until no dead letter is left. A dry run lists the dead letters instead.
-func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each func(done []ReplayResult, of int) error) error {
-	if o.DryRun {
-		return c.previewRedrive(ctx, f, each)
-	}
+// Redrive replays all matching dead letters, oldest first.
+func (c *Routes) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions, each RedriveProgress) error {
 	request := letterBatch(f, o.Step)
 	request.OnlyGroup, request.AllGroups, request.Details = &o.OnlyGroup, &o.AllGroups, new(true)
 	request.IncludeCaught = &o.IncludeCaught
@@ -147,7 +144,8 @@ func (c *HTTP) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptions
 	return ctx.Err()
 }
 
-func (c *HTTP) previewRedrive(ctx context.Context, f DeadLetterFilter, each func(done []ReplayResult, of int) error) error {
+// PreviewRedrive implements Backend.
+func (c *HTTP) PreviewRedrive(ctx context.Context, f DeadLetterFilter, _ RedriveOptions, each RedriveProgress) error {
 	letters, err := c.MatchingDeadLetters(ctx, f)
 	if err != nil || len(letters) == 0 {
 		return err

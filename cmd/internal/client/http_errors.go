@@ -25,12 +25,13 @@ type StatusError struct {
 	invalid    string // the field that was refused
 	retryable  bool   // as Regent says; false for the response of a proxy
 	retryAfter time.Duration
+	isDirect   bool // no server has sent it
 }
 
-// Error returns a stored function's message unchanged, as over SQL. Other errors include the
-// status.
+// Error returns a stored function's message unchanged, as over SQL. Other errors of a server
+// include the status.
 func (e *StatusError) Error() string {
-	if e.Status < 500 && (strings.HasPrefix(e.code, "QN4") || e.reason != "") {
+	if e.isDirect || e.Status < 500 && (strings.HasPrefix(e.code, "QN4") || e.reason != "") {
 		return e.text
 	}
 	return fmt.Sprintf("server returned %d: %s", e.Status, e.text)
@@ -83,7 +84,7 @@ func (e *NetworkError) retry() (later, unsent bool) {
 }
 
 // wrapNetworkError wraps err and records the address if dialing failed.
-func (c *HTTP) wrapNetworkError(err error) error {
+func (c *Routes) wrapNetworkError(err error) error {
 	failed := &NetworkError{Err: err}
 	if _, unsent := failed.retry(); unsent {
 		failed.address = c.base.Redacted()

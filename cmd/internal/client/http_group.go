@@ -15,8 +15,8 @@ import (
 // half an hour.
 const groupChangeTimeout = 30*time.Minute + CallTimeout
 
-// Groups implements Client.
-func (c *HTTP) Groups(ctx context.Context) (json.RawMessage, error) {
+// Groups lists consumer groups, with one entry per queue.
+func (c *Routes) Groups(ctx context.Context) (json.RawMessage, error) {
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListConsumerGroups(ctx) })
 	if err != nil {
 		return nil, fmt.Errorf("list groups: %w", err)
@@ -24,13 +24,13 @@ func (c *HTTP) Groups(ctx context.Context) (json.RawMessage, error) {
 	return body, nil
 }
 
-// Group implements Client.
-func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) {
-	if err := CheckPathNames(name); err != nil {
+// Group returns a group's cursors by queue; beyond ManyPartitions, at most that many with pending messages.
+func (c *Routes) Group(ctx context.Context, name string) (json.RawMessage, error) {
+	if err := c.CheckPathNames(name); err != nil {
 		return nil, err
 	}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.GetConsumerGroup(ctx, name, upTo(ManyPartitions))
+		return c.GetConsumerGroup(ctx, c.segment(name), upTo(ManyPartitions))
 	})
 	if err != nil {
 		return nil, fmt.Errorf("show group %q: %w", name, err)
@@ -38,8 +38,8 @@ func (c *HTTP) Group(ctx context.Context, name string) (json.RawMessage, error) 
 	return body, nil
 }
 
-// Lagging implements Client.
-func (c *HTTP) Lagging(ctx context.Context, group string) (json.RawMessage, error) {
+// Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue.
+func (c *Routes) Lagging(ctx context.Context, group string) (json.RawMessage, error) {
 	all := "0"
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListLaggingPartitions(ctx, &rest.ListLaggingPartitionsParams{MinLagSeconds: &all, ConsumerGroup: &group, MaxPartitions: new(int32(ManyPartitions))})
@@ -50,17 +50,17 @@ func (c *HTTP) Lagging(ctx context.Context, group string) (json.RawMessage, erro
 	return body, nil
 }
 
-// Seek implements Client.
-func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
-	if err := CheckPathNames(append(NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
+// Seek moves the cursors of a group.
+func (c *Routes) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) {
+	if err := c.CheckPathNames(append(NonEmpty(s.Partition), s.Group, s.Queue)...); err != nil {
 		return nil, err
 	}
 	request := rest.SeekRequest{ToEnd: new(s.toEnd()), Timestamp: formatTime(s.To), Offset: s.Offset, DryRun: &s.DryRun}
 	body, err := c.callFor(ctx, groupChangeTimeout, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if s.Partition == "" {
-			return c.SeekQueue(ctx, s.Group, s.Queue, request)
+			return c.SeekQueue(ctx, c.segment(s.Group), c.segment(s.Queue), request)
 		}
-		return c.SeekPartition(ctx, s.Group, s.Queue, s.Partition, request)
+		return c.SeekPartition(ctx, c.segment(s.Group), c.segment(s.Queue), c.segment(s.Partition), request)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("seek %q: %w", s.Group, err)
@@ -68,17 +68,17 @@ func (c *HTTP) Seek(ctx context.Context, s SeekTarget) (json.RawMessage, error) 
 	return body, nil
 }
 
-// DeleteGroup implements Client.
-func (c *HTTP) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
-	if err := CheckPathNames(append(NonEmpty(queue), name)...); err != nil {
+// DeleteGroup deletes a group from one queue, or from all if queue is empty.
+func (c *Routes) DeleteGroup(ctx context.Context, name, queue string, keep bool) (json.RawMessage, error) {
+	if err := c.CheckPathNames(append(NonEmpty(queue), name)...); err != nil {
 		return nil, err
 	}
 	metadata := strconv.FormatBool(!keep)
 	body, err := c.callFor(ctx, groupChangeTimeout, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		if queue == "" {
-			return c.DeleteConsumerGroup(ctx, name, &rest.DeleteConsumerGroupParams{DeleteMetadata: &metadata})
+			return c.DeleteConsumerGroup(ctx, c.segment(name), &rest.DeleteConsumerGroupParams{DeleteMetadata: &metadata})
 		}
-		return c.DeleteConsumerGroupOnQueue(ctx, name, queue, &rest.DeleteConsumerGroupOnQueueParams{DeleteMetadata: &metadata})
+		return c.DeleteConsumerGroupOnQueue(ctx, c.segment(name), c.segment(queue), &rest.DeleteConsumerGroupOnQueueParams{DeleteMetadata: &metadata})
 	})
 	if err != nil {
 		return nil, fmt.Errorf("delete group %q: %w", name, err)

@@ -7,16 +7,15 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Messages implements Client.
-func (c *HTTP) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
+// Messages returns a page of messages, newest first.
+func (c *Routes) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessage, error) {
 	limit, offset := int32(r.Limit), int32(r.Offset)
 	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
-		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: timeText(r.From), To: timeText(r.To), Limit: &limit, Offset: &offset,
+		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: formatTime(r.From), To: formatTime(r.To), Limit: &limit, Offset: &offset,
 		Preview: optionalTrue(r.Preview)}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListMessages(ctx, params) })
 	if err != nil {
@@ -36,21 +35,13 @@ func optionalTrue(flag bool) *string {
 	return new("true")
 }
 
-func timeText(t *time.Time) *string {
-	if t == nil {
-		return nil
-	}
-	text := t.UTC().Format(time.RFC3339Nano)
-	return &text
-}
-
-// Message implements Client.
-func (c *HTTP) Message(ctx context.Context, a MessageAddress) (m BrowsedMessage, err error) {
-	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+// Message returns one message in detail.
+func (c *Routes) Message(ctx context.Context, a MessageAddress) (m BrowsedMessage, err error) {
+	if c.CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return m, a.errNoMessage()
 	}
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.GetMessage(ctx, a.PartitionID, a.TransactionID)
+		return c.GetMessage(ctx, c.segment(a.PartitionID), c.segment(a.TransactionID))
 	})
 	if notFound(err) {
 		return m, a.errNoMessage()
@@ -62,18 +53,19 @@ func (c *HTTP) Message(ctx context.Context, a MessageAddress) (m BrowsedMessage,
 	return m, err
 }
 
+// notFound is like IsNotFound, but also accepts the refusal of a route.
 func notFound(err error) bool {
 	var status *StatusError
-	return errors.As(err, &status) && status.Status == http.StatusNotFound
+	return errors.As(err, &status) && status.Status == http.StatusNotFound || IsNotFound(err)
 }
 
-// DeleteMessage implements Client.
-func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
-	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+// DeleteMessage deletes the dead letters of a message and counts them.
+func (c *Routes) DeleteMessage(ctx context.Context, a MessageAddress) (int, error) {
+	if c.CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return 0, nil
 	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.Client.DeleteMessage(ctx, a.PartitionID, a.TransactionID)
+		return c.ClientWithResponses.DeleteMessage(ctx, c.segment(a.PartitionID), c.segment(a.TransactionID))
 	})
 	if notFound(err) {
 		return 0, nil
@@ -89,13 +81,13 @@ func (c *HTTP) DeleteMessage(ctx context.Context, a MessageAddress) (int, error)
 	return strconv.Atoi(number)
 }
 
-// RetryMessage implements Client.
-func (c *HTTP) RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error) {
-	if CheckPathNames(a.PartitionID, a.TransactionID) != nil {
+// RetryMessage replays the newest dead letter of a message, for all groups or only the one that failed.
+func (c *Routes) RetryMessage(ctx context.Context, a MessageAddress, to Recipients) (ReplayResult, error) {
+	if c.CheckPathNames(a.PartitionID, a.TransactionID) != nil {
 		return ReplayResult{Result: "gone"}, nil
 	}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.Client.RetryMessage(ctx, a.PartitionID, a.TransactionID, func(_ context.Context, r *http.Request) error {
+		return c.ClientWithResponses.RetryMessage(ctx, c.segment(a.PartitionID), c.segment(a.TransactionID), func(_ context.Context, r *http.Request) error {
 			r.URL.RawQuery = fmt.Sprintf("onlyGroup=%t&allGroups=%t", to.OnlyGroup, to.AllGroups)
 			return nil
 		})

@@ -11,9 +11,9 @@ import (
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Pop implements Client.
+// Pop implements Backend.
 func (c *HTTP) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
-	if err := CheckPathNames(append(NonEmpty(req.Partition), req.Queue)...); err != nil {
+	if err := c.CheckPathNames(append(NonEmpty(req.Partition), req.Queue)...); err != nil {
 		return nil, err
 	}
 	params := popParams(req)

@@ -15,7 +15,7 @@ func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) (
 	})
 }
 
-// Push implements Client.
+// Push implements Backend.
 func (c *HTTP) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	body, err := c.push(ctx, pushRetryPolicy(items), items)
 	if err != nil {

@@ -4,15 +4,14 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
-// Queues implements Client.
-func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
+// Queues returns a wire.QueueList.
+func (c *Routes) Queues(ctx context.Context) (json.RawMessage, error) {
 	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListQueues(ctx, &rest.ListQueuesParams{}) })
 	if err != nil {
 		return nil, fmt.Errorf("list queues: %w", err)
@@ -20,10 +19,10 @@ func (c *HTTP) Queues(ctx context.Context) (json.RawMessage, error) {
 	return body, nil
 }
 
-// Queue implements Client.
-func (c *HTTP) Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error) {
+// Queue returns a queue in detail. If it has more than maxPartitions, they may be left out.
+func (c *Routes) Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error) {
 	return c.ofQueue(ctx, "show", name, func(ctx context.Context) (*http.Response, error) {
-		return c.GetQueue(ctx, name, upTo(maxPartitions))
+		return c.GetQueue(ctx, c.segment(name), upTo(maxPartitions))
 	})
 }
 
@@ -35,20 +34,19 @@ func upTo(partitions int32) rest.RequestEditorFn {
 	}
 }
 
-// RetentionPreview implements Client.
-func (c *HTTP) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
-	return c.ofQueue(ctx, "preview", name, func(ctx context.Context) (*http.Response, error) { return c.GetRetentionPreview(ctx, name) })
+// RetentionPreview returns what retention would delete from a queue.
+func (c *Routes) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
+	return c.ofQueue(ctx, "preview", name, func(ctx context.Context) (*http.Response, error) { return c.GetRetentionPreview(ctx, c.segment(name)) })
 }
 
 // ofQueue sends a request about a queue and maps 404 to ErrNoQueue.
-func (c *HTTP) ofQueue(ctx context.Context, verb, name string, send send) (json.RawMessage, error) {
-	if err := CheckPathNames(name); err != nil {
+func (c *Routes) ofQueue(ctx context.Context, verb, name string, send send) (json.RawMessage, error) {
+	if err := c.CheckPathNames(name); err != nil {
 		return nil, err
 	}
 	body, err := c.Call(ctx, RetryIdempotent, send)
-	var status *StatusError
 	switch {
-	case errors.As(err, &status) && status.Status == http.StatusNotFound:
+	case notFound(err):
 		return nil, noQueueError(name)
 	case err != nil:
 		return nil, fmt.Errorf("%s %q: %w", verb, name, err)
@@ -58,7 +56,7 @@ func (c *HTTP) ofQueue(ctx context.Context, verb, name string, send send) (json.
 
 // Configure encodes the body itself, because the generated types cannot send the null that resets
 // an option.
-func (c *HTTP) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
+func (c *Routes) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
 	payload, err := json.Marshal(req)
 	if err != nil {
 		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
@@ -72,12 +70,14 @@ func (c *HTTP) Configure(ctx context.Context, req ConfigureRequest) (json.RawMes
 	return body, nil
 }
 
-// DeleteQueue implements Client.
-func (c *HTTP) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
-	if err := CheckPathNames(name); err != nil {
+// DeleteQueue returns a wire.DeleteQueueResponse.
+func (c *Routes) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
+	if err := c.CheckPathNames(name); err != nil {
 		return nil, err
 	}
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.Client.DeleteQueue(ctx, name) })
+	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+		return c.ClientWithResponses.DeleteQueue(ctx, c.segment(name))
+	})
 	if err != nil {
 		return nil, fmt.Errorf("delete %q: %w", name, err)
 	}

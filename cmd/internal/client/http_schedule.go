@@ -11,21 +11,21 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-// PutSchedule implements Client.
+// PutSchedule implements Backend.
 func (c *HTTP) PutSchedule(ctx context.Context, queue, name string, definition wire.ScheduleRequest) (wire.PeriodicSchedule, error) {
 	body, err := definition.Verbatim()
 	if err != nil {
 		return wire.PeriodicSchedule{}, fmt.Errorf("set schedule: %w", err)
 	}
-	return scheduleCall[wire.PeriodicSchedule](ctx, c, "set schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return scheduleCall[wire.PeriodicSchedule](ctx, c.Routes, "set schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.SetScheduleWithBody(ctx, queue, name, JSONType, bytes.NewReader(body))
 	}, queue, name)
 }
 
-// Schedule implements Client.
-func (c *HTTP) Schedule(ctx context.Context, queue, name string) (*wire.PeriodicSchedule, error) {
+// Schedule returns a schedule with its payload, or nil. Only a server decrypts the payload.
+func (c *Routes) Schedule(ctx context.Context, queue, name string) (*wire.PeriodicSchedule, error) {
 	schedule, err := scheduleCall[*wire.PeriodicSchedule](ctx, c, "show schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.GetSchedule(ctx, queue, name)
+		return c.GetSchedule(ctx, c.segment(queue), c.segment(name))
 	}, queue, name)
 	if notFound(err) {
 		return nil, nil
@@ -33,41 +33,41 @@ func (c *HTTP) Schedule(ctx context.Context, queue, name string) (*wire.Periodic
 	return schedule, err
 }
 
-// Schedules implements Client.
-func (c *HTTP) Schedules(ctx context.Context, queue, after string, limit int) (wire.SchedulePage, error) {
+// Schedules returns a page of the schedules of one queue, or of all if queue is empty. limit is at most MaxPage.
+func (c *Routes) Schedules(ctx context.Context, queue, after string, limit int) (wire.SchedulePage, error) {
 	params := &rest.ListSchedulesParams{Queue: Optional(queue), After: Optional(after), Limit: new(int32(limit))}
 	return scheduleCall[wire.SchedulePage](ctx, c, "list schedules", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListSchedules(ctx, params)
 	})
 }
 
-// SetSchedulePaused implements Client.
-func (c *HTTP) SetSchedulePaused(ctx context.Context, queue, name string, paused bool) (wire.PeriodicSchedule, error) {
+// SetSchedulePaused pauses or resumes a schedule.
+func (c *Routes) SetSchedulePaused(ctx context.Context, queue, name string, paused bool) (wire.PeriodicSchedule, error) {
 	return scheduleCall[wire.PeriodicSchedule](ctx, c, "change schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		if paused {
-			return c.PauseSchedule(ctx, queue, name)
+			return c.PauseSchedule(ctx, c.segment(queue), c.segment(name))
 		}
-		return c.ResumeSchedule(ctx, queue, name)
+		return c.ResumeSchedule(ctx, c.segment(queue), c.segment(name))
 	}, queue, name)
 }
 
-// FireScheduleNow implements Client.
-func (c *HTTP) FireScheduleNow(ctx context.Context, queue, name string) (wire.ScheduleFiring, error) {
+// FireScheduleNow sends the message of a schedule once more.
+func (c *Routes) FireScheduleNow(ctx context.Context, queue, name string) (wire.ScheduleFiring, error) {
 	return scheduleCall[wire.ScheduleFiring](ctx, c, "fire schedule", RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.FireSchedule(ctx, queue, name)
+		return c.FireSchedule(ctx, c.segment(queue), c.segment(name))
 	}, queue, name)
 }
 
-// RemoveSchedule implements Client.
-func (c *HTTP) RemoveSchedule(ctx context.Context, queue, name string) (bool, error) {
+// RemoveSchedule deletes a schedule and reports whether it existed.
+func (c *Routes) RemoveSchedule(ctx context.Context, queue, name string) (bool, error) {
 	result, err := scheduleCall[wire.ScheduleDeletion](ctx, c, "delete schedule", RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.DeleteSchedule(ctx, queue, name)
+		return c.DeleteSchedule(ctx, c.segment(queue), c.segment(name))
 	}, queue, name)
 	return result.Deleted, err
 }
 
-// CronTimes implements Client.
-func (c *HTTP) CronTimes(ctx context.Context, cron, timezone string) ([]time.Time, error) {
+// CronTimes returns the next times of an expression. An empty zone means UTC.
+func (c *Routes) CronTimes(ctx context.Context, cron, timezone string) ([]time.Time, error) {
 	times, err := scheduleCall[wire.CronTimes](ctx, c, "check expression", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.GetCronTimes(ctx, &rest.GetCronTimesParams{Cron: cron, Timezone: Optional(timezone)})
 	})
@@ -75,9 +75,9 @@ func (c *HTTP) CronTimes(ctx context.Context, cron, timezone string) ([]time.Tim
 }
 
 // scheduleCall sends a request that has the given names in its path, and decodes the response.
-func scheduleCall[T any](ctx context.Context, c *HTTP, what string, retry RetryPolicy,
+func scheduleCall[T any](ctx context.Context, c *Routes, what string, retry RetryPolicy,
 	send func(context.Context) (*http.Response, error), names ...string) (result T, err error) {
-	if err := CheckPathNames(names...); err != nil {
+	if err := c.CheckPathNames(names...); err != nil {
 		return result, err
 	}
 	body, err := c.Call(ctx, retry, send)

@@ -13,7 +13,7 @@ import (
 	"regent.local/regent/api/wire"
 )
 
-// ScheduleTimer implements Client.
+// ScheduleTimer implements Backend.
 func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error) {
 	var headers *wire.Headers
 	if len(t.Headers) > 0 {
@@ -31,7 +31,7 @@ func (c *HTTP) ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, erro
 	return c.applyTimer(ctx, op)
 }
 
-// DeleteTimer implements Client.
+// DeleteTimer implements Backend.
 func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error) {
 	return c.applyTimer(ctx, wire.TimerOperation{Op: "cancel", Queue: queue, TimerKey: key})
 }
@@ -57,12 +57,14 @@ func (c *HTTP) applyTimer(ctx context.Context, op wire.TimerOperation) (TimerRes
 	return response.Results[0], nil
 }
 
-// Timer implements Client.
-func (c *HTTP) Timer(ctx context.Context, queue, key string) (*Timer, error) {
-	if err := CheckPathNames(queue, key); err != nil {
+// Timer returns a pending timer with its payload and headers, or nil.
+func (c *Routes) Timer(ctx context.Context, queue, key string) (*Timer, error) {
+	if err := c.CheckPathNames(queue, key); err != nil {
 		return nil, err
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.GetTimer(ctx, queue, key) })
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.GetTimer(ctx, c.segment(queue), c.segment(key))
+	})
 	if err != nil {
 		return nil, fmt.Errorf("show timer: %w", err)
 	}
@@ -78,13 +80,13 @@ func (c *HTTP) Timer(ctx context.Context, queue, key string) (*Timer, error) {
 	return &response.Timer, nil
 }
 
-// Timers implements Client.
-func (c *HTTP) Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error) {
-	if err := CheckPathNames(queue); err != nil {
+// Timers returns up to limit timers in key order, without payloads. limit is at most MaxPage.
+func (c *Routes) Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error) {
+	if err := c.CheckPathNames(queue); err != nil {
 		return nil, err
 	}
 	params := &rest.ListTimersParams{Prefix: Optional(prefix), After: Optional(after), Limit: new(int64(limit))}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListTimers(ctx, queue, params) })
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListTimers(ctx, c.segment(queue), params) })
 	if err != nil {
 		return nil, fmt.Errorf("list timers: %w", err)
 	}

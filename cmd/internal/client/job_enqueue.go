@@ -21,7 +21,7 @@ func jobOptions(job wire.NewJob) (options []byte, policy RetryPolicy, err error)
 	return options, policy, err
 }
 
-// Enqueue implements Client.
+// Enqueue implements Backend.
 func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error) {
 	options, policy, err := jobOptions(job)
 	if err != nil {
@@ -43,7 +43,7 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 	return response.Jobs[0], err
 }
 
-// Enqueue implements Client.
+// Enqueue implements Backend.
 func (c *SQL) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.EnqueuedJob, error) {
 	options, policy, err := jobOptions(job)
 	if err == nil {

@@ -14,18 +14,6 @@ import (
 	"regent.local/regent/db/dberr"
 )
 
-// JournalClient is the part of Client that works with jobs that have steps.
-type JournalClient interface {
-	// Journal returns a page of a job's entries.
-	Journal(ctx context.Context, reference string, limit int32, after string) (wire.JournalPage, error)
-	// Children returns a page of the children of a spawn.
-	Children(ctx context.Context, r ChildrenRequest) (wire.ChildPage, error)
-	// Signal sends a signal to a job. The value is JSON text.
-	Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error)
-	// RedriveOne redrives or rewinds a job that is a dead letter.
-	RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (wire.RedriveJobResponse, error)
-}
-
 // ChildrenRequest selects a page of the children of a spawn.
 type ChildrenRequest struct {
 	Reference, Name string
@@ -42,10 +30,10 @@ func IsNotFound(err error) bool {
 	return err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound)
 }
 
-// Journal implements Client.
-func (c *HTTP) Journal(ctx context.Context, reference string, limit int32, after string) (page wire.JournalPage, err error) {
+// Journal returns a page of a job's entries.
+func (c *Routes) Journal(ctx context.Context, reference string, limit int32, after string) (page wire.JournalPage, err error) {
 	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
-		return c.GetJournal(ctx, reference, &rest.GetJournalParams{Limit: &limit, After: Optional(after)})
+		return c.GetJournal(ctx, c.segment(reference), &rest.GetJournalParams{Limit: &limit, After: Optional(after)})
 	})
 	if err == nil {
 		err = Decode(body, &page)
@@ -53,21 +41,10 @@ func (c *HTTP) Journal(ctx context.Context, reference string, limit int32, after
 	return page, err
 }
 
-// Journal implements Client.
-func (c *SQL) Journal(ctx context.Context, reference string, limit int32, after string) (page wire.JournalPage, err error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
-		return c.Queries.GetJournal(ctx, db.GetJournalParams{Reference: reference, MaxRows: limit, After: Optional(after)})
-	})
-	if err == nil {
-		err = Decode(text, &page)
-	}
-	return page, err
-}
-
-// Children implements Client.
-func (c *HTTP) Children(ctx context.Context, r ChildrenRequest) (page wire.ChildPage, err error) {
+// Children returns a page of the children of a spawn.
+func (c *Routes) Children(ctx context.Context, r ChildrenRequest) (page wire.ChildPage, err error) {
 	body, err := c.control(ctx, RetryIdempotent, []string{r.Reference}, func(ctx context.Context) (*http.Response, error) {
-		return c.ListChildren(ctx, r.Reference, &rest.ListChildrenParams{Name: r.Name, Failed: &r.OnlyFailed, Limit: &r.Limit, After: Optional(r.After)})
+		return c.ListChildren(ctx, c.segment(r.Reference), &rest.ListChildrenParams{Name: r.Name, Failed: &r.OnlyFailed, Limit: &r.Limit, After: Optional(r.After)})
 	})
 	if err == nil {
 		err = Decode(body, &page)
@@ -75,18 +52,7 @@ func (c *HTTP) Children(ctx context.Context, r ChildrenRequest) (page wire.Child
 	return page, err
 }
 
-// Children implements Client.
-func (c *SQL) Children(ctx context.Context, r ChildrenRequest) (page wire.ChildPage, err error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
-		return c.Queries.ListChildren(ctx, db.ListChildrenParams{Reference: r.Reference, Name: r.Name, Failed: r.OnlyFailed, MaxRows: r.Limit, After: Optional(r.After)})
-	})
-	if err == nil {
-		err = Decode(text, &page)
-	}
-	return page, err
-}
-
-// Signal implements Client. It inserts the value into the request as it is, because an encoder would reformat it.
+// Signal implements Backend. It inserts the value into the request as it is, because an encoder would reformat it.
 func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.RawMessage) (response wire.SignalResponse, err error) {
 	quoted, _ := json.Marshal(name) // a string can always be encoded
 	request := fmt.Appendf(nil, `{"name":%s,"value":%s}`, quoted, value)
@@ -99,7 +65,7 @@ func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.Ra
 	return response, err
 }
 
-// Signal implements Client.
+// Signal implements Backend.
 func (c *SQL) Signal(ctx context.Context, reference, name string, value json.RawMessage) (response wire.SignalResponse, err error) {
 	if err := c.checkUnencrypted(ctx, "signal", reference, value); err != nil {
 		return response, err
@@ -111,24 +77,13 @@ func (c *SQL) Signal(ctx context.Context, reference, name string, value json.Raw
 	return response, err
 }
 
-// RedriveOne implements Client.
-func (c *HTTP) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
+// RedriveOne redrives or rewinds a job that is a dead letter.
+func (c *Routes) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
 	body, err := c.control(ctx, RetryUnsent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
-		return c.RedriveJob(ctx, reference, rest.RedriveJobRequest{FromStep: r.FromStep, DryRun: &r.DryRun})
+		return c.RedriveJob(ctx, c.segment(reference), rest.RedriveJobRequest{FromStep: r.FromStep, DryRun: &r.DryRun})
 	})
 	if err == nil {
 		err = Decode(body, &response)
-	}
-	return response, err
-}
-
-// RedriveOne implements Client.
-func (c *SQL) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
-	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) {
-		return c.Queries.RedriveJob(ctx, db.RedriveJobParams{Reference: reference, FromStep: r.FromStep, DryRun: r.DryRun})
-	})
-	if err == nil {
-		err = Decode(text, &response)
 	}
 	return response, err
 }

@@ -7,18 +7,7 @@ import (
 	"net/http"
 
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db"
 )
-
-// KVStore is the key-value part of Client.
-type KVStore interface {
-	// ApplyKV executes one operation. A write is not repeated if it may have committed.
-	ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error)
-	// ListKV returns a page of keys.
-	ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage, error)
-	// KVNamespaces lists the namespaces that have keys.
-	KVNamespaces(ctx context.Context) (wire.KVNamespaceList, error)
-}
 
 // KVOperation is an operation whose numbers keep all their digits.
 type KVOperation struct {
@@ -54,7 +43,7 @@ func decodeKV[T any](body []byte, err error) (T, error) {
 	return value, err
 }
 
-// ApplyKV implements Client.
+// ApplyKV implements Backend.
 func (c *HTTP) ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error) {
 	body, err := json.Marshal([]KVOperation{op})
 	if err != nil {
@@ -66,8 +55,8 @@ func (c *HTTP) ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, erro
 	return onlyResult(response.Results, err)
 }
 
-// ListKV implements Client.
-func (c *HTTP) ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage, error) {
+// ListKV returns a page of keys.
+func (c *Routes) ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage, error) {
 	body, err := json.Marshal(r)
 	if err != nil {
 		return wire.KVPage{}, err
@@ -77,14 +66,14 @@ func (c *HTTP) ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage, e
 	}))
 }
 
-// KVNamespaces implements Client.
-func (c *HTTP) KVNamespaces(ctx context.Context) (wire.KVNamespaceList, error) {
+// KVNamespaces lists the namespaces that have keys.
+func (c *Routes) KVNamespaces(ctx context.Context) (wire.KVNamespaceList, error) {
 	return decodeKV[wire.KVNamespaceList](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListKvNamespaces(ctx)
 	}))
 }
 
-// ApplyKV implements Client.
+// ApplyKV implements Backend.
 func (c *SQL) ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error) {
 	if op.Op == "get" {
 		return c.getKV(ctx, op.Namespace, op.Key)
@@ -110,29 +99,4 @@ func (c *SQL) getKV(ctx context.Context, namespace, key string) (wire.KVResult, 
 		result.Value, result.Version, result.ExpiresAt, result.UpdatedAt = row.Value, &row.Version, row.ExpiresAt, &row.UpdatedAt
 	}
 	return result, err
-}
-
-// ListKV implements Client.
-func (c *SQL) ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage, error) {
-	var page []byte
-	err := c.Run(ctx, RetryIdempotent, func() (err error) {
-		page, err = c.Queries.GetKVPage(ctx, db.GetKVPageParams{
-			Namespace: r.Namespace, Prefix: r.Prefix, After: r.After, MaxRows: r.Limit, KeysOnly: r.KeysOnly, IncludeExpired: r.IncludeExpired,
-		})
-		return err
-	})
-	return decodeKV[wire.KVPage](page, err)
-}
-
-// KVNamespaces implements Client.
-func (c *SQL) KVNamespaces(ctx context.Context) (wire.KVNamespaceList, error) {
-	list := wire.KVNamespaceList{Namespaces: []wire.KVNamespace{}}
-	err := c.Run(ctx, RetryIdempotent, func() error {
-		rows, err := c.Queries.ListKVNamespaces(ctx, nil)
-		for _, row := range rows {
-			list.Namespaces = append(list.Namespaces, wire.KVNamespace(row))
-		}
-		return err
-	})
-	return list, err
 }

@@ -10,14 +10,9 @@ import (
 	"regent.local/regent/db"
 )
 
-// Sinks implements Client.
-func (c *HTTP) Sinks(ctx context.Context) (json.RawMessage, error) {
+// Sinks returns the progress of each archived queue.
+func (c *Routes) Sinks(ctx context.Context) (json.RawMessage, error) {
 	return c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListSinks(ctx) })
-}
-
-// Sinks implements Client.
-func (c *SQL) Sinks(ctx context.Context) (json.RawMessage, error) {
-	return document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListSinks(ctx, OwnTenant()) })
 }
 
 // ListSinkStatus is the query of that name, with retries.

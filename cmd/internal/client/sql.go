@@ -3,7 +3,6 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/db"
@@ -29,11 +29,11 @@ const (
 	TimestampLayout = "2006-01-02T15:04:05.000000Z"
 )
 
-// SQL implements Client with the public stored functions.
+// SQL implements Backend with the public stored functions. Its Routes run in this process.
 type SQL struct {
+	*Routes
 	pool    *pgxpool.Pool
 	Queries *db.Queries
-	retry   Retrier
 }
 
 // OpenSQL returns a client for dsn with default settings.
@@ -54,10 +54,12 @@ func OpenPool(ctx context.Context, cfg api.Config, retry Retrier) (*SQL, error) 
 	if err != nil {
 		return nil, fmt.Errorf("open database connections: %w", err)
 	}
-	return &SQL{pool: pool, Queries: db.New(connect.UTF8(pool)), retry: retry}, nil
+	routes := &Routes{direct: api.NewDirect(pool), retry: retry}
+	routes.ClientWithResponses, err = rest.NewClientWithResponses("http://localhost", rest.WithHTTPClient(routes.direct))
+	return &SQL{Routes: routes, pool: pool, Queries: db.New(connect.UTF8(pool))}, err
 }
 
-// Close implements Client.
+// Close implements Backend.
 func (c *SQL) Close() { c.pool.Close() }
 
 // CheckSettings returns the problems that a server would find at start-up.
@@ -117,9 +119,6 @@ func (c *SQL) Run(ctx context.Context, policy RetryPolicy, call func() error) er
 	})
 }
 
-// runFunc is Run or write.
-type runFunc func(ctx context.Context, policy RetryPolicy, call func() error) error
-
 // write is Run for a call that changes data. It succeeds only once the synchronous standbys, if any, have the change.
 // A failed wait is not retried alone, because the next one might reach a new primary that lacks the change.
 func (c *SQL) write(ctx context.Context, policy RetryPolicy, call func() error) error {
@@ -153,7 +152,7 @@ func (c *SQL) checkUnencrypted(ctx context.Context, kind, target string, values 
 	return nil
 }
 
-// Push implements Client.
+// Push implements Backend.
 func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
 	arg := db.PushManyParams{Queue: items[0].Queue}
 	for i, it := range items {
@@ -193,7 +192,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 	return results, CheckResultCount(len(items), len(results))
 }
 
-// Pop implements Client.
+// Pop implements Backend.
 func (c *SQL) Pop(ctx context.Context, req PopRequest) ([]Message, error) {
 	arg := db.PopMessagesV2Params{Queue: req.Queue, Batch: int32(req.Batch), ConsumerGroup: Optional(req.Group),
 		Partition: Optional(req.Partition), AutoAck: req.AutoAck, MaxPartitions: int32(req.Partitions),
@@ -292,89 +291,5 @@ type ReadRequest struct {
 	Limit            int
 }
 
-// document runs a call that returns one JSON document.
-func document(ctx context.Context, run runFunc, policy RetryPolicy, call func() (json.RawMessage, error)) (text json.RawMessage, err error) {
-	err = run(ctx, policy, func() (err error) {
-		text, err = call()
-		return err
-	})
-	return text, err
-}
-
-// fromRow converts a row as the routes do.
-func fromRow[T any](row any) (response T, err error) {
-	if err := api.DecodeRow(row, &response); err != nil {
-		return response, term.WithCode(term.ExitServer, fmt.Errorf("read result: %w", err))
-	}
-	return response, nil
-}
-
-func fromRows[T, Row any](rows []Row) (responses []T, err error) {
-	responses = make([]T, len(rows))
-	for i := 0; i < len(rows) && err == nil; i++ {
-		responses[i], err = fromRow[T](rows[i])
-	}
-	return responses, err
-}
-
-// Queues implements Client.
-func (c *SQL) Queues(ctx context.Context) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.ListQueues(ctx, OwnTenant(), false) })
-	if err != nil {
-		return nil, fmt.Errorf("list queues: %w", err)
-	}
-	return text, nil
-}
-
-// OwnTenant returns the ID that the functions interpret as the session's tenant.
+// OwnTenant returns the default tenant, which is that of a role without a mapping.
 func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-000000000001") }
-
-// Queue implements Client.
-func (c *SQL) Queue(ctx context.Context, name string, maxPartitions int32) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) {
-		return c.Queries.GetQueueUpTo(ctx, db.GetQueueUpToParams{Queue: name, TenantID: OwnTenant(), MaxPartitions: maxPartitions})
-	})
-	switch {
-	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
-		return nil, noQueueError(name)
-	case err != nil:
-		return nil, fmt.Errorf("show %q: %w", name, err)
-	}
-	return text, nil
-}
-
-// Configure implements Client.
-func (c *SQL) Configure(ctx context.Context, req ConfigureRequest) (json.RawMessage, error) {
-	options, err := json.Marshal(req.Options)
-	if err != nil {
-		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
-	}
-	text, err := document(ctx, c.write, RetryIdempotent, func() (json.RawMessage, error) {
-		return c.Queries.ConfigureQueue(ctx, db.ConfigureQueueParams{Queue: req.Queue, Options: options, Mode: Optional(req.Mode), TenantID: OwnTenant(), DryRun: req.DryRun})
-	})
-	if err != nil {
-		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
-	}
-	return text, nil
-}
-
-// RetentionPreview implements Client.
-func (c *SQL) RetentionPreview(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := document(ctx, c.Run, RetryIdempotent, func() (json.RawMessage, error) { return c.Queries.GetRetentionPreview(ctx, name, OwnTenant()) })
-	switch {
-	case err != nil && errors.Is(dberr.From(err), dberr.ErrNotFound):
-		return nil, noQueueError(name)
-	case err != nil:
-		return nil, fmt.Errorf("preview %q: %w", name, err)
-	}
-	return text, nil
-}
-
-// DeleteQueue implements Client.
-func (c *SQL) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
-	text, err := document(ctx, c.write, RetryUnsent, func() (json.RawMessage, error) { return c.Queries.DeleteQueue(ctx, name, OwnTenant()) })
-	if err != nil {
-		return nil, fmt.Errorf("delete %q: %w", name, err)
-	}
-	return text, nil
-}

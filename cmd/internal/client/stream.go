@@ -9,7 +9,6 @@ import (
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
-	"regent.local/regent/db"
 )
 
 // StreamPartitionsRequest selects a page of the partitions in which a stream query has state.
@@ -20,35 +19,22 @@ type StreamPartitionsRequest struct {
 	Limit          int        // at most MaxPage
 }
 
-// StreamPartitions implements Client.
-func (c *HTTP) StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error) {
-	if err := CheckPathNames(r.Query); err != nil {
+// StreamPartitions returns a page of the partitions in which a stream query has state, by id.
+func (c *Routes) StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error) {
+	if err := c.CheckPathNames(r.Query); err != nil {
 		return nil, err
 	}
 	params := &rest.ListStreamPartitionsParams{RipeAtOrBefore: r.RipeAtOrBefore, Limit: new(int32(r.Limit))}
 	if r.After != nil {
 		params.After = new(r.After.String())
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListStreamPartitions(ctx, r.Query, params) })
+	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ListStreamPartitions(ctx, c.segment(r.Query), params)
+	})
 	if err != nil {
 		return nil, fmt.Errorf("list the partitions of %q: %w", r.Query, err)
 	}
 	var page wire.StreamPartitionPage
 	err = Decode(body, &page)
 	return page.Rows, err
-}
-
-// StreamPartitions implements Client.
-func (c *SQL) StreamPartitions(ctx context.Context, r StreamPartitionsRequest) (partitions []wire.StreamPartition, err error) {
-	var rows []db.StreamPartitionRow
-	err = c.Run(ctx, RetryIdempotent, func() (err error) {
-		rows, err = c.Queries.ListStreamPartitions(ctx, db.ListStreamPartitionsParams{
-			Name: r.Query, RipeAtOrBefore: r.RipeAtOrBefore, After: r.After, MaxRows: int32(r.Limit), TenantID: OwnTenant(),
-		})
-		return err
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list the partitions of %q: %w", r.Query, err)
-	}
-	return fromRows[wire.StreamPartition](rows)
 }

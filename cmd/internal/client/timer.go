@@ -1,24 +1,11 @@
 package client
 
 import (
-	"context"
 	"encoding/json"
 	"time"
 
 	"regent.local/regent/api/wire"
 )
-
-// TimerClient is the part of Client that works with timers.
-type TimerClient interface {
-	// ScheduleTimer creates or replaces a timer.
-	ScheduleTimer(ctx context.Context, t NewTimer) (TimerResult, error)
-	// DeleteTimer cancels a timer. An absent one is not an error.
-	DeleteTimer(ctx context.Context, queue, key string) (TimerResult, error)
-	// Timer returns a pending timer with its payload and headers, or nil.
-	Timer(ctx context.Context, queue, key string) (*Timer, error)
-	// Timers returns up to limit timers in key order, without payloads. limit is at most MaxPage.
-	Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error)
-}
 
 // NewTimer is a message to schedule.
 type NewTimer struct {
