@@ -2406,6 +2406,9 @@ components:
         outputPending:
           description: Its handler has completed it in a transaction, and the worker has yet to store the result.
           type: boolean
+        parent:
+          description: The reference of the job that has spawned it.
+          type: string
         partition:
           examples:
             - customer-17
@@ -4358,6 +4361,9 @@ components:
         outputPending:
           description: Its handler has completed it in a transaction, and the worker has yet to store the result.
           type: boolean
+        parent:
+          description: The reference of the job that has spawned it.
+          type: string
         partition:
           examples:
             - customer-17
@@ -10165,6 +10171,15 @@ components:
         lastError:
           description: At most its first 1000 characters.
           type: string
+        outputError:
+          description: Why the result of its handler could not be stored or decrypted.
+          type: string
+        outputText:
+          description: The JSON of its output, as a string.
+          type: string
+        parent:
+          description: The reference of the job that has spawned it.
+          type: string
         payloadError:
           description: Why the payload is not available.
           type: string
@@ -10177,6 +10192,9 @@ components:
           description: high, normal or low.
           examples:
             - normal
+          type: string
+        progressText:
+          description: The JSON that its handler has last reported as its progress, as a string. Absent if the server cannot decrypt it.
           type: string
         queue:
           examples:

@@ -36,6 +36,10 @@ type StoredJob struct {
 	Headers      map[string]string `json:"headers,omitempty"`
 	PayloadText  string            `json:"payloadText,omitempty" doc:"The payload's JSON as a string, so that one which a client cannot parse does not fail the page." example:"{\"user\":7}"`
 	PayloadError string            `json:"payloadError,omitempty" doc:"Why the payload is not available."`
+	Parent       string            `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
+	ProgressText string            `json:"progressText,omitempty" doc:"The JSON that its handler has last reported as its progress, as a string. Absent if the server cannot decrypt it."`
+	OutputText   string            `json:"outputText,omitempty" doc:"The JSON of its output, as a string."`
+	OutputError  string            `json:"outputError,omitempty" doc:"Why the result of its handler could not be stored or decrypted."`
 }
 
 // StoredJobPage is a page of StoredJob.

@@ -137,6 +137,7 @@ type JobCounts struct {
 type ListedJob struct {
 	Job
 	CreatedAt *time.Time `json:"createdAt" nullable:"true" doc:"When the message was stored; null if only its dead letter remains."`
+	Parent    string     `json:"parent,omitempty" doc:"The reference of the job that has spawned it."`
 }
 
 // JobPage is a page of the jobs that have one state.

@@ -33,6 +33,17 @@ type jobCountInput struct {
 	RawBody []byte
 }
 
+// queriedJob is a job in the result of log_query_jobs_v1.
+type queriedJob struct {
+	wire.StoredJob
+	ProgressEnvelope, OutputEnvelope string
+}
+
+type queriedJobs struct {
+	Jobs []queriedJob
+	Next string
+}
+
 func (h *jobQueryHandler) register(api *router) {
 	tags := []string{"jobs"}
 	example := wire.JobSelection{JobFilter: wire.JobFilter{Task: "emails", State: "retrying"}}
@@ -93,7 +104,7 @@ func (h *jobQueryHandler) query(ctx context.Context, in *jobQueryInput) (*typedR
 	if err != nil {
 		return nil, h.fail(ctx, "find a job", err)
 	}
-	page, err := readDocument[wire.StoredJobPage](ctx, h.base, "query jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
+	found, err := readDocument[queriedJobs](ctx, h.base, "query jobs", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		after := codec.NilIfEmpty(query.After)
 		if query.ID != "" || query.UniqueKey != "" {
 			return q.FindJobs(ctx, db.FindJobsParams{Filter: filter, ID: codec.NilIfEmpty(query.ID), Keys: keys, After: after, TenantID: &tenant})
@@ -103,7 +114,9 @@ func (h *jobQueryHandler) query(ctx context.Context, in *jobQueryInput) (*typedR
 	if err != nil {
 		return nil, blameMatch(err)
 	}
-	for i := range page.Jobs {
+	page := wire.StoredJobPage{Jobs: make([]wire.StoredJob, len(found.Jobs)), Next: found.Next}
+	for i, job := range found.Jobs {
+		page.Jobs[i] = job.withResults(h.keyring.For(tenant))
 		decryptJob(h.keyring.For(tenant), &page.Jobs[i])
 	}
 	return &typedReply[wire.StoredJobPage]{page}, nil
@@ -128,8 +141,19 @@ func (h *jobQueryHandler) storedKeys(ctx context.Context, query wire.JobQuery) (
 	return hasher.ForSearch(query.UniqueKey), nil
 }
 
+// withResults returns the job with the encrypted progress and output that the cipher can read.
+func (j queriedJob) withResults(cipher encryption.Cipher) wire.StoredJob {
+	if text := cipher.Decrypt(j.ProgressEnvelope); text != j.ProgressEnvelope {
+		j.ProgressText = text
+	}
+	if text := cipher.Decrypt(j.OutputEnvelope); text != j.OutputEnvelope {
+		j.OutputText, j.OutputError = text, ""
+	}
+	return j.StoredJob
+}
+
 func decryptJob(cipher encryption.Cipher, job *wire.StoredJob) {
-	cipher.DecryptErrors(&job.LastError)
+	cipher.DecryptErrors(&job.LastError, &job.OutputError)
 	if text, ok := job.Headers[encryption.FailureHeader]; ok {
 		cipher.DecryptErrors(&text)
 		job.Headers[encryption.FailureHeader] = text

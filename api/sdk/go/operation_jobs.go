@@ -22,23 +22,28 @@ func reference(queue, partition, id, position string) string {
 	return base64.RawURLEncoding.EncodeToString([]byte(strings.Join([]string{queue, cmp.Or(partition, "Default"), id, position}, "\x1f")))
 }
 
-// JobStatus returns what has become of a job in a consumer group. If group is empty, it reports the task's group, or else
-// the one that is furthest behind; queue mode is "__QUEUE_MODE__". A job that is not found has the state unknown.
+// queueOf returns the queue that a reference names, and whether it is a reference.
+func queueOf(reference string) (string, bool) {
+	text, err := base64.RawURLEncoding.DecodeString(reference)
+	fields := strings.Split(string(text), "\x1f")
+	return fields[0], err == nil && len(fields) >= 4
+}
+
+// JobStatus is [Job.Status] with the server's response as its result. Prefer [Client.Job].
 func (c *Client) JobStatus(ctx context.Context, reference, group string) (rest.Job, error) {
 	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
 		return c.GetJob(ctx, reference, &rest.GetJobParams{ConsumerGroup: optional(group)})
 	})
 }
 
-// CancelJob cancels a job for a group, or for all if group is empty, and returns its status. After the state canceled, it
-// is not delivered again. The state canceling means that a consumer has it, and that it will not be retried.
+// CancelJob is [Job.Cancel] with the server's response as its result. Prefer [Client.Job].
 func (c *Client) CancelJob(ctx context.Context, reference, group string) (rest.Job, error) {
 	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.CancelJob(ctx, reference, &rest.CancelJobParams{ConsumerGroup: optional(group)})
 	})
 }
 
-// RetryJob ends the back-off of a job in a group, or in all if group is empty, and returns its status.
+// RetryJob is [Job.Retry] with the server's response as its result. Prefer [Client.Job].
 func (c *Client) RetryJob(ctx context.Context, reference, group string) (rest.Job, error) {
 	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.RetryJob(ctx, reference, &rest.RetryJobParams{ConsumerGroup: optional(group)})

@@ -2,12 +2,10 @@ package regent
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
@@ -89,14 +87,26 @@ func describeJob(state rest.JobState, lastError string) string {
 
 // Job returns the job with a reference. It makes no request, and fails for the reference of another task.
 func (t *Task[P, R]) Job(c *Client, reference string) (*Job[R], error) {
-	text, err := base64.RawURLEncoding.DecodeString(reference)
-	if err != nil || !strings.HasPrefix(string(text), t.name+"\x1f") {
+	if queue, ok := queueOf(reference); !ok || queue != t.name {
 		return nil, fmt.Errorf("the reference is not that of a job of task %q", t.name)
 	}
 	return &Job[R]{jobHandle{client: c, reference: reference}, t.name, t.group}, nil
 }
 
-// Reference identifies the job. Store it to get the job back from [Task.Job].
+// Job is [Task.Job] for a job of any task, including those of other programs. It also takes the reference of a push or timer.
+func (c *Client) Job(reference string) (*Job[json.RawMessage], error) {
+	queue, ok := queueOf(reference)
+	if !ok {
+		return nil, errors.New("the reference is not that of a job")
+	}
+	return &Job[json.RawMessage]{jobHandle{client: c, reference: reference}, queue, ""}, nil
+}
+
+// InGroup returns the same message as a job of one consumer group, to which Status, Cancel and Retry then apply. Queue mode is
+// "__QUEUE_MODE__".
+func (j *Job[R]) InGroup(group string) *Job[R] { return &Job[R]{j.jobHandle, j.task, group} }
+
+// Reference identifies the job. Store it to get the job back from [Task.Job] or [Client.Job].
 func (j *Job[R]) Reference() string { return j.reference }
 
 // Duplicate reports whether the enqueue found its ID, unique key or debounce key taken. The job is then the earlier one.
@@ -149,11 +159,16 @@ func (j *Job[R]) call(ctx context.Context, operation func(*Client, context.Conte
 	if err != nil {
 		return JobStatus[R]{}, err
 	}
+	return j.lenientStatus(job), nil
+}
+
+// lenientStatus reports an output that is no R in OutputError.
+func (j *Job[R]) lenientStatus(job rest.Job) JobStatus[R] {
 	status, err := j.status(job)
 	if err != nil && job.State == rest.JobCompleted { // until then, the handler may store anything with SetOutput
 		status.OutputError = err.Error()
 	}
-	return status, nil
+	return status
 }
 
 // status also returns an error if the output is no R.
@@ -166,7 +181,7 @@ func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
 	if orZero(job.Postponed) {
 		status.State = JobPostponed
 	}
-	if _, none := any(status.Output).(*NoOutput); none || job.Output == nil {
+	if _, none := any(status.Output).(*NoOutput); none || len(job.Output) == 0 {
 		return status, nil
 	}
 	if err := json.Unmarshal(job.Output, &status.Output); err != nil {

@@ -28,6 +28,12 @@ type ListedJob[P, R any] struct {
 	EnqueuedAt                   time.Time
 	RunAt, StartedAt, FinishedAt time.Time
 	Worker                       string
+	// Parent is the reference of the job that has spawned it, if any; see [Client.Job].
+	Parent string
+	// Progress, Output and OutputError are those of [JobStatus].
+	Progress    string
+	Output      *R
+	OutputError string
 }
 
 func (j *Jobs[P, R]) listed(row rest.StoredJob) *ListedJob[P, R] {
@@ -36,7 +42,10 @@ func (j *Jobs[P, R]) listed(row rest.StoredJob) *ListedJob[P, R] {
 		Task: row.Task, State: rest.JobState(row.State), PayloadText: orZero(row.PayloadText), ID: row.ID, Key: orZero(row.Key),
 		Priority: Priority(row.Priority), Attempts: int(row.Attempts), LastError: orZero(row.LastError), EnqueuedAt: orZero(row.EnqueuedAt),
 		RunAt: orZero(row.RunAt), StartedAt: orZero(row.StartedAt), FinishedAt: orZero(row.FinishedAt), Worker: orZero(row.Worker),
+		Parent: orZero(row.Parent), Progress: orZero(row.ProgressText),
 	}
+	status := job.lenientStatus(rest.Job{State: job.State, Output: json.RawMessage(orZero(row.OutputText)), OutputError: row.OutputError})
+	job.Output, job.OutputError = status.Output, status.OutputError
 	var payload P
 	if row.PayloadError != nil {
 		job.PayloadError = errors.New(*row.PayloadError)

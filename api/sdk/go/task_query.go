@@ -11,12 +11,15 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"regent.local/regent/api/sdk/go/rest"
 )
 
 // JobPostponed is the state of a job that waits for a time, a signal or children. rest.JobRetrying means that it has failed.
 const JobPostponed rest.JobState = "postponed"
+
+const maxPage = 1000
 
 var listedStates = []rest.JobState{
 	rest.JobScheduled, rest.JobPending, rest.JobRunning, rest.JobRetrying, JobPostponed, rest.JobDeadLetter, rest.JobCanceled, rest.JobCompleted,
@@ -33,6 +36,15 @@ type JobFilter struct {
 	Error string
 	// Key is the key from OrderBy, OneRunPer or PartitionBy.
 	Key string
+	// Since and Until select the jobs that finished from Since on and before Until. For an unfinished job, its EnqueuedAt counts.
+	Since, Until time.Time
+}
+
+// JobPage is a result of [Jobs.Page].
+type JobPage[P, R any] struct {
+	Jobs []*ListedJob[P, R]
+	// Next is the cursor of the next page, or empty after the last.
+	Next string
 }
 
 // JobCounts has the number of stored jobs in each state.
@@ -52,7 +64,7 @@ type JobChanges struct {
 	Reason string
 }
 
-// Jobs stands for the stored jobs that match a filter. Each method asks the server again, and goes on to the end.
+// Jobs stands for the stored jobs that match a filter. Each method asks the server again, and all but Page go on to the end.
 type Jobs[P, R any] struct {
 	client       *Client
 	queue, group string // empty for all tasks
@@ -61,17 +73,20 @@ type Jobs[P, R any] struct {
 
 // filterRequest has the members of the requests of queries.
 type filterRequest struct {
-	Queue         string `json:"queue,omitempty"`
-	Task          string `json:"task,omitempty"`
-	State         string `json:"state,omitempty"`
-	Match         string `json:"match,omitempty"`
-	Error         string `json:"error,omitempty"`
-	Partition     string `json:"partition,omitempty"`
-	ID            string `json:"id,omitempty"`
-	UniqueKey     string `json:"uniqueKey,omitempty"`
-	Strict        bool   `json:"strict,omitempty"`
-	After         string `json:"after,omitempty"`
-	IncludeCaught bool   `json:"includeCaught,omitempty"`
+	Queue         string    `json:"queue,omitempty"`
+	Task          string    `json:"task,omitempty"`
+	State         string    `json:"state,omitempty"`
+	Match         string    `json:"match,omitempty"`
+	Error         string    `json:"error,omitempty"`
+	Partition     string    `json:"partition,omitempty"`
+	From          time.Time `json:"from,omitzero"`
+	To            time.Time `json:"to,omitzero"`
+	Limit         int       `json:"limit,omitempty"`
+	ID            string    `json:"id,omitempty"`
+	UniqueKey     string    `json:"uniqueKey,omitempty"`
+	Strict        bool      `json:"strict,omitempty"`
+	After         string    `json:"after,omitempty"`
+	IncludeCaught bool      `json:"includeCaught,omitempty"`
 }
 
 // jobResponse has the members of their responses.
@@ -142,6 +157,28 @@ func (j *Jobs[P, R]) All(ctx context.Context) iter.Seq2[*ListedJob[P, R], error]
 	}
 }
 
+// Page returns the newest jobs, at most limit, which is from 1 to 1000. Only the last page has fewer. after is empty for the first
+// page, and otherwise the Next of the previous one, which any process can use with the same filter.
+func (j *Jobs[P, R]) Page(ctx context.Context, limit int, after string) (JobPage[P, R], error) {
+	if limit < 1 || limit > maxPage {
+		return JobPage[P, R]{}, fmt.Errorf("limit must be from 1 to %d", maxPage)
+	}
+	page := JobPage[P, R]{Next: after}
+	for {
+		response, err := j.send(ctx, (*rest.ClientWithResponses).QueryJobsWithBody, filterRequest{Limit: limit - len(page.Jobs), After: page.Next})
+		if err != nil {
+			return JobPage[P, R]{}, err
+		}
+		for _, row := range response.Jobs {
+			page.Jobs = append(page.Jobs, j.listed(row))
+		}
+		page.Next = response.Next
+		if page.Next == "" || len(page.Jobs) == limit {
+			return page, nil
+		}
+	}
+}
+
 // Count returns the number of jobs.
 func (j *Jobs[P, R]) Count(ctx context.Context) (int64, error) {
 	n, err := j.Counts(ctx)
@@ -201,24 +238,28 @@ func (j *Jobs[P, R]) change(ctx context.Context, route queryRoute, r filterReque
 // queryRoute is a bodyRoute as a method expression.
 type queryRoute func(*rest.ClientWithResponses, context.Context, string, io.Reader, ...rest.RequestEditorFn) (*http.Response, error)
 
-// responses adds the filter to a request, and repeats it to the end. The caller must stop at an error.
+// responses repeats a request to the end. The caller must stop at an error.
 func (j *Jobs[P, R]) responses(ctx context.Context, route queryRoute, r filterRequest) iter.Seq2[jobResponse, error] {
-	send := func(ctx context.Context, contentType string, body io.Reader, editors ...rest.RequestEditorFn) (*http.Response, error) {
-		return route(j.client.ClientWithResponses, ctx, contentType, body, editors...)
-	}
 	return func(yield func(jobResponse, error) bool) {
-		if err := j.addFilter(&r); err != nil {
-			yield(jobResponse{}, err)
-			return
-		}
 		for {
-			response, err := post[jobResponse](ctx, j.client, transient, send, r)
+			response, err := j.send(ctx, route, r)
 			if !yield(response, err) || response.Next == "" {
 				return
 			}
 			r.After = response.Next
 		}
 	}
+}
+
+// send adds the filter to a request, and makes it.
+func (j *Jobs[P, R]) send(ctx context.Context, route queryRoute, r filterRequest) (jobResponse, error) {
+	if err := j.addFilter(&r); err != nil {
+		return jobResponse{}, err
+	}
+	send := func(ctx context.Context, contentType string, body io.Reader, editors ...rest.RequestEditorFn) (*http.Response, error) {
+		return route(j.client.ClientWithResponses, ctx, contentType, body, editors...)
+	}
+	return post[jobResponse](ctx, j.client, transient, send, r)
 }
 
 func (j *Jobs[P, R]) addFilter(r *filterRequest) error {
@@ -233,6 +274,7 @@ func (j *Jobs[P, R]) addFilter(r *filterRequest) error {
 		states[i] = string(state)
 	}
 	r.Queue, r.Task, r.State, r.Error, r.Partition = j.queue, j.queue, strings.Join(states, ","), j.filter.Error, keyPartition(j.filter.Key)
+	r.From, r.To = j.filter.Since.UTC(), j.filter.Until.UTC()
 	if j.filter.Match != nil {
 		match, err := encodeValue(j.filter.Match)
 		if err != nil {

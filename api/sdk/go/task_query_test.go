@@ -36,7 +36,8 @@ func TestQueries(t *testing.T) {
 
 func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, func() bool)) {
 	ctx := t.Context()
-	task := regent.NewTaskWithOutput("orders", orderOptions{RetryLimit: new(0), OneRunPer: city}, func(_ context.Context, m regent.Message[order]) (int, error) {
+	task := regent.NewTaskWithOutput("orders", orderOptions{RetryLimit: new(0), OneRunPer: city}, func(ctx context.Context, m regent.Message[order]) (int, error) {
+		regent.SetProgress(ctx, m.Value.City)
 		return 2 * m.Value.Number, map[string]error{"dead": errors.New("refused"), "wait": regent.Postpone(time.Hour)}[m.Value.City]
 	})
 	jobs := func(states ...rest.JobState) *regent.Jobs[order, int] {
@@ -54,6 +55,7 @@ func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, fu
 		must(task.EnqueueWith(ctx, c, order{Number: i + 1, City: name}, regent.EnqueueOptions{ID: "id " + name, UniqueKey: "key " + name}))
 	}
 	must(task.EnqueueWith(ctx, c, order{City: "later"}, regent.EnqueueOptions{Delay: time.Hour}))
+	enqueued := time.Now()
 	settle(task, func() bool {
 		return must(task.Counts(ctx, c)) == regent.JobCounts{Scheduled: 1, Postponed: 1, DeadLetter: 1, Completed: 1}
 	})
@@ -63,6 +65,18 @@ func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, fu
 	for _, f := range []regent.JobFilter{{Error: "refused"}, {Key: "dead"}, {Match: order{Number: 2, City: "dead"}}} {
 		require.Equal(t, []string{"dead"}, cities(f), "%+v", f)
 	}
+	first := must(jobs().Page(ctx, 3, ""))
+	last := must(jobs().Page(ctx, 3, first.Next))
+	require.Len(t, first.Jobs, 3)
+	require.Len(t, last.Jobs, 1)
+	require.Empty(t, last.Next)
+	require.Equal(t, []any{new(2), `"ok"`}, []any{last.Jobs[0].Output, last.Jobs[0].Progress})
+	require.Equal(t, "2", string(must(must(c.Job(last.Jobs[0].Reference())).Wait(ctx))))
+	_, err := jobs().Page(ctx, 3, "damaged")
+	require.ErrorContains(t, err, "after is not a cursor")
+	require.Equal(t, []string{"dead", "ok"}, cities(regent.JobFilter{Since: enqueued}), "they have finished since")
+	require.Equal(t, []string{"later", "wait"}, cities(regent.JobFilter{Until: enqueued}))
+	require.Zero(t, must(c.Jobs(regent.JobFilter{Since: enqueued}).Cancel(ctx)))
 	require.Zero(t, must(jobs(rest.JobRetrying).Count(ctx)))
 	require.Zero(t, must(jobs().Retry(ctx)), "the postponed job has not failed")
 	require.Equal(t, 2, must(must(task.Find(ctx, c, "id ok")).Wait(ctx)))

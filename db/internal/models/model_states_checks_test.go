@@ -46,6 +46,7 @@ func (r *statesRun) checkAll() {
 	if r.isTask {
 		r.checkJobsView()
 		r.checkJobQueries()
+		r.checkJobPages()
 	}
 	if r.isTask && (r.chance(30) || r.groups[laterGroup]) {
 		r.checkStatuses("", r.main) // other groups that read a task's queue do not decide the status of its jobs

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	regent "regent.local/regent/api/sdk/go"
 	"regent.local/regent/api/sdk/go/rest"
@@ -17,6 +18,9 @@ import (
 type query struct {
 	Queue, State, Match, Error, Partition, ID, UniqueKey string
 	IncludeCaught                                        bool
+	From, To                                             time.Time
+	Limit                                                int
+	After                                                string
 }
 
 var changedStates = map[string][]string{
@@ -34,16 +38,49 @@ func (s *store) answerQuery(action string, r *http.Request) (status int, body an
 	}
 	// A canceled timer leaves no stored job.
 	found := slices.DeleteFunc(slices.Clone(s.jobs), func(j *job) bool { return !q.matches(j) || j.wasTimer })
-	slices.SortStableFunc(found, func(a, b *job) int { return a.enqueuedAt.Compare(b.enqueuedAt) })
+	slices.SortFunc(found, func(a, b *job) int { return a.position().compare(b.position()) })
 	if changedStates[action] != nil {
 		return s.changeAll(action, q, found)
 	}
-	rows, counts := []rest.StoredJob{}, map[string]int{}
-	for _, j := range slices.Backward(found) {
-		rows = append(rows, j.row())
+	if action == "query" {
+		return q.page(found)
+	}
+	counts := map[string]int{}
+	for _, j := range found {
 		counts[j.listedState()]++
 	}
-	return http.StatusOK, map[string]any{"jobs": rows, "counts": counts}
+	return http.StatusOK, map[string]any{"counts": counts}
+}
+
+// A position orders the jobs of a list. The cursor of a page is that of its first job.
+type position struct{ enqueuedAt, offset int64 }
+
+const cursorFormat = "%d-%d"
+
+func (j *job) position() position { return position{j.enqueuedAt.UnixNano(), j.offset} }
+
+func (p position) compare(other position) int {
+	return cmp.Or(cmp.Compare(p.enqueuedAt, other.enqueuedAt), cmp.Compare(p.offset, other.offset))
+}
+
+// page answers with the last of the found jobs, or with all if there is no limit.
+func (q query) page(found []*job) (status int, body any) {
+	if q.After != "" {
+		var first position
+		if _, err := fmt.Sscanf(q.After, cursorFormat, &first.enqueuedAt, &first.offset); err != nil {
+			return refusal(http.StatusBadRequest, "QN400", "after is not a cursor of this list and sort order")
+		}
+		found = slices.DeleteFunc(found, func(j *job) bool { return j.position().compare(first) > 0 })
+	}
+	page := rest.StoredJobPage{Jobs: []rest.StoredJob{}}
+	for _, j := range slices.Backward(found) {
+		if q.Limit > 0 && len(page.Jobs) == q.Limit {
+			page.Next = new(fmt.Sprintf(cursorFormat, j.position().enqueuedAt, j.offset))
+			break
+		}
+		page.Jobs = append(page.Jobs, j.row())
+	}
+	return http.StatusOK, page
 }
 
 func (s *store) changeAll(action string, q query, found []*job) (status int, body any) {
@@ -98,6 +135,8 @@ func (j *job) row() rest.StoredJob {
 		Task: j.Task, Queue: j.Task, Reference: j.status.Reference, State: j.listedState(), ID: j.status.TransactionID, Key: &j.Partition,
 		Priority: cmp.Or(string(j.options.Priority), "normal"), Attempts: j.attempts, LastError: j.status.LastError, EnqueuedAt: &j.enqueuedAt,
 		RunAt: j.status.RunAt, StartedAt: j.status.StartedAt, FinishedAt: j.status.FinishedAt, PayloadText: new(string(j.Payload)),
+		Parent: new(j.options.Headers["regent-parent"]), ProgressText: new(string(j.status.Progress)),
+		OutputText: new(string(j.status.Output)), OutputError: j.status.OutputError,
 	}
 }
 
@@ -111,6 +150,9 @@ func (q query) matches(j *job) bool {
 		return false
 	}
 	if !strings.Contains(*cmp.Or(j.status.LastError, new("")), q.Error) {
+		return false
+	}
+	if at := *cmp.Or(j.status.FinishedAt, &j.enqueuedAt); at.Before(q.From) || !q.To.IsZero() && !at.Before(q.To) {
 		return false
 	}
 	if q.Match == "" {

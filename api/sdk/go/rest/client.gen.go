@@ -2447,6 +2447,9 @@ type FoundJob struct {
 	// OutputPending Its handler has completed it in a transaction, and the worker has yet to store the result.
 	OutputPending *bool `json:"outputPending,omitempty"`
 
+	// Parent The reference of the job that has spawned it.
+	Parent *string `json:"parent,omitempty"`
+
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
 
@@ -3770,6 +3773,9 @@ type ListedJob struct {
 
 	// OutputPending Its handler has completed it in a transaction, and the worker has yet to store the result.
 	OutputPending *bool `json:"outputPending,omitempty"`
+
+	// Parent The reference of the job that has spawned it.
+	Parent *string `json:"parent,omitempty"`
 
 	// Partition Example: customer-17
 	Partition string `json:"partition"`
@@ -7294,6 +7300,15 @@ type StoredJob struct {
 	// LastError At most its first 1000 characters.
 	LastError *string `json:"lastError,omitempty"`
 
+	// OutputError Why the result of its handler could not be stored or decrypted.
+	OutputError *string `json:"outputError,omitempty"`
+
+	// OutputText The JSON of its output, as a string.
+	OutputText *string `json:"outputText,omitempty"`
+
+	// Parent The reference of the job that has spawned it.
+	Parent *string `json:"parent,omitempty"`
+
 	// PayloadError Why the payload is not available.
 	PayloadError *string `json:"payloadError,omitempty"`
 
@@ -7306,6 +7321,9 @@ type StoredJob struct {
 	//
 	// Example: normal
 	Priority string `json:"priority"`
+
+	// ProgressText The JSON that its handler has last reported as its progress, as a string. Absent if the server cannot decrypt it.
+	ProgressText *string `json:"progressText,omitempty"`
 
 	// Queue Example: emails
 	Queue string `json:"queue"`

@@ -22,6 +22,7 @@ type program struct {
 var programs = map[string]func(program){
 	"headers": program.headers, "outboxHeaders": program.outboxHeaders, "controls": program.controls, "redrive": program.redrive,
 	"batcher": program.batcher, "inputs": program.inputs, "start": program.start, "slashes": program.slashes, "streamSteps": program.streamSteps,
+	"adminPage": program.adminPage, "storedReferences": program.storedReferences,
 	"remoteSite": program.remoteSite, "remoteWorker": program.remoteWorker,
 	"bigCounter": program.bigCounter, "noAnswer": program.noAnswer, "timersAt": program.timersAt, "messageKeys": program.messageKeys, "registrations": program.registrations,
 	"relayBytes": program.relayBytes, "streamBytes": program.streamBytes, "site": program.site, "fleet": program.fleet,

@@ -47,7 +47,7 @@ from ._tasks._kinds import ArgumentTask, AsyncArgumentTask, AsyncTask, Task
 from ._tasks._filter import JobFilter
 from ._tasks._listed_job import AsyncListedJob, ListedJob
 from ._tasks._options import TaskOptions
-from ._tasks._query import AsyncJobs, JobChanges, JobCounts, Jobs, Scope
+from ._tasks._query import AsyncJobs, JobChanges, JobCounts, JobPage, Jobs, Scope
 from ._worker._threads import BlockingWorker
 from ._operations._timers import AsyncTimers, Timers
 from ._transaction import Transaction
@@ -70,7 +70,7 @@ __all__ = [
     "Job", "Priority", "job_reference", "within", "within_async",
     "Task", "AsyncTask", "JobHandle", "AsyncJobHandle", "JobStatus", "JobFailed", "console_asgi", "console_wsgi",
     "Failure", "NoOutput", "ArgumentTask", "AsyncArgumentTask", "PreparedJob", "CurrentJob", "current_job",
-    "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges",
+    "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges", "JobPage",
     "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
     "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
 ]
@@ -267,6 +267,14 @@ class Regent:
                 It needs steps, and runs as on_failure does, as a task whose name ends with .on_cancel.
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
+
+    def job(self, reference: str, *, group: str | None = None) -> JobHandle[Any]:
+        """Do the same as Task.job for a job of any task, including those of other programs, whose outputs stay JSON.
+
+        It also takes the reference of a push or timer. With group, the handle's status, cancel and retry apply to that
+        consumer group. Queue mode is "__QUEUE_MODE__".
+        """
+        return self._scope().handle(reference, group)
 
     def jobs(self, **filter: Unpack[JobFilter]) -> Jobs[Any, Any]:
         """Do the same as Task.jobs for all tasks, including those of other programs. A change needs a filter.

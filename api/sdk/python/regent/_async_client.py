@@ -20,6 +20,7 @@ from ._sql._within import AsyncDatabaseTransaction
 from ._stream_loop import AsyncStream
 from ._tasks._decorators import AsyncArgumentTaskDecorator, AsyncTaskDecorator
 from ._tasks._filter import JobFilter
+from ._tasks._job import AsyncJobHandle
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
 from ._tasks._kinds import AsyncArgumentTask, AsyncTask
@@ -200,6 +201,10 @@ class AsyncRegent:
     def task(self, name: str, *, arguments: bool = False, **options: Unpack[TaskOptions]) -> Any:
         """Do the same as Regent.task. The function runs on the event loop if it is async, and otherwise in a thread."""
         return define((AsyncTask, AsyncArgumentTask), self, self._tasks, name, arguments, options)
+
+    def job(self, reference: str, *, group: str | None = None) -> AsyncJobHandle[Any]:
+        """Do the same as Regent.job."""
+        return AsyncJobHandle(Scope(self, self._tasks).owner(reference, group), reference)
 
     def jobs(self, **filter: Unpack[JobFilter]) -> AsyncJobs[Any, Any]:
         """Do the same as Regent.jobs."""

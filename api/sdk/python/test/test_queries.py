@@ -4,16 +4,17 @@ import asyncio
 import contextlib
 import itertools
 import threading
+import time
 import uuid
 from dataclasses import dataclass
-from datetime import date
+from datetime import UTC, date, datetime
 from typing import Any, TypeVar
 
 import httpx
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case
 
-from regent import AsyncRegent, DeadLetter, JobChanges, JobCounts, Postpone, RegentError, current_job
+from regent import AsyncRegent, DeadLetter, JobChanges, JobCounts, Postpone, RegentError, current_job, job_reference
 from regent.testing import capture
 
 
@@ -150,6 +151,55 @@ class Queries(Case):
         split.enqueue(self.name)
         self.assertEqual(self.regent.jobs(match={"owner": self.name, "escape": "\\u0000"}).count(), 1)
 
+    def test_a_cursor_keeps_its_place_while_jobs_come_and_go(self) -> None:
+        job = self.regent.task(self.name)(lambda number: None)
+        handles = job.enqueue_many(range(7))
+        first = job.jobs(state="pending").page(3)
+        job.enqueue(7), handles[5].cancel(), handles[3].cancel()
+        last = job.jobs(state="pending").page(3, after=first.next)
+        self.assertEqual([[found.payload for found in page.jobs] for page in (first, last)], [[6, 5, 4], [2, 1, 0]])
+        self.assertIsNone(last.next)
+        wrong: Any = "20"
+        self.assertRaisesRegex(TypeError, "limit", job.jobs().page, wrong)
+        self.assertRaisesRegex(RegentError, "after is not a cursor", job.jobs().page, after="damaged")
+
+    def test_a_range_of_times_limits_every_action(self) -> None:
+        @self.regent.task(self.name, backoff=3600)
+        def job(how: str) -> None:
+            raise DeadLetter("no use") if how == "dead" else OSError("refused")
+
+        job.enqueue("dead"), job.enqueue("fail")
+        self.settle(job, dead_letter=1, retrying=1)
+        time.sleep(0.002)
+        middle = datetime.now(UTC)
+        job.enqueue("dead"), job.enqueue("fail")
+        self.settle(job, dead_letter=2, retrying=2)
+        early, late = job.jobs(until=middle), job.jobs(since=middle)
+        self.assertEqual([early.counts(), late.counts()], [JobCounts(dead_letter=1, retrying=1)] * 2)
+        self.assertEqual((early.retry().matched, early.cancel().changed, late.redrive().changed), (1, 1, 1))
+        self.assertEqual(early.counts(), JobCounts(dead_letter=1), "the canceled job has ended later")
+        self.assertEqual(late.counts(), JobCounts(pending=1, retrying=1, canceled=1))
+        self.assertRaisesRegex(ValueError, "since must have a time zone", job.jobs, since=middle.replace(tzinfo=None))
+
+    def test_a_listed_job_has_its_parent_progress_and_output(self) -> None:
+        @self.regent.task(self.name + ".child")
+        def child(account: int) -> Order:
+            current_job().set_progress({"done": 1})
+            return Order(account, DAY)
+
+        @self.regent.task(self.name, steps=True)
+        def parent(account: int) -> None:
+            child.spawn("order", account)
+
+        handle = parent.enqueue(7)
+        self.settle(child, completed=1)
+        [found] = child.jobs()
+        self.assertEqual((found.progress, found.output, found.output_error), ({"done": 1}, Order(7, DAY), None))
+        self.assertEqual(self.regent.job(found.reference).status(), found.status())
+        self.assertEqual(self.regent.job(some(found.parent)).journal()[0].name, handle.journal()[0].name)
+        self.assertEqual([job.parent for job in parent.jobs()], [None])
+        self.assertEqual(self.regent.job(job_reference("other", None, "1")).status().state, "unknown")
+
     def test_all_pages_are_read(self) -> None:
         job = self.regent.task(self.name)(lambda number: None)
         job.enqueue_many(range(1100))
@@ -187,6 +237,24 @@ class Server(Case):
             [(j.payload, bool(j.payload_error)) for j in found], [(2, False), *[(None, True)] * 2, (1, False)]
         )
         self.assertEqual((found[2].payload_text, found[2].cancel().state), ('"text"', "canceled"))
+
+    def test_an_output_of_another_type_does_not_end_the_list(self) -> None:
+        @self.regent.task(self.name)
+        def job(number: int) -> str:
+            return "text"
+
+        job.enqueue(1)
+        with self.working():
+            eventually(lambda: job.counts().completed == 1)
+        with type(self.regent)(URL) as other:
+
+            @other.task(self.name)
+            def changed(number: int) -> Order:
+                return Order(number, DAY)
+
+            [found] = changed.jobs()
+        self.assertIsNone(found.output)
+        self.assertIn("does not match", some(found.output_error))
 
     def test_the_job_of_another_program_can_be_listed_and_canceled(self) -> None:
         with type(self.regent)(URL) as other:

@@ -21,6 +21,7 @@ from input_programs import INPUT_PROGRAMS
 from middleware import client_options
 from on_task import run_task
 from programs import PROGRAMS
+from query_programs import QUERY_PROGRAMS
 from remote_programs import REMOTE_PROGRAMS
 from several import registrations, run_several
 
@@ -248,7 +249,8 @@ async def run_program(client: Regent | AsyncRegent) -> None:
         from script_program import scripts  # only this program needs psycopg, which is slow to import
 
         return await scripts(client, CONFIG)
-    programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | {"registrations": registrations}
+    programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | QUERY_PROGRAMS
+    programs["registrations"] = registrations
     await programs[CONFIG["program"]](client, CONFIG)
 
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DeadLetter, Postpone, Regent, WaitTimeout, type JobFilter, type JobStateCounts, type TaskJobs } from 'regent-client';
+import { DeadLetter, jobReference, Postpone, Regent, WaitTimeout, type JobFilter, type JobStateCounts, type TaskJobs } from 'regent-client';
 import { capture } from 'regent-client/testing';
 import { z } from 'zod';
 import { working } from './support.js';
@@ -92,6 +92,39 @@ for (const isCaptured of [false, true]) {
       assert.equal((await watch.next()).value?.state, 'pending');
       const follow = async () => assert.equal((await all(watch)).at(-1)?.output, 3);
       await (isCaptured ? follow() : working(regent, follow));
+    });
+
+    void test('a cursor keeps its place, and a range of times limits a change', async () => {
+      const { regent, name } = setUp();
+      const task = regent.task<number>(name, {}, () => {});
+      const jobs = await task.enqueueMany(Array(7).keys());
+      const first = await task.jobs({ state: 'pending' }).page({ limit: 3, after: null });
+      await sleep(2);
+      const middle = new Date();
+      await task.enqueue(7);
+      await jobs[3].cancel();
+      const last = await task.jobs({ state: 'pending' }).page({ limit: 3, after: first.next });
+      assert.deepEqual([[first, last].map((page) => page.jobs.map((job) => job.payload)), last.next], [[[6, 5, 4], [2, 1, 0]], undefined]);
+      assert.deepEqual(await payloads(task.jobs({ since: middle })), [7, 3]);
+      assert.equal((await task.jobs({ until: middle }).cancel()).changed, 6);
+      await assert.rejects(task.jobs().page({ after: 'damaged' }), /after is not a cursor/);
+      assert.throws(() => task.jobs({ since: new Date(NaN) }), /since must be a valid Date/);
+    });
+
+    void test('a listed job has its parent, progress and output', async () => {
+      const { regent, settle, name } = setUp();
+      const child = regent.task(`${name}.child`, {}, async (number: number, message) => {
+        await message.setProgress({ done: 1 });
+        return number + 1;
+      });
+      const parent = regent.task(name, { steps: true }, async (number: number, message) => void (await child.spawn(message, 'next', number)));
+      await parent.enqueue(7);
+      await settle(child, { completed: 1 });
+      const [found] = await all(child.jobs());
+      assert.deepEqual([found.progress, found.output], [{ done: 1 }, 8]);
+      assert.deepEqual(await regent.job(found.reference).status(), await found.status());
+      assert.equal((await regent.job(found.parent!).journal())[0].name, 'next');
+      assert.equal((await regent.job(jobReference('other', undefined, '1')).status()).state, 'unknown');
     });
 
     void test('all pages are read', async () => {

@@ -10,6 +10,7 @@ import { deploymentPrograms } from './deployments.js';
 import { inputPrograms } from './input-programs.js';
 import { runTask } from './on-task.js';
 import { outcome, programs, say } from './programs.js';
+import { queryPrograms } from './query-programs.js';
 import { remotePrograms } from './remote-programs.js';
 import { scripts } from './script-program.js';
 import { registrations, runSeveral } from './several.js';
@@ -157,7 +158,7 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, ...remotePrograms, registrations, scripts };
+const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, ...remotePrograms, ...queryPrograms, registrations, scripts };
 if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);

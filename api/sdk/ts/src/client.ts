@@ -21,8 +21,9 @@ import { DatabaseTransaction } from './sql/within.js';
 import { Stream, type StreamOptions } from './stream.js';
 import type { RunOptions } from './supervisor/supervisor.js';
 import type { JobHandler } from './tasks/calls.js';
-import type { TaskOptions } from './tasks/options.js';
-import { TaskJobs, type JobFilter } from './tasks/query.js';
+import type { TaskJob } from './tasks/job.js';
+import { requireKnown, type TaskOptions } from './tasks/options.js';
+import { jobOf, TaskJobs, type JobFilter, type Scope } from './tasks/query.js';
 import type { TaskSpawner } from './tasks/spawn.js';
 import type { StepHandler } from './tasks/steps.js';
 import { defineTask, registrationOf, type AnyTask, type JsonTask, type StepTaskOptions, type Task, type TaskQueries } from './tasks/task.js';
@@ -117,13 +118,26 @@ export class Regent {
     return task;
   }
 
+  /**
+   * Is Task.job for a job of any task, including those of other programs. It also takes the reference of a push or timer. With
+   * group, the job's status, cancel and retry apply to that consumer group.
+   */
+  job(reference: string, options: JobOptions = {}): TaskJob<unknown> {
+    requireKnown('job', options, ['group']);
+    return jobOf(this.scope(), reference, options.group);
+  }
+
   /** Is Task.jobs for all tasks, including those of other programs, whose jobs have their payloads as JSON. A change needs a filter. */
   jobs(filter?: JobFilter): TaskJobs<unknown, unknown> {
+    return new TaskJobs(this.scope(), filter);
+  }
+
+  private scope(): Scope {
     const source = (queue: string) => {
       const task = this.tasks.get(queue);
       return task && registrationOf(task).source();
     };
-    return new TaskJobs({ caller: this.caller, source }, filter);
+    return { caller: this.caller, source };
   }
 
   /** Runs all tasks that this client has now, as Worker.run does. */
@@ -171,20 +185,17 @@ export class Regent {
     return sendOutput(this.caller, outputRequest(message, value, options));
   }
 
-  /** Returns what has become of a job, by the reference from its push or timer. One that is not found has the state unknown. */
+  /** Is job(reference).status(), which is preferred, with the server's response as its result. */
   async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
     return callJob(this.caller, 'status', reference, options);
   }
 
-  /**
-   * Cancels a job and returns its status. After the state canceled, it is not delivered again. canceling means that a
-   * consumer has it, and that it will not be retried.
-   */
+  /** Is job(reference).cancel(), which is preferred, with the server's response as its result. */
   async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
     return callJob(this.caller, 'cancel', reference, options);
   }
 
-  /** Ends the back-off of a job and returns its status. */
+  /** Is job(reference).retry(), which is preferred, with the server's response as its result. */
   async retryJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
     return callJob(this.caller, 'retry', reference, options);
   }

@@ -41,7 +41,7 @@ export type { JobHandler, TaskHandler } from './tasks/calls.js';
 export type { Failure } from './worker/task-failure.js';
 export { JobFailed, NoOutput, WaitTimeout, type JobStatus, type TaskJob, type WaitOptions, type WatchedStatus } from './tasks/job.js';
 export type { ListedState, ListedTaskJob } from './tasks/listed-job.js';
-export type { FindOptions, JobChanges, JobFilter, JobStateCounts, TaskJobs } from './tasks/query.js';
+export type { FindOptions, JobChanges, JobFilter, JobStateCounts, PageOptions, TaskJobPage, TaskJobs } from './tasks/query.js';
 export type { TaskMessage } from './tasks/message.js';
 export type { KeyFunction, TaskOptions } from './tasks/options.js';
 export type { Json, Sendable } from './tasks/values.js';

@@ -84,6 +84,7 @@ BEGIN
         'worker', r.worker, 'runAt', queen._utc_ms(r.run_at), 'limited', r.limited, 'deadLetterId', r.dead_letter_id,
         'startedAt', queen._utc_ms(r.started_at), 'finishedAt', queen._utc_ms(r.finished_at), 'replacedBy', r.replaced_by,
         'expired', r.expired IS TRUE, 'expiresAt', queen._utc_ms(r.expires_at), 'createdAt', queen._utc_ms(r_segment.created_at),
+        'parent', queen._job_headers(r_part.id, p_group, r.state, p_offset)::json ->> 'regent-parent',
         'durationMs', CASE WHEN r.started_at <= v_end THEN round(extract(epoch FROM v_end - r.started_at) * 1000) END)
     WHERE r.transaction_id <> '';
 END $$;

@@ -1,17 +1,25 @@
--- Returns a page of list_newest_jobs_v1 for a strict filter, with whole payloads. Isolation, bounds and errors are the same.
+/*
+ * Returns a page of list_newest_jobs_v1 for a strict filter, with whole payloads, progress and outputs.
+ *
+ * Isolation: any; all reads use one snapshot.
+ * Bounds:    as list_newest_jobs_v1, but 200 jobs, whose progress and outputs then have at most 25 MiB.
+ * Raises:    as list_newest_jobs_v1.
+ */
 CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
     p_filter jsonb, p_limit integer DEFAULT 100, p_after text DEFAULT NULL, p_tenant_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_page json := queen._newest_jobs(queen._parse_query(p_tenant_id, p_filter), p_limit, p_after);
+    v_page json;
 BEGIN
+    PERFORM queen._parse_page('newest', '{newest}', p_limit, NULL);
+    v_page := queen._newest_jobs(queen._parse_query(p_tenant_id, p_filter), least(p_limit, 200), p_after);
     RETURN json_build_object('next', v_page -> 'next',
         'jobs', ARRAY(SELECT queen._whole_job(j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
 END $$;
 COMMENT ON FUNCTION queen.log_query_jobs_v1(jsonb, integer, text, uuid) IS
-'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads as strings.';
+'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads, progress and outputs as strings.';
 
 CREATE OR REPLACE FUNCTION queen._parse_query(p_tenant_id uuid, p_filter jsonb) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
@@ -23,17 +31,28 @@ BEGIN
     RETURN f;
 END $$;
 
--- Gives an element of a list the names and states of the view jobs.
+-- Gives an element of a list the names and states of the view jobs, and the progress and output of its status. If those are
+-- encrypted, they have other names, so that a client which calls SQL does not take the envelope for the value.
 CREATE OR REPLACE FUNCTION queen._whole_job(j jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen.job_row_v2;
 BEGIN
+    IF j ->> 'state' <> 'scheduled' THEN
+        SELECT * INTO r
+        FROM queen._message_jobs((j ->> 'partitionId')::uuid, (j ->> 'offset')::bigint, NULL, j ->> 'consumerGroup', clock_timestamp());
+    END IF;
     RETURN json_build_object('task', j -> CASE WHEN queen._is_hook(j ->> 'queue') THEN 'queue' ELSE 'task' END, 'queue', j -> 'queue',
         'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
         'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
         'key', queen._job_key(j ->> 'partition'),
         'priority', queen._job_priority(j ->> 'partition', CASE WHEN j ->> 'state' = 'scheduled' THEN j ->> 'headers' END),
         'attempts', j -> 'attempts', 'lastError', j -> 'lastError', 'enqueuedAt', j -> 'createdAt', 'runAt', j -> 'runAt',
-        'startedAt', j -> 'startedAt', 'finishedAt', j -> 'finishedAt', 'worker', j -> 'worker',
+        'startedAt', j -> 'startedAt', 'finishedAt', j -> 'finishedAt', 'worker', j -> 'worker', 'parent', j -> 'parent',
+        CASE WHEN queen._is_envelope(r.progress::text) THEN 'progressEnvelope' ELSE 'progressText' END, r.progress::text,
+        CASE WHEN queen._is_envelope(r.output::text) THEN 'outputEnvelope' ELSE 'outputText' END, r.output::text,
+        'outputError', CASE WHEN queen._is_envelope(r.output::text)
+            THEN 'the output is encrypted, and only a server with its key can read it' ELSE r.output_error END,
         'headers', (j ->> 'headers')::json, 'payloadText', j -> 'payload',
         'payloadError', CASE WHEN j -> 'payload' = 'null' THEN 'the payload is lost'
             WHEN j -> 'isEncrypted' = 'true' THEN 'the payload is encrypted, and only a server with its key can read it' END);

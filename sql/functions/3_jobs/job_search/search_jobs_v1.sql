@@ -76,7 +76,7 @@ LANGUAGE sql STABLE AS $$
             p_deliver_at => least(greatest(t.deliver_at, 'epoch'), '2200-01-01Z')),
         'state', 'scheduled', 'queue', t.queue, 'partition', t.partition, 'transactionId', t.transaction_id, 'attempts', 0,
         'lastError', left(t.last_error, 1000), 'runAt', queen._utc_ms(t.fire_at), 'limited', false, 'expired', false,
-        'expiresAt', queen._utc_ms(t.expires_at), 'createdAt', queen._utc_ms(t.updated_at))
+        'expiresAt', queen._utc_ms(t.expires_at), 'createdAt', queen._utc_ms(t.updated_at), 'parent', t.headers::json ->> 'regent-parent')
 $$;
 
 -- Returns the members of a listed job that come from its payload. Only a server can decrypt one, and it needs the whole

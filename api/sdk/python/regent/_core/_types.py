@@ -95,7 +95,7 @@ class Message(Generic[V]):
 
     @property
     def reference(self) -> str:
-        """Identifies the message as a job, for job_status or a task's method job."""
+        """Identifies the message as a job, for the method job of a client or a task."""
         info = self.info
         return build_reference(self.queue, info.partition, stored_id(self), str(info.offset))
 

@@ -36,24 +36,17 @@ def queue_of(reference: str) -> str | None:
 
 
 def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
-    """Return what has become of a job in a consumer group. A job that is not found has the state unknown.
-
-    Without group, it reports the task's group, or else the one that is furthest behind. Queue mode is "__QUEUE_MODE__".
-    """
+    """Do the same as job(reference).status(), which is preferred, and return the server's response."""
     return _call("GET", reference, "", group)
 
 
 def cancel(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
-    """Cancel a job for one group or for all, and return its status.
-
-    After the state canceled, it is not delivered again. canceling means that a consumer has it, and that it will not be
-    retried.
-    """
+    """Do the same as job(reference).cancel(), which is preferred, and return the server's response."""
     return _call("POST", reference, "/cancel", group)
 
 
 def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
-    """End the back-off of a job in one group or in all, and return its status."""
+    """Do the same as job(reference).retry(), which is preferred, and return the server's response."""
     return _call("POST", reference, "/retry", group)
 
 

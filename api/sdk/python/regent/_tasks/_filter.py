@@ -5,9 +5,11 @@ import dataclasses
 import json
 import uuid
 from collections.abc import Mapping, Sequence
+from datetime import datetime
 from typing import Any, Literal, TypedDict, get_args
 
 from .._core._encoding import encode_typed
+from .._operations._timers import time_text
 from ._enqueue import check_key, key_partition
 from ._parameters import Parameters
 
@@ -24,12 +26,14 @@ class JobFilter(TypedDict, total=False):
     match: Any
     error: str
     key: str | int
+    since: datetime
+    until: datetime
 
 
 def filter_members(filter: JobFilter) -> dict[str, Any]:
     """None is refused, because a missing value would otherwise select all jobs."""
     if unknown := filter.keys() - JobFilter.__optional_keys__:
-        raise TypeError(f"jobs has no filter {min(unknown)!r}, only state, match, error and key")
+        raise TypeError(f"jobs has no filter {min(unknown)!r}, only state, match, error, key, since and until")
     if empty := [name for name, value in filter.items() if value is None]:
         raise ValueError(f"{empty[0]} must not be None; leave it out to select all jobs")
     members = {}
@@ -48,6 +52,10 @@ def filter_members(filter: JobFilter) -> dict[str, Any]:
         members["error"] = filter["error"]
     if "key" in filter:
         members["partition"] = key_partition(check_key("key", filter["key"]))
+    if "since" in filter:
+        members["from"] = time_text("since", filter["since"])
+    if "until" in filter:
+        members["to"] = time_text("until", filter["until"])
     return members
 
 

@@ -119,7 +119,7 @@ def capture_of(client: Caller) -> Capturing | None:
 
 class _Handle(Generic[R]):
     reference: str
-    """Identifies the job. Store it to get the job back from the task's method job."""
+    """Identifies the job. Store it to get the job back from the method job of the task or the client."""
     duplicate: bool
     """Whether the id or the unique key was taken when it was enqueued. The handle then refers to the first job."""
     canceling: bool
@@ -143,21 +143,24 @@ class _Handle(Generic[R]):
         job = yield from operation(self._task.client, self.reference, group=self._task._settings.group)
         if job.state != "unknown":
             self._unseen_for = 0
-        output, progress, self._mismatch = None, None if isinstance(job.progress, Unset) else job.progress, None
-        if not isinstance(job.output, Unset) and job.output is not None:
-            decode = self._task._function.decode_output
-            try:
-                output = decode(job.output)
-            except MISMATCH as error:  # usually the function has reported its progress with set_output
-                progress = job.output if progress is None else progress
-                self._mismatch = TypeError(
-                    f"the output does not match the type that {self._task.name!r} returns: {error}"
-                )
+        output, progress = self._decode(*(None if isinstance(v, Unset) else v for v in (job.output, job.progress)))
         ending = (job.started_at or None, job.finished_at or None, job.output_error or None)
         later = (progress, bool(job.expired), job.expires_at or None, bool(job.output_pending))
         rest = ending + later
         state: State = "postponed" if job.postponed else job.state.value
         return JobStatus(state, job.attempts, job.last_error, output, job.run_at, job.worker, *rest)
+
+    def _decode(self, output: Any, progress: Any) -> tuple[R | None, Any]:
+        """Return the output as the function's return type, and the progress."""
+        self._mismatch = None
+        if output is None:
+            return None, progress
+        decode = self._task._function.decode_output
+        try:
+            return decode(output), progress
+        except MISMATCH as error:  # usually the function has reported its progress with set_output
+            self._mismatch = TypeError(f"the output does not match the type that {self._task.name!r} returns: {error}")
+            return None, output if progress is None else progress
 
     def _result(self, output: R | None) -> R:
         """Return the output of a completed job. One of another type stays only if the function has returned None."""

@@ -140,6 +140,9 @@ class BlockingTask(BaseTask[V, R]):
                 query raises RegentError.
             error: A part of the last error, which is case-sensitive.
             key: The key from order_by, one_run_per or partition_by.
+            since: The earliest time at which a job has finished, or if it has not, at which it was enqueued. It must
+                have a zone.
+            until: Only the jobs for which that time is before this one.
         """
         return Jobs(self._scope(), filter)
 

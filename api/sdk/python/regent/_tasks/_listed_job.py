@@ -37,6 +37,13 @@ class _Listed(_Handle[R], Generic[V, R]):
     started_at: datetime | None
     finished_at: datetime | None
     worker: str | None
+    parent: str | None
+    """The reference of the job that has spawned it; see Regent.job."""
+    progress: Any
+    """The JSON that the function has last given to set_progress."""
+    output: R | None
+    output_error: str | None
+    """Why the function's result could not be stored, or cannot be read."""
 
     def __init__(self, task: BaseTask[Any, Any], row: dict[str, Any]):
         super().__init__(task, row["reference"])
@@ -47,6 +54,15 @@ class _Listed(_Handle[R], Generic[V, R]):
         self.enqueued_at, self.run_at, self.started_at, self.finished_at = (
             datetime.fromisoformat(text) if text else None for text in times
         )
+        self.parent = row.get("parent")
+        self.output, self.progress, self.output_error = None, None, row.get("outputError")
+        try:
+            stored = (json.loads(row.get(name) or "null") for name in ("outputText", "progressText"))
+            self.output, self.progress = self._decode(*stored)
+        except Exception as error:  # the application's types can raise anything
+            self.output_error = f"the output or progress cannot be decoded: {error}"
+        if self._mismatch and self.state == "completed":
+            self.output_error = str(self._mismatch)
         self.payload, self.arguments, self.payload_error = None, {}, row.get("payloadError")
         self.payload_text = None if self.payload_error else row["payloadText"]
         if self.payload_text is not None:

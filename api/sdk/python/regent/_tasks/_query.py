@@ -2,14 +2,16 @@
 
 import collections
 import json
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Generic, TypeVar
 
 from .._core._steps import Caller, Request, Steps, members, run, run_async, single
+from .._operations._jobs import queue_of
 from ._enqueue import check_key
 from ._filter import STATES, JobFilter, Signature, filter_members
+from ._job import JobHandle
 from ._listed_job import AsyncListedJob, ListedJob
 from ._payload import PayloadFunction
 from ._task import BaseTask
@@ -17,8 +19,11 @@ from ._task import BaseTask
 V = TypeVar("V", covariant=True)
 R = TypeVar("R", covariant=True)
 T = TypeVar("T")
+J = TypeVar("J", covariant=True)
 
 Row = dict[str, Any]
+
+_MAX_PAGE = 1000
 
 
 @dataclass(frozen=True)
@@ -50,6 +55,15 @@ class JobChanges:
     """Why the first of those is kept."""
 
 
+@dataclass(frozen=True)
+class JobPage(Generic[J]):
+    """A result of Jobs.page."""
+
+    jobs: Sequence[J]
+    next: str | None
+    """The cursor of the next page, or None after the last."""
+
+
 class Scope:
     """The jobs that a query can see: those of one task, or else of all."""
 
@@ -74,14 +88,23 @@ class Scope:
         return run(self.client, steps)
 
     def listed(self, row: Row) -> ListedJob[Any, Any]:
-        return ListedJob(self.source(row), row)
+        return ListedJob(self.source(row["queue"]), row)
 
-    def source(self, row: Row) -> BaseTask[Any, Any]:
-        """Return the task of a job. That of another program takes any payload, and leaves its group to the server."""
-        if task := self.tasks.get(row["queue"]):
+    def handle(self, reference: str, group: str | None) -> JobHandle[Any]:
+        return JobHandle(self.owner(reference, group), reference)
+
+    def owner(self, reference: str, group: str | None) -> BaseTask[Any, Any]:
+        """Return the task of a reference."""
+        if not (queue := queue_of(reference)):
+            raise ValueError("reference is not that of a job")
+        return self.source(queue, group)
+
+    def source(self, queue: str, group: str | None = None) -> BaseTask[Any, Any]:
+        """Return the task of a queue. That of another program takes any payload, and leaves its group to the server."""
+        if not group and (task := self.tasks.get(queue)):
             return task
-        other = BaseTask[Any, Any](self.client, row["queue"], lambda payload: None, {})
-        other._settings.group = ""
+        other = BaseTask[Any, Any](self.client, queue, lambda payload: None, {})
+        other._settings.group = group or ""
         return other
 
 
@@ -103,6 +126,23 @@ def _responses(route: str, body: Row) -> Steps[list[Row]]:
     while after := responses[-1].get("next"):
         responses.append((yield from _post(route, body, after)))
     return responses
+
+
+def _page(request: Row, limit: int, after: str | None) -> Steps[JobPage[Row]]:
+    """Repeat a query until the page is full, because a response can be short."""
+    if not isinstance(limit, int) or isinstance(limit, bool):
+        raise TypeError(f"limit must be an integer, not {type(limit).__name__}")
+    if not 1 <= limit <= _MAX_PAGE:
+        raise ValueError(f"limit must be from 1 to {_MAX_PAGE}")
+    if not isinstance(after, str | None):
+        raise TypeError(f"after must be the next of a page, not {type(after).__name__}")
+    rows: list[Row] = []
+    while True:
+        response = yield from _post("query", request | {"limit": limit - len(rows)}, after or None)
+        rows += response["jobs"]
+        after = response.get("next")
+        if not after or len(rows) == limit:
+            return JobPage(rows, after)
 
 
 def _counts(request: Row) -> Steps[JobCounts]:
@@ -137,7 +177,7 @@ class _Query:
 
 
 class Jobs(_Query, Generic[V, R]):
-    """The jobs that match a filter; see Task.jobs. Each use asks again, and goes on to the end."""
+    """The jobs that match a filter; see Task.jobs. Each use asks again, and all but page go on to the end."""
 
     def __iter__(self) -> Iterator[ListedJob[V, R]]:
         """Yield the jobs, the newest first. They are read 100 at a time."""
@@ -151,6 +191,15 @@ class Jobs(_Query, Generic[V, R]):
     def __bool__(self) -> bool:
         """Report whether any job matches."""
         return next(iter(self), None) is not None
+
+    def page(self, limit: int = 100, *, after: str | None = None) -> JobPage[ListedJob[V, R]]:
+        """Return the newest jobs, at most limit, which is from 1 to 1,000. Only the last page has fewer.
+
+        after is None or empty for the first page, and otherwise the next of the previous one, which any process can use
+        with the same filter.
+        """
+        page = self._scope.run(_page(self._request, limit, after))
+        return JobPage([self._scope.listed(row) for row in page.jobs], page.next)
 
     def count(self) -> int:
         """Return the number of jobs."""
@@ -181,12 +230,19 @@ class AsyncJobs(_Query, Generic[V, R]):
         while True:
             page = await run_async(self._scope.client, _post("query", self._request, after))
             for row in page["jobs"]:
-                yield AsyncListedJob(self._scope.source(row), row)
+                yield self._listed(row)
             if not (after := page.get("next")):
                 return
 
     def __bool__(self) -> bool:
         raise TypeError("to learn whether any job matches, use await jobs.count()")
+
+    def _listed(self, row: Row) -> AsyncListedJob[V, R]:
+        return AsyncListedJob(self._scope.source(row["queue"]), row)
+
+    async def page(self, limit: int = 100, *, after: str | None = None) -> JobPage[AsyncListedJob[V, R]]:
+        page = await run_async(self._scope.client, _page(self._request, limit, after))
+        return JobPage([self._listed(row) for row in page.jobs], page.next)
 
     async def count(self) -> int:
         return sum(vars(await self.counts()).values())

@@ -23,6 +23,7 @@ from .._sql import _statements
 from .._sql._drivers import Autocommit
 from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
+from .._tasks._filter import JobFilter
 from .._tasks._job import JobHandle, JobStatus, capture_of
 from .._tasks._kinds import ArgumentTask, BlockingTask, Task
 from .._tasks._listed_job import ListedJob
@@ -100,13 +101,20 @@ class DjangoListedJob(ListedJob[V, R], _Job[R]):
 class DjangoScope(Scope):
     """Outside a transaction, each step of a change commits."""
 
+    def request(self, filter: JobFilter) -> Row:
+        times: Any = {name: aware(at) for name in ("since", "until") if isinstance(at := filter.get(name), datetime)}
+        return super().request(filter if settings.USE_TZ else filter | times)
+
     def run(self, steps: Steps[R]) -> R:
         if capture_of(self.client):
             return super().run(steps)
         return drive(steps, lambda request: _as_request(_queries.statement_of(request)))
 
     def listed(self, row: Row) -> ListedJob[Any, Any]:
-        return DjangoListedJob(self.source(row), row)
+        return DjangoListedJob(self.source(row["queue"]), row)
+
+    def handle(self, reference: str, group: str | None) -> JobHandle[Any]:
+        return _Job(self.owner(reference, group), reference)
 
 
 def remember_transaction(job: Any, result_id: str) -> None:

@@ -127,7 +127,7 @@ def jobs_of(task: Any, **filter: Unpack[JobFilter]) -> _query.Jobs[dict[str, Any
     """Do the same as Task.jobs for a task of django.tasks, in the queue to which it would enqueue.
 
     match names its parameters, whether a call has passed them by position or by keyword. The payload of a listed job
-    has its arguments by name, and its id is the one that get_result takes.
+    has its arguments by name, its output is the return value, and its id is the one that get_result takes.
     """
     return _query.Jobs(_scope_of(task), filter)
 

@@ -7,9 +7,9 @@ from .._core._statement import query
 from .._core._steps import Request
 from .._sql._statements import Operation
 
-_ARGUMENTS = "FROM json_to_record(CAST($1 AS text)::json) AS i (filter text, after text, id text, keys text[])"
+_ARGUMENTS = "FROM json_to_record(CAST($1 AS text)::json) i (filter text, size int, after text, id text, keys text[])"
 _CALLS = {
-    "query": "log_query_jobs_v1(i.filter::jsonb, 100, i.after, NULL)",
+    "query": "log_query_jobs_v1(i.filter::jsonb, i.size, i.after, NULL)",
     "find": "log_find_jobs_v1(i.filter::jsonb, i.id, i.keys, i.after, NULL)",
     "count": "log_count_matching_jobs_v1(i.filter::jsonb, i.after, NULL)",
     "cancel": "cancel_jobs_step_v1(i.filter::jsonb, i.after)",
@@ -22,6 +22,7 @@ def statement_of(request: Request) -> Operation[Any]:
     assert isinstance(request.body, dict)
     filter, route = dict(request.body), request.path.rpartition("/")[2]
     after, id, key = (filter.pop(name, None) for name in ("after", "id", "uniqueKey"))
+    size = filter.pop("limit", 100)
     filter |= {name: json.loads(filter[name]) for name in filter.keys() & {"match", "parameters"}}
     sql = f"SELECT queen.{_CALLS['find' if id or key else route]}::text {_ARGUMENTS}"
-    return query(sql, filter=json.dumps(filter), after=after, id=id, keys=[key] if key else None)
+    return query(sql, filter=json.dumps(filter), size=size, after=after, id=id, keys=[key] if key else None)

@@ -45,4 +45,6 @@ class TaskScope(DjangoScope):
         if isinstance(self.tasks.get(row["queue"]), QueueTask):
             job.id = _result_ids.result_id(row["queue"], job.key, job.id)
             job.payload = None if job.payload_error else job.arguments
+            if record := job.output:
+                job.output, job.output_error = record.return_value, record.output_error
         return job

@@ -281,7 +281,7 @@ class Memory:
     def _answer_query(self, action: str, request: dict[str, Any]) -> httpx.Response:
         found = _queries.select(self.jobs, request)
         if action == "query":
-            return httpx.Response(200, json={"jobs": [row for _, row in found]})
+            return _queries.page(found, request)
         if action == "count":
             return httpx.Response(200, json={"counts": collections.Counter(row["state"] for _, row in found)})
         if refusal := _queries.refusal(action, request):

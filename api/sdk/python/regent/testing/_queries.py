@@ -1,7 +1,10 @@
 """Applies the filter of a query to the jobs in memory, as the stored functions in 3_jobs/job_search do."""
 
 import json
+from datetime import datetime
 from typing import Any
+
+import httpx
 
 from .._tasks._arguments import ARGUMENTS_HEADER
 from ._captured_job import CapturedJob
@@ -19,7 +22,7 @@ def refusal(action: str, request: Row) -> str | None:
     """Return why the server would refuse a change."""
     if wrong := [s for s in request.get("state", "").split(",") if s and s not in CHANGED_STATES[action]]:
         return f"state must be {' or '.join(CHANGED_STATES[action])}, not {json.dumps(wrong[0])}"
-    if not request.keys() & {"task", "state", "error", "partition", "match"}:
+    if not request.keys() & {"task", "state", "error", "partition", "match", "from", "to"}:
         return "a change of the jobs of all tasks needs a filter, such as task or state"
     return None
 
@@ -30,12 +33,25 @@ def select(jobs: list[CapturedJob], request: Row) -> list[tuple[CapturedJob, Row
     return [(job, row) for job, row in rows if not job._was_timer and _matches(job, row, request)]
 
 
+def page(found: list[tuple[CapturedJob, Row]], request: Row) -> httpx.Response:
+    """Answer with the first of the found jobs, or all without a limit. A cursor is the number of the next job."""
+    if after := request.get("after"):
+        if not after.isdecimal():
+            text = "after is not a cursor of this list and sort order"
+            return httpx.Response(400, json={"error": text, "code": "QN400"})
+        found = [(job, row) for job, row in found if job._place[1] <= int(after)]
+    limit = request.get("limit", len(found))
+    cursor = str(found[limit][0]._place[1]) if limit < len(found) else None
+    return httpx.Response(200, json={"jobs": [row for _, row in found[:limit]], "next": cursor})
+
+
 def _row(job: CapturedJob) -> Row:
     status, data = job._status(), json.loads(job._text)
     state = status["state"].replace("canceling", "running")
     if state == "scheduled" and not job._is_scheduled():
         state = "pending"
-    return {name: status.get(name) for name in ("attempts", "lastError", "runAt", "startedAt", "finishedAt")} | {
+    same = "attempts", "lastError", "runAt", "startedAt", "finishedAt", "outputError"
+    return {name: status.get(name) for name in same} | {
         "task": data["task"] if hasattr(job._source, "django_queue") else job._source.name,
         "queue": job._source.name,
         "reference": job.reference,
@@ -46,6 +62,9 @@ def _row(job: CapturedJob) -> Row:
         "enqueuedAt": job._enqueued_at.isoformat(),
         "headers": job._headers,
         "payloadText": job._text.decode(),
+        "parent": job._headers.get("regent-parent"),
+        "progressText": json.dumps(status.get("progress")),
+        "outputText": json.dumps(status.get("output")),
     }
 
 
@@ -58,6 +77,11 @@ def _matches(job: CapturedJob, row: Row, request: Row) -> bool:
     if "state" in request and row["state"] not in request["state"].split(","):
         return False
     if "error" in request and request["error"] not in (row["lastError"] or ""):
+        return False
+    at = datetime.fromisoformat(row["finishedAt"] or row["enqueuedAt"])
+    if "from" in request and at < datetime.fromisoformat(request["from"]):
+        return False
+    if "to" in request and at >= datetime.fromisoformat(request["to"]):
         return False
     if "match" not in request:
         return True

@@ -1481,6 +1481,10 @@ export type FoundJob = {
      * Its handler has completed it in a transaction, and the worker has yet to store the result.
      */
     outputPending?: boolean;
+    /**
+     * The reference of the job that has spawned it.
+     */
+    parent?: string;
     partition: string;
     /**
      * Null unless the message was found.
@@ -2888,6 +2892,10 @@ export type ListedJob = {
      * Its handler has completed it in a transaction, and the worker has yet to store the result.
      */
     outputPending?: boolean;
+    /**
+     * The reference of the job that has spawned it.
+     */
+    parent?: string;
     partition: string;
     /**
      * Null unless the message was found.
@@ -6135,6 +6143,18 @@ export type StoredJob = {
      */
     lastError?: string;
     /**
+     * Why the result of its handler could not be stored or decrypted.
+     */
+    outputError?: string;
+    /**
+     * The JSON of its output, as a string.
+     */
+    outputText?: string;
+    /**
+     * The reference of the job that has spawned it.
+     */
+    parent?: string;
+    /**
      * Why the payload is not available.
      */
     payloadError?: string;
@@ -6146,6 +6166,10 @@ export type StoredJob = {
      * high, normal or low.
      */
     priority: string;
+    /**
+     * The JSON that its handler has last reported as its progress, as a string. Absent if the server cannot decrypt it.
+     */
+    progressText?: string;
     queue: string;
     /**
      * Identifies the job in later calls.

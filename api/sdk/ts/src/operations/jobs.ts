@@ -35,9 +35,10 @@ function requireReference(text: string | undefined): string {
   return text;
 }
 
-/** Returns the queue that a reference names. */
-export function queueOf(text: string): string {
-  return Buffer.from(requireReference(text), 'base64url').toString().split('\x1f')[0];
+/** Returns the queue that a reference names, or undefined if it is not a reference. */
+export function queueOf(text: string): string | undefined {
+  const fields = Buffer.from(requireReference(text), 'base64url').toString().split('\x1f');
+  return fields.length >= 4 ? fields[0] : undefined;
 }
 
 /** Calls one of the routes that return a job. All are safe to repeat. */

@@ -92,7 +92,7 @@ export class TaskJob<R> {
 
   constructor(
     store: JobStore,
-    /** Identifies the job. Store it to find the job again with Task.job. */
+    /** Identifies the job. Store it to find the job again with Task.job or Regent.job. */
     readonly reference: string,
     duplicate: boolean,
     unseenForMs: number,

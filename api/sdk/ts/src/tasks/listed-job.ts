@@ -34,6 +34,14 @@ export class ListedTaskJob<T, R> extends TaskJob<R> {
   readonly worker?: string;
   /** The payload as JSON, unless it is lost or cannot be decrypted. */
   readonly payloadText?: string;
+  /** The reference of the job that has spawned it; see Regent.job. */
+  readonly parent?: string;
+  /** The latest value of the handler's setProgress. */
+  readonly progress?: unknown;
+  /** What the handler has returned, as it was decoded from JSON. */
+  readonly output?: R;
+  /** Why the handler's result could not be stored or decrypted. */
+  readonly outputError?: string;
 
   /** @internal */
   constructor(
@@ -48,7 +56,9 @@ export class ListedTaskJob<T, R> extends TaskJob<R> {
     ({ task: this.task, id: this.id, key: this.key, attempts: this.attempts, lastError: this.lastError, worker: this.worker } = row);
     this.state = row.state as ListedState;
     this.priority = row.priority as Priority;
-    this.payloadText = row.payloadText;
+    ({ payloadText: this.payloadText, parent: this.parent, outputError: this.outputError } = row);
+    if (row.progressText) this.progress = JSON.parse(row.progressText);
+    if (row.outputText) this.output = JSON.parse(row.outputText) as R;
     const times = [row.enqueuedAt, row.runAt, row.startedAt, row.finishedAt].map((text) => (text ? new Date(text) : undefined));
     [this.enqueuedAt, this.runAt, this.startedAt, this.finishedAt] = times;
   }

@@ -2,9 +2,13 @@ import type { Caller } from '../core/caller.js';
 import { requiredText } from '../core/encoding.js';
 import { cancelJobs, countMatchingJobs, queryJobs, redriveJobs, retryJobs } from '../gen/sdk.gen.js';
 import type { JobQuery, JobSelection, JobStep, StoredJob, StoredJobPage } from '../gen/types.gen.js';
+import { queueOf } from '../operations/jobs.js';
+import { timeText } from '../operations/timers.js';
 import { DatabaseStore } from './database-store.js';
+import { TaskJob } from './job.js';
+import type { JobStore } from './job-store.js';
 import { STATES, toListedJob, type JobSource, type ListedState, type ListedTaskJob } from './listed-job.js';
-import { keyPartition, requireKnown } from './options.js';
+import { keyPartition, requireKnown, whole } from './options.js';
 import { encodeTaskValue } from './values.js';
 
 /** Any part of a payload of type T. */
@@ -19,6 +23,25 @@ export interface JobFilter<T = unknown> {
   error?: string;
   /** The key from orderBy, oneRunPer or partitionBy. */
   key?: string | number;
+  /** The earliest time at which a job has finished, or if it has not, at which it was enqueued. A string must be in RFC 3339. */
+  since?: Date | string;
+  /** Selects the jobs for which that time is before this one. */
+  until?: Date | string;
+}
+
+/** The options of TaskJobs.page. */
+export interface PageOptions {
+  /** From 1 to 1,000. The default is 100. */
+  limit?: number;
+  /** The next of the previous page, which any process can use with the same filter. It is absent, null or empty for the first page. */
+  after?: string | null;
+}
+
+/** A result of TaskJobs.page. */
+export interface TaskJobPage<T, R> {
+  jobs: ListedTaskJob<T, R>[];
+  /** The cursor of the next page. The last page has none. */
+  next?: string;
 }
 
 /** The argument of Task.find. */
@@ -48,7 +71,7 @@ export interface Scope {
   source(queue: string): JobSource | undefined;
 }
 
-/** The jobs that match a filter; see Task.jobs. Each use asks again, and goes on to the end. */
+/** The jobs that match a filter; see Task.jobs. Each use asks again, and all but page go on to the end. */
 export class TaskJobs<T, R> implements AsyncIterable<ListedTaskJob<T, R>> {
   readonly #scope: Scope;
   readonly #selection: JobSelection;
@@ -64,6 +87,22 @@ export class TaskJobs<T, R> implements AsyncIterable<ListedTaskJob<T, R>> {
     for await (const page of pages(this.#scope, this.#selection)) {
       for (const row of page.jobs) yield await listed<T, R>(this.#scope, row);
     }
+  }
+
+  /** Returns the newest jobs, at most limit. Only the last page has fewer. */
+  async page(options: PageOptions = {}): Promise<TaskJobPage<T, R>> {
+    requireKnown('page', options, ['limit', 'after']);
+    const limit = whole('limit', options.limit, 1, 1000) ?? 100;
+    const jobs: ListedTaskJob<T, R>[] = [];
+    let next = options.after ?? undefined;
+    if (next !== undefined && typeof next !== 'string') throw new TypeError('after must be the next of a page');
+    do {
+      const body = { ...this.#selection, limit: limit - jobs.length, after: next || undefined };
+      const response: StoredJobPage = await this.#scope.caller.read((client) => queryJobs({ client, body }));
+      for (const row of response.jobs) jobs.push(await listed<T, R>(this.#scope, row));
+      next = response.next;
+    } while (next && jobs.length < limit);
+    return { jobs, next };
   }
 
   async count(): Promise<number> {
@@ -119,11 +158,21 @@ export async function findJob<T, R>(scope: Scope, options: FindOptions): Promise
   return newest && listed<T, R>(scope, newest);
 }
 
+/** Returns the job of any task with a reference. */
+export function jobOf(scope: Scope, reference: string, group?: string): TaskJob<unknown> {
+  const queue = queueOf(reference);
+  if (!queue) throw new TypeError('reference is not that of a job');
+  const own = group ? undefined : scope.source(queue);
+  return new TaskJob(own?.store ?? otherStore(scope, queue, group), reference, false, 0);
+}
+
 function listed<T, R>(scope: Scope, row: StoredJob): Promise<ListedTaskJob<T, R>> {
-  const { caller } = scope;
-  // Without a group, the server answers for that of the task.
-  const other = () => ({ store: caller.captured?.(row.queue) ?? new DatabaseStore(caller, row.queue, {}, ''), decode: (data: unknown) => data });
-  return toListedJob<T, R>(scope.source(row.queue) ?? other(), row);
+  return toListedJob<T, R>(scope.source(row.queue) ?? { store: otherStore(scope, row.queue), decode: (data) => data }, row);
+}
+
+/** Without a group, the server answers for that of the task. */
+function otherStore({ caller }: Scope, queue: string, group = ''): JobStore {
+  return caller.captured?.(queue) ?? new DatabaseStore(caller, queue, {}, group);
 }
 
 function pages({ caller }: Scope, query: JobQuery): AsyncGenerator<StoredJobPage> {
@@ -141,15 +190,17 @@ async function* responses<D extends { next?: string }>(send: (after?: string) =>
 }
 
 function toSelection(filter: JobFilter<unknown>): JobSelection {
-  requireKnown('jobs', filter, ['state', 'match', 'error', 'key']);
+  requireKnown('jobs', filter, ['state', 'match', 'error', 'key', 'since', 'until']);
   const missing = Object.entries(filter).find(([, value]) => value === undefined || value === null);
   if (missing) throw new TypeError(`${missing[0]} must not be ${String(missing[1])}; leave it out to select all jobs`);
-  const { state, match, error, key } = filter;
+  const { state, match, error, key, since, until } = filter;
   return {
     state: state === undefined ? undefined : stateList([state].flat()),
     match: match === undefined ? undefined : encodeMatch(match),
     error: error === undefined ? undefined : filterText('error', error),
     partition: key === undefined ? undefined : keyPartition(filterText('key', key as string)),
+    from: timeText('since', since),
+    to: timeText('until', until),
   };
 }
 

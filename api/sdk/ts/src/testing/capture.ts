@@ -2,7 +2,7 @@
 import type { Regent } from '../index.js';
 import type { EnqueueOptions } from '../tasks/job-store.js';
 import { requireKnown } from '../tasks/options.js';
-import { registrationOf, type AnyTask } from '../tasks/task.js';
+import { defineTask, registrationOf, type AnyTask } from '../tasks/task.js';
 import { answerQuery } from './memory-queries.js';
 import { byPlace, MemoryStore, type MemoryJob } from './memory-store.js';
 import { divert, type Redirection } from './redirect.js';
@@ -48,8 +48,9 @@ export class Capture implements Iterable<CapturedJob>, Disposable {
     const refusal = { error: 'the client is captured, so only its tasks work; use redirect for a test with a server', code: 'captured' };
     const fetch: typeof globalThis.fetch = async (input, init) =>
       (await answerQuery(this.#jobs, new Request(input, init))) ?? Response.json(refusal, { status: 412 });
-    // The task of a hook is not among those of the client.
-    const captured = (queue: string) => storeOf(regent['tasks'].get(queue) ?? [...stores.keys()].find((task) => task.name === queue)!);
+    // The task of a hook is not among those of the client. That of another program gets an empty store.
+    const captured = (queue: string) =>
+      storeOf(regent['tasks'].get(queue) ?? [...stores.keys()].find((task) => task.name === queue) ?? defineTask(regent['caller'], queue, {}, () => {}));
     this.#redirection = divert(regent, { baseUrl: 'http://localhost', fetch }, { captured });
   }
 

@@ -15,18 +15,28 @@ export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<
   const query = (await request.json()) as JobQuery;
   // A canceled timer leaves no stored job.
   const found = [...jobs].sort((a, b) => b.sequence - a.sequence).filter((job) => matches(job, query) && !job.wasTimer);
-  if (action === 'query') return Response.json({ jobs: found.map(rowOf) });
+  if (action === 'query') return page(found, query);
   if (action !== 'count') return change(action as keyof typeof CHANGED_STATES, found.reverse(), query);
   const counts: Record<string, number> = {};
   for (const state of found.map(stateOf)) counts[state] = (counts[state] ?? 0) + 1;
   return Response.json({ counts });
 }
 
-function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match, includeCaught }: JobStepRequest): Response {
-  const refuse = (text: string) => Response.json({ error: text, code: 'QN400' }, { status: 400 });
+function refuse(text: string): Response {
+  return Response.json({ error: text, code: 'QN400' }, { status: 400 });
+}
+
+/** Answers with the first of the found jobs, or with all if there is no limit. A cursor is the number of the next job. */
+function page(found: MemoryJob[], { limit = Infinity, after }: JobQuery): Response {
+  if (after && !/^\d+$/.test(after)) return refuse('after is not a cursor of this list and sort order');
+  const rest = after ? found.filter((job) => job.sequence <= Number(after)) : found;
+  return Response.json({ jobs: rest.slice(0, limit).map(rowOf), next: rest.at(limit)?.sequence.toString() });
+}
+
+function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match, from, to, includeCaught }: JobStepRequest): Response {
   const wrong = state?.split(',').find((each) => !CHANGED_STATES[action].includes(each));
   if (wrong) return refuse(`state must be ${CHANGED_STATES[action].join(' or ')}, not ${JSON.stringify(wrong)}`);
-  if (!(task ?? state ?? error ?? partition ?? match)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
+  if (!(task ?? state ?? error ?? partition ?? match ?? from ?? to)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
   const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
   const jobs = found.filter((job) => states.includes(stateOf(job)));
   const passed = jobs.filter((job) => action === 'redrive' && !includeCaught && job.isCaught);
@@ -44,11 +54,12 @@ function stateOf(job: MemoryJob): string {
 }
 
 function rowOf(job: MemoryJob): StoredJob {
-  const { store: { task }, status: { attempts, lastError, startedAt, finishedAt }, encoded: { text, members } } = job;
+  const { store: { task }, status: { attempts, lastError, startedAt, finishedAt, progress, output, outputError }, encoded: { text, members } } = job;
   return {
     task: task.name, queue: task.name, reference: job.reference, state: stateOf(job), id: job.id, key: members.partition,
     priority: ['high', 'normal', 'low'][job.rank + 1], attempts: attempts ?? 0, lastError: lastError ?? undefined,
     enqueuedAt: new Date(job.enqueuedAt).toISOString(), runAt: job.runAt ?? undefined, startedAt, finishedAt, headers: members.headers, payloadText: text,
+    parent: members.headers?.['regent-parent'], progressText: JSON.stringify(progress), outputText: JSON.stringify(output), outputError,
   };
 }
 
@@ -59,6 +70,8 @@ function matches(job: MemoryJob, query: JobQuery): boolean {
   const state = stateOf(job);
   if (query.state && !query.state.split(',').includes(state)) return false;
   if (query.error && !job.status.lastError?.includes(query.error)) return false;
+  const at = job.status.finishedAt ? Date.parse(job.status.finishedAt) : job.enqueuedAt;
+  if ((query.from && at < Date.parse(query.from)) || (query.to && at >= Date.parse(query.to))) return false;
   if (!query.match) return true;
   const [value, part] = [JSON.parse(text) as unknown, JSON.parse(query.match) as unknown];
   return contains(value, Array.isArray(value) && typeof part !== 'object' ? [part] : part);

@@ -60,6 +60,7 @@ class FoundJob:
         details (JobDetails | Unset):
         postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
             because it has failed.
+        parent (str | Unset): The reference of the job that has spawned it.
     """
 
     attempts: int | None
@@ -94,6 +95,7 @@ class FoundJob:
     output_pending: bool | Unset = UNSET
     details: JobDetails | Unset = UNSET
     postponed: bool | Unset = UNSET
+    parent: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -188,6 +190,8 @@ class FoundJob:
 
         postponed = self.postponed
 
+        parent = self.parent
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -238,6 +242,8 @@ class FoundJob:
             field_dict["details"] = details
         if postponed is not UNSET:
             field_dict["postponed"] = postponed
+        if parent is not UNSET:
+            field_dict["parent"] = parent
 
         return field_dict
 
@@ -408,6 +414,8 @@ class FoundJob:
 
         postponed = d.pop("postponed", UNSET)
 
+        parent = d.pop("parent", UNSET)
+
         found_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -441,6 +449,7 @@ class FoundJob:
             output_pending=output_pending,
             details=details,
             postponed=postponed,
+            parent=parent,
         )
 
         found_job.additional_properties = d

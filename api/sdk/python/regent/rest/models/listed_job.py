@@ -54,6 +54,7 @@ class ListedJob:
         details (JobDetails | Unset):
         postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
             because it has failed.
+        parent (str | Unset): The reference of the job that has spawned it.
     """
 
     attempts: int | None
@@ -83,6 +84,7 @@ class ListedJob:
     output_pending: bool | Unset = UNSET
     details: JobDetails | Unset = UNSET
     postponed: bool | Unset = UNSET
+    parent: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -165,6 +167,8 @@ class ListedJob:
 
         postponed = self.postponed
 
+        parent = self.parent
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -210,6 +214,8 @@ class ListedJob:
             field_dict["details"] = details
         if postponed is not UNSET:
             field_dict["postponed"] = postponed
+        if parent is not UNSET:
+            field_dict["parent"] = parent
 
         return field_dict
 
@@ -360,6 +366,8 @@ class ListedJob:
 
         postponed = d.pop("postponed", UNSET)
 
+        parent = d.pop("parent", UNSET)
+
         listed_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -388,6 +396,7 @@ class ListedJob:
             output_pending=output_pending,
             details=details,
             postponed=postponed,
+            parent=parent,
         )
 
         listed_job.additional_properties = d

@@ -35,6 +35,11 @@ class StoredJob:
         run_at (datetime.datetime | Unset): When its delay, back-off or postponement ends.
         started_at (datetime.datetime | Unset):
         worker (str | Unset):
+        output_error (str | Unset): Why the result of its handler could not be stored or decrypted.
+        output_text (str | Unset): The JSON of its output, as a string.
+        parent (str | Unset): The reference of the job that has spawned it.
+        progress_text (str | Unset): The JSON that its handler has last reported as its progress, as a string. Absent if
+            the server cannot decrypt it.
     """
 
     attempts: int
@@ -54,6 +59,10 @@ class StoredJob:
     run_at: datetime.datetime | Unset = UNSET
     started_at: datetime.datetime | Unset = UNSET
     worker: str | Unset = UNSET
+    output_error: str | Unset = UNSET
+    output_text: str | Unset = UNSET
+    parent: str | Unset = UNSET
+    progress_text: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -99,6 +108,14 @@ class StoredJob:
 
         worker = self.worker
 
+        output_error = self.output_error
+
+        output_text = self.output_text
+
+        parent = self.parent
+
+        progress_text = self.progress_text
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -132,6 +149,14 @@ class StoredJob:
             field_dict["startedAt"] = started_at
         if worker is not UNSET:
             field_dict["worker"] = worker
+        if output_error is not UNSET:
+            field_dict["outputError"] = output_error
+        if output_text is not UNSET:
+            field_dict["outputText"] = output_text
+        if parent is not UNSET:
+            field_dict["parent"] = parent
+        if progress_text is not UNSET:
+            field_dict["progressText"] = progress_text
 
         return field_dict
 
@@ -192,6 +217,14 @@ class StoredJob:
 
         worker = d.pop("worker", UNSET)
 
+        output_error = d.pop("outputError", UNSET)
+
+        output_text = d.pop("outputText", UNSET)
+
+        parent = d.pop("parent", UNSET)
+
+        progress_text = d.pop("progressText", UNSET)
+
         stored_job = cls(
             attempts=attempts,
             id=id,
@@ -210,6 +243,10 @@ class StoredJob:
             run_at=run_at,
             started_at=started_at,
             worker=worker,
+            output_error=output_error,
+            output_text=output_text,
+            parent=parent,
+            progress_text=progress_text,
         )
 
         stored_job.additional_properties = d

@@ -502,12 +502,26 @@ class QueriedJobs(TestCase):
         self.assertEqual(regent.jobs(match={"text": "a"}).cancel().changed, 3)
         self.assertEqual([job.payload for job in jobs_of(note, state="pending")], [{"text": "b"}])
         self.assertEqual(note.get_result(next(iter(jobs_of(note, state="canceled"))).id).status, "FAILED")
+        first = jobs_of(note).page(2)
+        last = jobs_of(note).page(2, after=first.next)
+        self.assertEqual([job.id for job in (*first.jobs, *last.jobs)], [job.id for job in jobs_of(note)])
+        self.assertEqual((len(first.jobs), last.next), (2, None))
+        tomorrow = timezone.now() + timedelta(days=1)
+        self.assertEqual((jobs_of(note, since=tomorrow).count(), jobs_of(note, until=tomorrow).count()), (0, 3))
+        with override_settings(USE_TZ=False):
+            self.assertEqual(jobs_of(note, until=timezone.now() + timedelta(days=1)).count(), 3)
+        self.assertEqual(regent.job(job_of(booked).reference).cancel().state, "canceled")
 
     def test_queries_see_the_transaction(self) -> None:
         self.check_queries()
         special.enqueue("postpone")
         run_tasks()
         self.assertEqual(next(next(iter(jobs_of(special))).watch()).state, "postponed")
+
+    def test_a_listed_job_has_its_return_value(self) -> None:
+        echo.enqueue([1]), report.enqueue(3)
+        run_tasks()
+        self.assertEqual([job.output for job in (*jobs_of(echo), *report.jobs())], [[1], 3])
 
     def test_queries_under_capture(self) -> None:
         with capture(regent):
