@@ -44,7 +44,7 @@ type counts struct {
 // pusher moves lines from the reader to the client. A partition belongs to one
 // worker, which sends one batch at a time: that keeps its order.
 type pusher struct {
-	client      client.Client
+	client      client.Backend
 	maker       itemMaker
 	batch       int   // messages per request
 	batchBytes  int64 // payload bytes per request

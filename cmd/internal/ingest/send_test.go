@@ -18,14 +18,14 @@ import (
 
 // fakeClient stores in memory and deduplicates like the server.
 type fakeClient struct {
-	client.Client // the calls that a push does not make
-	mu            sync.Mutex
-	stored        map[string][]string // payloads by partition
-	ids           map[string]bool
-	busy          map[string]bool
-	clash         bool
-	before        func(items []client.PushItem) error
-	fail          func(it client.PushItem) bool
+	client.Backend // the calls that a push does not make
+	mu             sync.Mutex
+	stored         map[string][]string // payloads by partition
+	ids            map[string]bool
+	busy           map[string]bool
+	clash          bool
+	before         func(items []client.PushItem) error
+	fail           func(it client.PushItem) bool
 }
 
 func newFake() *fakeClient {
