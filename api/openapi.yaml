@@ -576,6 +576,21 @@ components:
         - partitionId
         - offset
       type: object
+    CancellationPreview:
+      properties:
+        children:
+          description: Its unfinished children and their descendants, which are canceled too.
+          examples:
+            - 12
+          format: int64
+          type: integer
+        runsHook:
+          description: Whether the cancellation hook of its task would run, because the job has begun its steps.
+          type: boolean
+      required:
+        - children
+        - runsHook
+      type: object
     CancellationsRequest:
       properties:
         consumerGroup:
@@ -751,6 +766,10 @@ components:
       type: object
     ChildCounts:
       properties:
+        canceled:
+          description: Those of the failed ones that were canceled or have expired.
+          format: int64
+          type: integer
         completed:
           format: int64
           type: integer
@@ -1734,6 +1753,10 @@ components:
           examples:
             - "2026-07-30T09:12:44.011204Z"
           type: string
+        caught:
+          description: How many of those are child jobs that a redrive leaves out without includeCaught.
+          format: int64
+          type: integer
         causes:
           description: The 50 most frequent, most frequent first.
           items:
@@ -3344,6 +3367,10 @@ components:
             - 1000
           format: int64
           type: integer
+        children:
+          description: "With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel."
+          format: int64
+          type: integer
         kept:
           description: The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
           examples:
@@ -3376,6 +3403,10 @@ components:
         reason:
           description: Why the first of those is kept.
           type: string
+        unaffected:
+          description: "With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job."
+          format: int64
+          type: integer
       required:
         - matched
         - changed
@@ -6579,6 +6610,84 @@ components:
             $ref: "#/components/schemas/TaskSchedule"
           type: array
       type: object
+    QueueDeletionPreview:
+      properties:
+        approximate:
+          description: Whether the queue is too large to count. Its messages are then those of the last statistics refresh, and unfinishedJobs and unarchived are lower bounds.
+          type: boolean
+        deadLetters:
+          format: int64
+          type: integer
+        groups:
+          examples:
+            - 2
+          format: int64
+          type: integer
+        isTask:
+          description: Whether the queue is a task, whose timers and schedules are deleted with it. Those of a log stay, and create the queue again.
+          type: boolean
+        messages:
+          description: Retained messages, consumed or not.
+          examples:
+            - 12904
+          format: int64
+          type: integer
+        partitions:
+          examples:
+            - 8
+          format: int64
+          type: integer
+        pending:
+          description: Messages that at least one group has not completed.
+          examples:
+            - 310
+          format: int64
+          type: integer
+        queue:
+          examples:
+            - orders
+          type: string
+        schedules:
+          format: int64
+          type: integer
+        sizeBytes:
+          description: Size of the messages as pushed.
+          examples:
+            - 410233
+          format: int64
+          type: integer
+        streamStateKeys:
+          description: The keys of state of the stream queries that read the queue.
+          format: int64
+          type: integer
+        timers:
+          description: Its timers, or the delayed jobs of a task.
+          format: int64
+          type: integer
+        unarchived:
+          description: Messages that the archive or the sink in retentionSinkHold has not copied; 0 without a sink.
+          format: int64
+          type: integer
+        unfinishedJobs:
+          description: The jobs of a task that are pending, running, retrying or postponed.
+          format: int64
+          type: integer
+      required:
+        - queue
+        - isTask
+        - partitions
+        - messages
+        - pending
+        - sizeBytes
+        - groups
+        - unfinishedJobs
+        - deadLetters
+        - timers
+        - schedules
+        - streamStateKeys
+        - unarchived
+        - approximate
+      type: object
     QueueDepth:
       properties:
         approximate:
@@ -7948,18 +8057,8 @@ components:
           examples:
             - __QUEUE_MODE__
           type: string
-        schedules:
-          description: Its schedules, counted up to 1000. They are deleted with the queue.
-          format: int64
-          type: integer
-        timers:
-          description: Its delayed jobs, counted up to 1000. They are deleted with the queue.
-          format: int64
-          type: integer
       required:
         - consumerGroup
-        - timers
-        - schedules
       type: object
     QueueTotalsList:
       properties:
@@ -8105,6 +8204,10 @@ components:
       type: object
     RedriveJobResponse:
       properties:
+        canceledChildren:
+          description: The unfinished children of the forgotten spawns and their descendants, which are canceled.
+          format: int64
+          type: integer
         forgotten:
           description: The entries that are deleted, so that the job repeats their calls.
           items:
@@ -8115,6 +8218,10 @@ components:
           items:
             $ref: "#/components/schemas/JournalEntry"
           type: array
+        redrivenChildren:
+          description: The failed and expired children of the forgotten waits whose spawns are kept. They run again.
+          format: int64
+          type: integer
       required:
         - kept
         - forgotten
@@ -8619,7 +8726,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
@@ -8791,7 +8898,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
@@ -8845,7 +8952,7 @@ components:
         rules:
           additionalProperties:
             $ref: "#/components/schemas/RetentionRuleDone"
-          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."
+          description: "The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention."
           type: object
         totalMsgs:
           description: By all rules, limits of size and compaction included.
@@ -8958,7 +9065,7 @@ components:
           format: int64
           type: integer
         rows:
-          description: Segments.
+          description: Segments, or for dead_letter_retention the dead letters, which do not count as messages.
           examples:
             - 3
           format: int64
@@ -9381,13 +9488,13 @@ components:
           description: Whether the queue is too large to count. The numbers are then lower bounds.
           type: boolean
         partitions:
-          description: Partitions in which the group's position would change.
+          description: Partitions in which messages would be skipped or repeated.
           examples:
             - 2
           format: int64
           type: integer
         repeated:
-          description: Messages behind the group's position that would become pending.
+          description: Messages behind the group's position that it would receive. Those that are canceled, have expired or were redriven to another group do not count.
           examples:
             - 0
           format: int64
@@ -20373,6 +20480,118 @@ paths:
       tags:
         - jobs
       x-access-level: read-write
+  /api/v1/jobs/{reference}/cancellation-preview:
+    get:
+      description: Cancels nothing. A child that has only just ended can still be counted.
+      operationId: get-cancellation-preview
+      parameters:
+        - description: The reference from the result of a push or timer.
+          in: path
+          name: reference
+          required: true
+          schema:
+            description: The reference from the result of a push or timer.
+            examples:
+              - b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA
+            type: string
+        - description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Selects one group. __QUEUE_MODE__ means consumers without a group.
+            examples:
+              - billing
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                children: 12
+                runsHook: false
+              schema:
+                $ref: "#/components/schemas/CancellationPreview"
+          description: What it affects besides the job.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Preview what the cancellation of a job would affect
+      tags:
+        - jobs
+      x-access-level: read-only
   /api/v1/jobs/{reference}/children:
     get:
       description: A child's result appears shortly after its end, and stays as long as the parent.
@@ -26408,6 +26627,130 @@ paths:
       tags:
         - queues
       x-access-level: admin
+  /api/v1/resources/queues/{queue}/deletion-preview:
+    get:
+      description: Deletes nothing. Like the deletion, it returns 409 for the feedQueue of another queue.
+      operationId: get-queue-deletion-preview
+      parameters:
+        - description: Name of the queue, percent-encoded.
+          in: path
+          name: queue
+          required: true
+          schema:
+            description: Name of the queue, percent-encoded.
+            examples:
+              - orders
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                queue: orders
+                isTask: false
+                partitions: 8
+                messages: 12904
+                pending: 310
+                sizeBytes: 410233
+                groups: 2
+                unfinishedJobs: 0
+                deadLetters: 0
+                timers: 0
+                schedules: 0
+                streamStateKeys: 0
+                unarchived: 0
+                approximate: false
+              schema:
+                $ref: "#/components/schemas/QueueDeletionPreview"
+          description: The current counts.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Preview what the deletion of a queue would affect
+      tags:
+        - queues
+      x-access-level: read-only
   /api/v1/resources/queues/{queue}/depth:
     get:
       description: Returns current counts, unless approximate is set. A pending message is processing (under a live lease), in a back-off, or ready.

@@ -199,6 +199,27 @@ func (q *Queries) OpenJournal(ctx context.Context, arg OpenJournalParams) ([]byt
 	return log_open_journal_v1, err
 }
 
+const previewCancellation = `-- name: PreviewCancellation :one
+SELECT queen.log_preview_cancellation_v1(
+    p_reference => $1::text,
+    p_group => $2::text,
+    p_tenant_id => $3::uuid)::json AS result
+`
+
+type PreviewCancellationParams struct {
+	Reference     string
+	ConsumerGroup *string
+	TenantID      *uuid.UUID
+}
+
+// PreviewCancellation returns what the cancellation of a job would affect besides the job.
+func (q *Queries) PreviewCancellation(ctx context.Context, arg PreviewCancellationParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, previewCancellation, arg.Reference, arg.ConsumerGroup, arg.TenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const redriveJob = `-- name: RedriveJob :one
 SELECT queen.redrive_job_v1(
     p_reference => $1::text,

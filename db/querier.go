@@ -217,6 +217,8 @@ type Querier interface {
 	// GetPostgresStats returns PostgreSQL statistics for this database and Regent's tables: cache hits, dead rows,
 	// vacuum, sessions and sizes.
 	GetPostgresStats(ctx context.Context) ([]byte, error)
+	// GetQueueDeletionPreview counts what DeleteQueue would delete.
+	GetQueueDeletionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error)
 	// GetQueueLag returns the age of messages at delivery, by queue and time bucket.
 	GetQueueLag(ctx context.Context, arg GetQueueLagParams) ([]byte, error)
 	// GetQueueOps returns request, message, ack, partition, lag and waiting pop metrics by queue and time bucket.
@@ -474,6 +476,8 @@ type Querier interface {
 	// PopV2 leases the next messages of a queue for a group. It returns at least one row. MaxPartitions -1 selects the
 	// default.
 	PopV2(ctx context.Context, arg PopV2Params) ([]PopRowV2, error)
+	// PreviewCancellation returns what the cancellation of a job would affect besides the job.
+	PreviewCancellation(ctx context.Context, arg PreviewCancellationParams) ([]byte, error)
 	// ProbeDisk writes a small temporary file, and so fails if the disk of Regent's tables is full.
 	ProbeDisk(ctx context.Context) error
 	// Produce stores record batches, and returns the result of each in order. A MaxTransactionBytes of 0 means 64 MiB.

@@ -58,6 +58,18 @@ func (q *Queries) ForgetGroupsStep(ctx context.Context, maxRows int32) (StepRow,
 	return i, err
 }
 
+const getQueueDeletionPreview = `-- name: GetQueueDeletionPreview :one
+SELECT queen.get_queue_deletion_preview_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
+`
+
+// GetQueueDeletionPreview counts what DeleteQueue would delete.
+func (q *Queries) GetQueueDeletionPreview(ctx context.Context, queue string, tenantID uuid.UUID) ([]byte, error) {
+	row := q.db.QueryRow(ctx, getQueueDeletionPreview, queue, tenantID)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const getRetentionPreview = `-- name: GetRetentionPreview :one
 SELECT queen.get_retention_preview_v1(p_queue => $1::text, p_tenant_id => $2::uuid)::json AS result
 `

@@ -39,8 +39,24 @@ func selection(r *request) ([]string, error) {
 	return ids, nil
 }
 
-func replayDialog(r *request) (ui.Dialog, error) {
+// remainingSelection returns the ids of the selected dead letters that still exist, or an error if none does.
+func remainingSelection(r *request) (remaining []string, err error) {
 	ids, err := selection(r)
+	for _, id := range ids {
+		if _, err := get[struct{}](r, apiPath("dlq/%s", id), nil); err == nil {
+			remaining = append(remaining, id)
+		} else if statusOf(err) != http.StatusNotFound {
+			return nil, err
+		}
+	}
+	if err == nil && remaining == nil {
+		err = notFound("The selected dead letters have already been redriven or deleted.")
+	}
+	return remaining, err
+}
+
+func replayDialog(r *request) (ui.Dialog, error) {
+	ids, err := remainingSelection(r)
 	var commands []string
 	for _, id := range ids {
 		commands = append(commands, command("dlq replay", []string{id}))
@@ -66,7 +82,7 @@ func replayLetter(r *request, id string) error {
 func confirmDelete(*request) string { return "delete" }
 
 func deleteSelectedDialog(r *request) (ui.Dialog, error) {
-	ids, err := selection(r)
+	ids, err := remainingSelection(r)
 	return ui.Dialog{Title: "Delete " + ui.Plural(len(ids), "dead letter"), Submit: "Delete", Danger: true, Body: ui.Notice(ui.Danger, deletionWarning)}, err
 }
 

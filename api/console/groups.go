@@ -112,15 +112,25 @@ func confirmGroup(r *request) string { return groupName(r.group()) }
 
 func deleteGroupDialog(r *request) (ui.Dialog, error) {
 	g, err := groupStats(r)
+	if err != nil {
+		return ui.Dialog{}, err
+	}
+	letters, err := get[wire.DeadLetterSummary](r, "dlq/summary", params("queue", r.queue(), "consumerGroup", r.group()))
+	if err != nil {
+		return ui.Dialog{}, err
+	}
+	depth, err := get[wire.QueueDepth](r, apiPath("resources/queues/%s/depth", r.queue()), params("group", r.group(), "partitions", "false"))
+	controls := orZero(g.Controls)
+	hasLimits := controls.MaxConcurrency != nil || controls.RateLimit != nil || controls.PartitionConcurrency != nil || controls.PartitionRate != nil
 	return ui.Dialog{
 		Title: "Delete group " + groupName(r.group()) + " from " + ui.DisplayName(r.queue()), Submit: "Delete group", Danger: true,
 		Command: command("group delete", []string{r.group(), r.queue()}, "--yes"),
 		Body: ui.Join(
-			ui.Notice(ui.Danger, "The group loses its positions, and retention no longer waits for it. If it pops again, it starts as a new group."),
-			ui.Figures(
-				ui.Labeled("Partitions", counted(g.CountedAt, ui.Count(g.Partitions))),
-				ui.Labeled("Pending messages", counted(g.CountedAt, ui.Count(g.Pending)))),
-			ui.Muted(countedAt(g.CountedAt))),
+			ui.Notice(ui.Danger, "The group loses its positions and leases, and retention no longer waits for it. If it pops again, it starts as a new group."),
+			ui.Figures(ui.Labeled("Pending messages", ui.Count(depth.Pending)), ui.Labeled("Being processed", ui.Count(depth.Processing))),
+			ui.If(depth.Approximate, ui.Paragraph(tooLargeToCount)),
+			ui.If(controls.Paused || hasLimits, ui.Notice(ui.Warning, "Its pause and limits are deleted too.")),
+			ui.If(letters.Total > 0, ui.Paragraph("It leaves "+ui.Plural(letters.Total, "dead letter")+", which can then be redriven only to every group."))),
 	}, err
 }
 

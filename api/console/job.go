@@ -221,13 +221,18 @@ func jobCommand(r *request, verb string, j wire.Job) string {
 
 func cancelJobDialog(r *request) (ui.Dialog, error) {
 	j, err := findJob(r)
+	if err != nil {
+		return ui.Dialog{}, err
+	}
+	others, err := previewCancellation(r, j.Reference, r.group())
 	effect := "It will not run again."
 	if !isInternalGroup(r.group()) && j.State != "scheduled" {
 		effect = "Group " + groupName(r.group()) + " does not receive it again. Other groups are not affected."
 	}
 	return ui.Dialog{Title: "Cancel job " + ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), Submit: "Cancel the job", Danger: true,
 		Command: jobCommand(r, "cancel", j),
-		Body:    ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j, orZero(j.Details).Postponed))), ui.Notice(ui.Danger, effect+" A running handler is told to stop."))}, err
+		Body: ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j, orZero(j.Details).Postponed))), ui.Notice(ui.Danger, effect+" A running handler is told to stop."),
+			canceledChildren(others.Children), ui.If(others.RunsHook, ui.Paragraph("The cancellation hook of its task then runs, and may undo its steps.")))}, err
 }
 
 func retryJobDialog(r *request) (ui.Dialog, error) {

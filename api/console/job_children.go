@@ -17,9 +17,13 @@ func childrenURL(parent wire.Job, spawn string, pairs ...string) string {
 
 // spawnProgress shows the children of a spawn by state, and links to the first ones that have failed.
 func spawnProgress(r *request, parent wire.Job, spawn string, counts wire.ChildCounts) (ui.Node, error) {
-	parts := []ui.Node{ui.Bar(ui.Share{Label: "completed", Count: counts.Completed, Tone: ui.Accent},
-		ui.Share{Label: "failed", Count: counts.Failed, Tone: ui.Danger}, ui.Share{Label: "unfinished", Count: counts.Unfinished, Tone: ui.Neutral})}
-	if counts.Failed > 0 {
+	shares := []ui.Share{{Label: "completed", Count: counts.Completed, Tone: ui.Accent},
+		{Label: "failed", Count: counts.Failed - counts.Canceled, Tone: ui.Danger}, {Label: "unfinished", Count: counts.Unfinished, Tone: ui.Neutral}}
+	if counts.Canceled > 0 {
+		shares = append(shares, ui.Share{Label: "canceled", Count: counts.Canceled, Tone: ui.Warning})
+	}
+	parts := []ui.Node{ui.Bar(shares...)}
+	if counts.Failed > counts.Canceled {
 		page, err := get[wire.ChildPage](r, apiPath("jobs/%s/children", parent.Reference), params("name", spawn, "failed", "true", "limit", fmt.Sprint(linkedFailures)))
 		if err != nil {
 			return nil, err
@@ -29,8 +33,17 @@ func spawnProgress(r *request, parent wire.Job, spawn string, counts wire.ChildC
 		}
 	}
 	return ui.Join(append(parts, ui.Inline(
-		ui.If(counts.Failed > linkedFailures, ui.LinkButton(childrenURL(parent, spawn, "failed", "true"), "Show all failed children")),
+		ui.If(counts.Failed > linkedFailures, ui.LinkButton(childrenURL(parent, spawn, "failed", "true"), "Show failed and canceled children")),
 		ui.If(counts.Total > 0, ui.LinkButton(childrenURL(parent, spawn), "Show children"))))...), nil
+}
+
+func previewCancellation(r *request, reference, group string) (wire.CancellationPreview, error) {
+	return get[wire.CancellationPreview](r, apiPath("jobs/%s/cancellation-preview", reference), params("consumerGroup", group))
+}
+
+// canceledChildren is the warning about the children that an action cancels, if there are any.
+func canceledChildren(n int64) ui.Node {
+	return ui.If(n > 0, ui.Notice(ui.Danger, "This also cancels "+ui.Plural(n, "unfinished child job")+"."))
 }
 
 func childLink(child wire.Child) ui.Node {
@@ -68,7 +81,7 @@ func childrenPage(r *request) (ui.Heading, []panel) {
 		Parents: []ui.NavLink{{Label: "Jobs", URL: "jobs"}, {Label: "Parent job", URL: withQuery("job", r.scope("reference"))}}}
 	return heading, []panel{{id: "children", load: listChildren, live: true, controls: ui.Switcher("State", []ui.NavLink{
 		{Label: "All", URL: withQuery("children", all), Current: !onlyFailed},
-		{Label: "Failed", URL: withQuery("children", with(all, "failed", "true")), Current: onlyFailed},
+		{Label: "Failed or canceled", URL: withQuery("children", with(all, "failed", "true")), Current: onlyFailed},
 	})}}
 }
 

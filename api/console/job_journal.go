@@ -61,7 +61,7 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 	case e.Kind == "child_wait":
 		var ended struct{ Failed int64 }
 		_ = json.Unmarshal(e.Value, &ended) // without counts, the entry shows only its duration
-		entry.Summary = ui.Join(ui.If(ended.Failed > 0, ui.Badge(ui.Danger, ui.FormatNumber(float64(ended.Failed))+" failed")), waitDuration(e))
+		entry.Summary = ui.Join(ui.If(ended.Failed > 0, ui.Badge(ui.Danger, ui.FormatNumber(float64(ended.Failed))+" failed or canceled")), waitDuration(e))
 	case e.Kind == "sleep" || e.Kind == "signal_wait": // the entry of the signal has the value
 		entry.Summary = waitDuration(e)
 	default:

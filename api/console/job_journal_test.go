@@ -106,7 +106,7 @@ func TestJobPageShowsItsJournal(t *testing.T) {
 
 	all := s.follow(page, "Show children")
 	require.Equal(t, 3, strings.Count(all.text(), "Unfinished"))
-	failed := s.follow(all, "Failed")
+	failed := s.follow(all, "Failed or canceled")
 	require.NotRegexp(t, "Completed|Unfinished", failed.text())
 	child := s.follow(failed, regexp.MustCompile(`Child \d`).FindString(failed.text()))
 	require.Contains(t, child.text(), "out of boxes")
@@ -140,7 +140,7 @@ func TestJournalAndChildrenArePaged(t *testing.T) {
 	require.Regexp(t, "Journal .*Step page-50 .* Step page-54 .* 7 failed", second.text())
 	require.NotContains(t, second.text(), "page-49")
 	require.Equal(t, 5, strings.Count(second.text(), "Dead letter timeout"))
-	require.Equal(t, 7, strings.Count(s.follow(second, "Show all failed children").text(), "Dead letter timeout"))
+	require.Equal(t, 7, strings.Count(s.follow(second, "Show failed and canceled children").text(), "Dead letter timeout"))
 	require.Equal(t, 10, strings.Count(s.follow(s.follow(second, "Show children"), "Next page").text(), "Child "))
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
@@ -31,8 +33,9 @@ func rewindJobDialog(r *request) (ui.Dialog, error) {
 	if step := r.query.Get("step"); step != "" {
 		return ui.Dialog{Title: "Rewind to “" + step + "”", Submit: "Rewind", Danger: true,
 			Command: command("job redrive", []string{r.query.Get("reference")}, "--from-step", step),
-			Body: ui.Join(rewindTable(preview), ui.Notice(ui.Danger, "The job runs again, and repeats the forgotten steps with new step keys. "+
-				"The unfinished children of a forgotten spawn are canceled."))}, err
+			Body: ui.Join(rewindTable(preview), ui.Notice(ui.Danger, "The job runs again, and repeats the forgotten steps with new step keys."),
+				canceledChildren(preview.CanceledChildren),
+				ui.If(preview.RedrivenChildren > 0, ui.Notice(ui.Warning, "This also redrives "+ui.Plural(preview.RedrivenChildren, "failed child job")+".")))}, err
 	}
 	entries := slices.Concat(preview.Kept, preview.Forgotten)
 	slices.SortStableFunc(entries, func(a, b wire.JournalEntry) int { return a.CreatedAt.Compare(b.CreatedAt) })
@@ -73,9 +76,12 @@ func rewindJob(r *request) (outcome, error) {
 	return outcome{summary: "Rewound the job to “" + r.query.Get("step") + "”."}, err
 }
 
-// caughtField lets a bulk redrive include the children that it would leave out.
-func caughtField() ui.Node {
-	return ui.Field{Name: "caught", Label: "Child jobs whose parents have continued without them",
+// caughtField lets a bulk redrive include the n children that it would leave out. If partial, it may have missed some.
+func caughtField(n int64, partial bool) ui.Node {
+	if n == 0 && !partial {
+		return ui.Join()
+	}
+	return ui.Field{Name: "caught", Label: "Child jobs whose parents have continued without them: " + atLeast(partial) + humanize.Comma(n),
 		Choices: []ui.Choice{{Label: "Leave them out"}, {Value: "include", Label: "Redrive them too"}},
 		Hint:    "Their parents may have undone the work. To include them, the command needs --include-caught."}
 }

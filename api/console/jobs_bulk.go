@@ -33,7 +33,7 @@ var (
 	}
 	redriveJobs = jobVerb{
 		name: "redrive", button: "Redrive all", submit: "Redrive", noun: "Redrive", tone: ui.Neutral, states: []string{"dead_letter"},
-		effect: "These dead letters are enqueued again, and get all their attempts anew.",
+		effect: "These dead letters are enqueued again, and get all their attempts anew. A job that has failed because of its children runs those again too.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Redriven", s.Changed}, {"Kept", s.Kept}, {"Gone", max(s.Matched-s.Changed-s.Kept, 0)}}
 		},
@@ -115,6 +115,7 @@ func (v jobVerb) preview(r *request, query url.Values) (sum wire.JobStep, err er
 			jobs[wire.JobStateCount{Queue: q.Queue, State: "postponed"}] += q.Postponed
 		}
 		sum.Matched, sum.Before, sum.Next, body.After = sum.Matched+step.Matched, step.Before, step.Next, step.Next
+		sum.Unaffected, sum.Children = sum.Unaffected+step.Unaffected, sum.Children+step.Children
 		if step.Next == "" || time.Now().After(deadline) {
 			break
 		}
@@ -155,20 +156,26 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 	if jobStepRequest(query).All {
 		facts, flags = append([]ui.Fact{ui.Labeled("Task", ui.Text("All tasks"))}, facts...), append(flags, "--all")
 	}
+	leftOut := ui.If(preview.Unaffected > 0, ui.Paragraph("This leaves out "+ui.Plural(preview.Unaffected, "matching job")+": "+wire.UnaffectedJobs(v.name)+"."))
+	if v.name == "redrive" {
+		leftOut = caughtField(preview.Unaffected, partial)
+	} else if preview.Unaffected == preview.Matched && !partial {
+		return ui.Dialog{Title: "Nothing to " + v.name, Body: leftOut}, nil
+	}
 	return ui.Dialog{
-		Title:  capitalize(v.name) + " " + atLeast(partial) + ui.Plural(preview.Matched, "job"),
+		Title:  capitalize(v.name) + " " + atLeast(partial) + ui.Plural(preview.Matched-preview.Unaffected, "job"),
 		Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, with(query, "before", preview.Before)),
 		Command: command("job "+v.name, nil, append(flags, "--yes")...),
 		Body: ui.Join(ui.Facts(facts...), previewTable(preview.Queues),
 			ui.If(partial, ui.Join(ui.Hidden("partial", "true"),
 				ui.Notice(ui.Warning, "There was no time to examine all jobs. Every match is affected, even if it is not counted here."))),
 			ui.Notice(v.tone, v.effect+" Jobs that arrive later are left alone."),
-			ui.If(v.name == "redrive", caughtField()), bulkFields(preview.Matched, "job", "0")),
+			canceledChildren(preview.Children), leftOut, bulkFields(preview.Matched, "job", "0")),
 	}, nil
 }
 
 func previewTable(counts []wire.JobStateCount) ui.Node {
-	table := ui.NewTable("Affected jobs", ui.Col("Queue"), ui.Col("State"), ui.Num("Jobs"))
+	table := ui.NewTable("Matching jobs", ui.Col("Queue"), ui.Col("State"), ui.Num("Jobs"))
 	var others int64
 	for i, c := range counts {
 		if i < maxPreviewRows {

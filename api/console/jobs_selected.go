@@ -39,11 +39,21 @@ func (v jobVerb) selectedJobs(r *request) (jobs []wire.Job, err error) {
 			return nil, err
 		}
 		j.ConsumerGroup = &group
-		if slices.Contains(v.states, j.State) && !isSuspended(j) {
+		if v.appliesTo(j) {
 			jobs = append(jobs, j)
 		}
 	}
 	return jobs, nil
+}
+
+func (v jobVerb) appliesTo(j wire.Job) bool {
+	switch {
+	case !slices.Contains(v.states, j.State):
+		return false
+	case v.name == "retry":
+		return j.RunAt != nil && !isSuspended(j)
+	}
+	return j.State != "dead_letter" || j.DeadLetterID != nil
 }
 
 func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
@@ -53,7 +63,15 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 	}
 	counts, others := map[wire.JobStateCount]int64{}, len(r.query["id"])-len(jobs)
 	query := params("selected", "true")
+	var children int64
 	for _, j := range slices.Backward(jobs) {
+		if v.name == "cancel" {
+			preview, err := previewCancellation(r, j.Reference, *j.ConsumerGroup)
+			if err != nil {
+				return ui.Dialog{}, err
+			}
+			children += preview.Children
+		}
 		state := j.State
 		if j.Postponed {
 			state = "postponed"
@@ -62,7 +80,7 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 		query.Add("id", selectionValue(j))
 	}
 	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
-		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect),
+		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(children),
 			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, nil
 }
 
@@ -86,13 +104,10 @@ func (v jobVerb) applyToSelection(r *request) (outcome, error) {
 	return outcome{summary: summary}, err
 }
 
-// applyTo reports false if the job has ended meanwhile, or its dead letter is gone.
+// applyTo reports false if the job has ended meanwhile.
 func (v jobVerb) applyTo(r *request, j wire.Job) (bool, error) {
-	switch {
-	case j.DeadLetterID != nil:
+	if j.DeadLetterID != nil {
 		return true, replayLetter(r, *j.DeadLetterID)
-	case j.State == "dead_letter":
-		return false, nil
 	}
 	j, err := call[wire.Job](r, http.MethodPost, withQuery(apiPath("jobs/%s/"+v.name, j.Reference), params("consumerGroup", *j.ConsumerGroup)), nil)
 	return j.State != "completed" && j.State != "dead_letter", err

@@ -31,36 +31,31 @@ func createQueue(r *request) (outcome, error) {
 func confirmQueue(r *request) string { return ui.DisplayName(r.queue()) }
 
 func deleteQueueDialog(r *request) (ui.Dialog, error) {
-	q, err := queueStats(r, r.queue())
-	var task *wire.QueueTask
-	if err == nil && r.queue() != "" { // a path cannot name the unnamed queue
-		task, err = queueTask(r, r.queue())
+	if r.queue() == "" {
+		return ui.Dialog{Title: "Delete queue", Body: ui.Paragraph("A queue without a name can be deleted only through SQL, with queen.delete_queue_v1.")}, nil
 	}
-	var future ui.Node = ui.Join()
-	if task != nil {
-		future = ui.Paragraph("It is a task, so this also deletes " + countOfTask(task.Timers, "delayed job") + " and " + countOfTask(task.Schedules, "schedule") + ".")
+	q, err := get[wire.QueueDeletionPreview](r, apiPath("resources/queues/%s/deletion-preview", r.queue()), nil)
+	effect := "This permanently deletes the queue with its messages, dead letters and group positions."
+	figures := []ui.Fact{ui.Labeled("Messages", ui.Count(q.Messages)), ui.Labeled("Pending", ui.Count(q.Pending))}
+	if q.IsTask {
+		effect = "This permanently deletes the task with its jobs, their results, and its schedules. Its next job or worker creates it again."
+		figures = []ui.Fact{ui.Labeled("Stored jobs", ui.Count(q.Messages)), ui.Labeled("Unfinished", ui.Count(q.UnfinishedJobs)),
+			ui.Labeled("Delayed jobs", ui.Count(q.Timers)), ui.Labeled("Schedules", ui.Count(q.Schedules))}
 	}
+	figures = append(figures, ui.Labeled("Dead letters", ui.Count(q.DeadLetters)), ui.Labeled("Groups", ui.Count(q.Groups)))
 	return ui.Dialog{
-		Title: "Delete queue " + ui.DisplayName(q.Name), Submit: "Delete queue", Danger: true,
-		Command: command("queue delete", []string{q.Name}, "--yes"),
-		Body: ui.Join(
-			ui.Notice(ui.Danger, "This permanently deletes the queue with its messages, dead letters and group positions."),
-			future,
-			ui.Figures(
-				ui.Labeled("Messages", counted(q.CountedAt, ui.Count(q.Messages))),
-				ui.Labeled("Pending", counted(q.CountedAt, ui.Count(q.Pending))),
-				ui.Labeled("Dead letters", counted(q.CountedAt, ui.Count(q.DeadLetters))),
-				ui.Labeled("Groups", counted(q.CountedAt, ui.Count(q.Groups)))),
-			ui.Muted(countedAt(q.CountedAt))),
+		Title: "Delete queue " + ui.DisplayName(r.queue()), Submit: "Delete queue", Danger: true,
+		Command: command("queue delete", []string{r.queue()}, "--yes"),
+		Body: ui.Join(ui.Notice(ui.Danger, effect), ui.Figures(figures...),
+			ui.If(q.Approximate, ui.Paragraph(tooLargeToCount)),
+			ui.If(q.Unarchived > 0, ui.Notice(ui.Danger, "The archive lacks "+ui.Plural(q.Unarchived, "message")+" of this queue.")),
+			ui.If(q.StreamStateKeys > 0, ui.Notice(ui.Danger, "The stream queries that read it lose "+ui.Plural(q.StreamStateKeys, "key")+" of state.")),
+			ui.If(!q.IsTask && q.Timers+q.Schedules > 0, ui.Notice(ui.Warning,
+				ui.Plural(q.Timers, "timer")+" and "+ui.Plural(q.Schedules, "schedule")+" stay, and will create the queue again."))),
 	}, err
 }
 
-func countOfTask(n int64, noun string) string {
-	if n >= wire.MaxCountedOfTask {
-		return "at least " + ui.Plural(n, noun)
-	}
-	return ui.Plural(n, noun)
-}
+const tooLargeToCount = "The queue is too large to count, so these numbers are from the last statistics refresh."
 
 func deleteQueue(r *request) (outcome, error) {
 	result, err := call[wire.DeleteQueueResponse](r, http.MethodDelete, apiPath("resources/queues/%s", r.queue()), nil)

@@ -20,8 +20,10 @@ var retentionOptions = []string{
 // ruleOptions maps the name of a retention rule to its option.
 var ruleOptions = map[string]string{
 	"retention": "retentionSeconds", "completed_retention": "completedRetentionSeconds", "retention_bytes": "retentionBytes",
-	"retention_messages": "retentionMessages", "max_wait_time_eviction": "maxWaitTimeSeconds",
+	"retention_messages": "retentionMessages", "max_wait_time_eviction": "maxWaitTimeSeconds", deadLetterRule: "deadLetterRetentionSeconds",
 }
+
+const deadLetterRule = "dead_letter_retention"
 
 func retentionPage(r *request) (ui.Heading, []panel) {
 	return queueHeading(r), []panel{
@@ -49,7 +51,7 @@ func loadRetentionStatus(r *request) (ui.Node, error) {
 		ui.Labeled("Size", ui.Bytes(status.SizeBytes)),
 		ui.Labeled("Stored size", ui.Optional(q.RetainedBytes, ui.Bytes)),
 		ui.Labeled("Oldest message", age(status.OldestMessageAt)),
-		ui.Labeled("Deleted in 24h", ui.Count(status.DeletedLastDay)),
+		ui.Labeled("Messages deleted in 24h", ui.Count(status.DeletedLastDay)),
 	), note, ui.If(status.Approximate, ui.Footer("The queue is too large to count, so messages and size are from the last statistics refresh."))), err
 }
 
@@ -81,6 +83,10 @@ func deletionTable(label string) *ui.Table {
 	return ui.NewTable(label, ui.Col("Rule"), ui.Num("Messages"), ui.Num("Unread"), ui.Num("Size"))
 }
 
+func addDeadLetters(table *ui.Table, n, bytes int64) {
+	table.Add(deadLetterRule, ruleName(deadLetterRule), ui.Text(ui.Plural(n, "dead letter")), ui.Muted(ui.Unknown), ui.Bytes(bytes))
+}
+
 func ruleName(rule string) ui.Node { return ui.Code(cmp.Or(ruleOptions[rule], rule)) }
 
 // mayDelete reports whether a preview shows, or may have missed, stored messages or dead letters that would be deleted.
@@ -100,7 +106,7 @@ func retentionPreview(label string, preview wire.RetentionPreview) ui.Node {
 	}
 	summary, unread := ui.Plural(preview.Totals.Messages+compaction.Messages, "message"), preview.Totals.Unread+compaction.Unread
 	if letters.Messages > 0 {
-		table.Add("deadLetters", ui.Code("deadLetterRetentionSeconds"), ui.Count(letters.Messages), ui.Count(0), ui.Bytes(letters.Bytes))
+		addDeadLetters(table, letters.Messages, letters.Bytes)
 		summary += " and " + ui.Plural(letters.Messages, "dead letter")
 	}
 	return ui.Join(
@@ -122,8 +128,14 @@ func loadDeletions(r *request) (ui.Node, error) {
 	history, err := get[wire.RetentionSeries](r, "analytics/retention", params("queue", r.queue(), "from", timestamp(time.Now().Add(-24*time.Hour))))
 	table := deletionTable("Past deletions")
 	for _, rule := range slices.Sorted(maps.Keys(history.Totals.Rules)) {
-		sum := history.Totals.Rules[rule]
-		table.Add(rule, ruleName(rule), ui.Count(sum.Messages), ui.Count(sum.Unread), ui.Bytes(sum.Bytes))
+		switch sum := history.Totals.Rules[rule]; rule {
+		case deadLetterRule:
+			addDeadLetters(table, sum.Rows, sum.Bytes)
+		case "compaction": // it does not record which messages were unread
+			table.Add(rule, ruleName(rule), ui.Count(sum.Messages), ui.Muted(ui.Unknown), ui.Bytes(sum.Bytes))
+		default:
+			table.Add(rule, ruleName(rule), ui.Count(sum.Messages), ui.Count(sum.Unread), ui.Bytes(sum.Bytes))
+		}
 	}
 	return table.Or(ui.Paragraph("Nothing was deleted.")), err
 }

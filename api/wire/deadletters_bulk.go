@@ -25,6 +25,7 @@ type DeadLetterSummary struct {
 	At      string            `json:"at" doc:"Time of the count. Pass it as to, so that a redrive or purge leaves later failures alone." example:"2026-07-30T09:12:44.011204Z"`
 	Total   int64             `json:"total" doc:"All matching dead letters." example:"5000"`
 	Sampled int64             `json:"sampled" doc:"How many of them, newest first, were grouped into causes; at most 10000." example:"5000"`
+	Caught  int64             `json:"caught,omitempty" doc:"How many of those are child jobs that a redrive leaves out without includeCaught."`
 	Causes  []DeadLetterCause `json:"causes" doc:"The 50 most frequent, most frequent first."`
 }
 

@@ -76,14 +76,9 @@ type RetireDefinitionRequest struct {
 	Number int32 `json:"number" minimum:"1" doc:"Its number in the list of definitions."`
 }
 
-// MaxCountedOfTask is how many timers and schedules a QueueTask counts.
-const MaxCountedOfTask = 1000
-
 // QueueTask is what a queue has because it is a task.
 type QueueTask struct {
 	ConsumerGroup string `json:"consumerGroup" doc:"The group that runs its jobs. It cannot be moved or deleted." example:"__QUEUE_MODE__"`
-	Timers        int64  `json:"timers" doc:"Its delayed jobs, counted up to 1000. They are deleted with the queue."`
-	Schedules     int64  `json:"schedules" doc:"Its schedules, counted up to 1000. They are deleted with the queue."`
 }
 
 // KindChangeRequest asks to make a queue a task, or a task a log.

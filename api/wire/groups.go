@@ -113,9 +113,9 @@ type SeekRequest struct {
 
 // SeekPreview is what a seek would do.
 type SeekPreview struct {
-	Partitions  int64 `json:"partitions" doc:"Partitions in which the group's position would change." example:"2"`
+	Partitions  int64 `json:"partitions" doc:"Partitions in which messages would be skipped or repeated." example:"2"`
 	Skipped     int64 `json:"skipped" doc:"Pending messages that would not be delivered." example:"310"`
-	Repeated    int64 `json:"repeated" doc:"Messages behind the group's position that would become pending." example:"0"`
+	Repeated    int64 `json:"repeated" doc:"Messages behind the group's position that it would receive. Those that are canceled, have expired or were redriven to another group do not count." example:"0"`
 	LeasesEnded int64 `json:"leasesEnded" example:"1"`
 	Partial     bool  `json:"partial,omitempty" doc:"Whether the queue is too large to count. The numbers are then lower bounds."`
 }

@@ -73,6 +73,9 @@ type JobStep struct {
 	Next      string          `json:"next,omitempty" doc:"Pass it as after to continue, even if this step has found nothing. Absent when the action is complete."`
 	Notes     []string        `json:"notes,omitempty" doc:"Sentences that tell why the filter may have missed jobs."`
 	Postponed int64           `json:"postponed,omitempty" doc:"Those of the matched jobs that were only postponed, and had not failed."`
+
+	Unaffected int64 `json:"unaffected,omitempty" doc:"With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job."`
+	Children   int64 `json:"children,omitempty" doc:"With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel."`
 }
 
 // JobStateCount counts the matching jobs of a queue that have one state.

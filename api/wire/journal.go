@@ -29,6 +29,7 @@ type ChildCounts struct {
 	Completed  int64  `json:"completed"`
 	Failed     int64  `json:"failed" doc:"Dead letters, and children that were canceled, have expired or have been deleted."`
 	Unfinished int64  `json:"unfinished"`
+	Canceled   int64  `json:"canceled,omitempty" doc:"Those of the failed ones that were canceled or have expired."`
 }
 
 // JournalPage is a page of a job's journal.
@@ -77,6 +78,9 @@ type RedriveJobRequest struct {
 type RedriveJobResponse struct {
 	Kept      []JournalEntry `json:"kept" nullable:"false" doc:"The entries that the job replays, in the order in which they were created."`
 	Forgotten []JournalEntry `json:"forgotten" nullable:"false" doc:"The entries that are deleted, so that the job repeats their calls."`
+
+	CanceledChildren int64 `json:"canceledChildren,omitempty" doc:"The unfinished children of the forgotten spawns and their descendants, which are canceled."`
+	RedrivenChildren int64 `json:"redrivenChildren,omitempty" doc:"The failed and expired children of the forgotten waits whose spawns are kept. They run again."`
 }
 
 // JobLease names a job that a worker holds.

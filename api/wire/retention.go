@@ -101,7 +101,7 @@ type RetentionDeleted struct {
 	EvictionMsgs           int64                        `json:"evictionMsgs" doc:"By maxWaitTimeSeconds." example:"0"`
 	TotalMsgs              int64                        `json:"totalMsgs" doc:"By all rules, limits of size and compaction included." example:"300"`
 	EventCount             int64                        `json:"eventCount" doc:"Steps that deleted." example:"3"`
-	Rules                  map[string]RetentionRuleDone `json:"rules" doc:"The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records."`
+	Rules                  map[string]RetentionRuleDone `json:"rules" doc:"The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention."`
 }
 
 // RetentionRuleDone is what one rule deleted.
@@ -109,7 +109,7 @@ type RetentionRuleDone struct {
 	Messages int64 `json:"messages" example:"300"`
 	Unread   int64 `json:"unread" doc:"Of them, those that some group had not consumed." example:"0"`
 	Bytes    int64 `json:"bytes" doc:"As sent." example:"60000"`
-	Rows     int64 `json:"rows" doc:"Segments." example:"3"`
+	Rows     int64 `json:"rows" doc:"Segments, or for dead_letter_retention the dead letters, which do not count as messages." example:"3"`
 }
 
 // RetentionBucket is one bucket of the series.

@@ -116,3 +116,10 @@ SELECT * FROM queen.log_list_child_outputs_v1();
 SELECT queen.log_store_child_output_v1(
     p_partition_id => @partition_id::uuid, p_offset => @message_offset::bigint, p_name => @name::text, p_item => @item::integer,
     p_envelope => (@envelope::text)::json);
+
+-- name: PreviewCancellation :one
+-- PreviewCancellation returns what the cancellation of a job would affect besides the job.
+SELECT queen.log_preview_cancellation_v1(
+    p_reference => @reference::text,
+    p_group => sqlc.narg('consumer_group')::text,
+    p_tenant_id => sqlc.narg('tenant_id')::uuid)::json AS result;

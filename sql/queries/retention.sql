@@ -83,3 +83,7 @@ SELECT * FROM queen.log_delete_records_v1(
     p_partition => @partition::integer,
     p_before => @before::bigint,
     p_tenant_id => @tenant_id::uuid);
+
+-- name: GetQueueDeletionPreview :one
+-- GetQueueDeletionPreview counts what DeleteQueue would delete.
+SELECT queen.get_queue_deletion_preview_v1(p_queue => @queue::text, p_tenant_id => @tenant_id::uuid)::json AS result;

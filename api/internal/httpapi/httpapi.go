@@ -113,6 +113,7 @@ func resources(b *base, d Deps) []resource {
 		&workerHandler{b, d.Committer},
 		&inspectHandler{b, d.Keyring},
 		&retentionHandler{b},
+		&actionPreviewHandler{b},
 		&sinkHandler{b},
 		&kvHandler{b, d.KV},
 		&kvSwitchHandler{b, d.Quota},

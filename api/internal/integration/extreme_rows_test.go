@@ -79,6 +79,7 @@ func TestExtremeStoredValuesBreakNoRouteOrMaintenanceStep(t *testing.T) {
 	}
 	for queue := range cases {
 		for _, target := range []string{"/api/v1/resources/queues/{q}", "/api/v1/resources/queues/{q}/depth", "/api/v1/resources/queues/{q}/retention-preview",
+			"/api/v1/resources/queues/{q}/deletion-preview",
 			"/api/v1/messages?queue={q}", "/api/v1/messages/latest?queue={q}&partition=p&key=k", "/api/v1/status/queues/{q}",
 			"/api/v1/pop/queue/{q}?consumerGroup=g&batch=1", "/api/v1/pop/queue/{q}?consumerGroup=h&subscriptionMode=all&autoAck=true"} {
 			look(queue, "GET", strings.ReplaceAll(target, "{q}", queue), "")

@@ -88,11 +88,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	}
 	request.DryRun = true
 	preview, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " counted" })
-	printNotes(cmd, preview.Notes)
-	if preview.Postponed > 0 && !strings.Contains(strings.ToLower(b.State), "postponed") {
-		printNotes(cmd, []string{fmt.Sprintf("The retrying jobs include %s. To leave them alone, add --exclude-postponed.",
-			term.Count(preview.Postponed, "postponed job"))})
-	}
+	printNotes(cmd, b.notes(preview))
 	switch {
 	case err != nil:
 		return fmt.Errorf("count jobs: %w", err)
@@ -110,6 +106,22 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	request.DryRun, request.Before = false, preview.Before
 	done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Bar(matched, preview.Matched) })
 	return b.report(cmd, format, preview, done, err)
+}
+
+// notes returns what the table of a preview does not show.
+func (b *jobBulk) notes(preview wire.JobStep) []string {
+	notes := preview.Notes
+	if preview.Postponed > 0 && !strings.Contains(strings.ToLower(b.State), "postponed") {
+		notes = append(notes, fmt.Sprintf("The retrying jobs include %s. To leave them alone, add --exclude-postponed.",
+			term.Count(preview.Postponed, "postponed job")))
+	}
+	if preview.Unaffected > 0 {
+		notes = append(notes, fmt.Sprintf("This leaves out %s: %s.", term.Count(preview.Unaffected, "matching job"), wire.UnaffectedJobs(string(b.action))))
+	}
+	if preview.Children > 0 {
+		notes = append(notes, fmt.Sprintf("This also cancels their %s.", term.Count(preview.Children, "unfinished child job")))
+	}
+	return notes
 }
 
 // report prints what the steps have done, and returns the error of the command. err is that of the steps.
@@ -158,6 +170,8 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 		total.Canceling += step.Canceling
 		total.Kept += step.Kept
 		total.Postponed += step.Postponed
+		total.Unaffected += step.Unaffected
+		total.Children += step.Children
 		total.Reason, total.Before = cmp.Or(total.Reason, step.Reason), step.Before
 		for _, count := range step.Queues {
 			i, found := slices.BinarySearchFunc(total.Queues, count, func(a, b wire.JobStateCount) int {

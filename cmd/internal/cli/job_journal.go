@@ -71,13 +71,18 @@ func entryDetails(e wire.JournalEntry) string {
 	var ended wire.ChildCounts
 	switch c := e.Children; {
 	case c != nil:
-		return fmt.Sprintf("%s of %s: %d completed, %d failed, %d unfinished", term.Count(c.Total, "job"), term.OneLine(c.Task, wholeLine), c.Completed, c.Failed, c.Unfinished)
+		text := fmt.Sprintf("%s of %s: %d completed, %d failed, %d unfinished", term.Count(c.Total, "job"), term.OneLine(c.Task, wholeLine),
+			c.Completed, c.Failed-c.Canceled, c.Unfinished)
+		if c.Canceled > 0 {
+			text += fmt.Sprintf(", %d canceled", c.Canceled)
+		}
+		return text
 	case e.Error != nil:
 		return textCell(*e.Error, valueWidth)
 	case e.State == "waiting" && e.Until != nil:
 		return "until " + e.Until.UTC().Format(time.RFC3339)
 	case e.Kind == "child_wait" && e.State == "completed" && json.Unmarshal(e.Value, &ended) == nil:
-		return fmt.Sprintf("%d completed, %d failed", ended.Completed, ended.Failed)
+		return fmt.Sprintf("%d completed, %d failed or canceled", ended.Completed, ended.Failed)
 	case e.EndedAt != nil && (e.Kind == "sleep" || e.Kind == "signal_wait" || e.State == "timed_out"):
 		return "waited " + e.EndedAt.Sub(e.CreatedAt).Round(time.Second).String()
 	case e.Encrypted:

@@ -94,7 +94,7 @@ func TestJobJournalShowsHowWaitsHaveEnded(t *testing.T) {
 		s.post("journal/await", lease, object{"kind": "child_wait", "name": "none"})
 		s.post("journal/await", lease, object{"kind": "signal_wait", "name": "approved"})
 		s.pipe(0, message, "ack - --status retry --retry-after 1h")
-		require.Regexp(s.t, `child_wait +none +completed +0 completed, 0 failed\n.* approved +waiting`, s.run(0, "job journal Q -o table"))
+		require.Regexp(s.t, `child_wait +none +completed +0 completed, 0 failed or canceled\n.* approved +waiting`, s.run(0, "job journal Q -o table"))
 		s.run(0, "job cancel Q")
 		require.Regexp(s.t, `approved +interrupted`, s.run(0, "job journal Q -o table"))
 	})

@@ -72,6 +72,9 @@ func redriveJob(cmd *cobra.Command, c client.Client, format term.Format, selecto
 	if request.DryRun {
 		summary = "nothing was changed"
 	}
+	if result.CanceledChildren+result.RedrivenChildren > 0 {
+		summary += fmt.Sprintf("; the redrive cancels %s and repeats %s", term.Count(result.CanceledChildren, "child job"), term.Count(result.RedrivenChildren, "child job"))
+	}
 	if len(result.Kept)+len(result.Forgotten) == 0 {
 		return format.Print(cmd, result, func() term.Table { return term.Lines(summary) })
 	}

@@ -277,35 +277,34 @@ func configureQueue(cmd *cobra.Command, remote *target.Flags, format term.Format
 
 // deletion is the output of queue delete.
 type deletion struct {
-	Queue       string          `json:"queue"`
-	Deleted     bool            `json:"deleted"`
-	DryRun      bool            `json:"dryRun"`
-	Partitions  int             `json:"partitions"`
-	Messages    int64           `json:"messages"`
-	DeadLetters int64           `json:"deadLetters"`
-	Bytes       int64           `json:"bytes"` // the stored size
-	SizeBytes   *int64          `json:"sizeBytes"`
-	AsTask      *wire.QueueTask `json:"asTask,omitempty"`
+	wire.QueueDeletionPreview
+	Deleted bool `json:"deleted"`
+	DryRun  bool `json:"dryRun"`
 }
 
 func (d deletion) String() string {
-	verb := "deleted"
+	verb, about := "deleted", ""
 	if !d.Deleted {
 		verb = "would delete"
 	}
-	text := fmt.Sprintf("%s queue %s: %s, %s, %s, %s", verb, d.Queue, term.Count(int64(d.Partitions), "partition"),
-		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), sizeCell(d.SizeBytes))
-	if d.AsTask != nil {
-		text += ", " + countOfTask(d.AsTask.Timers, "delayed job") + ", " + countOfTask(d.AsTask.Schedules, "schedule")
+	if d.Approximate {
+		about = "about "
+	}
+	text := fmt.Sprintf("%s queue %s: %s%s, %s, %s, %s", verb, d.Queue, about, term.Count(d.Partitions, "partition"),
+		term.Count(d.Messages, "message"), term.Count(d.DeadLetters, "dead letter"), term.FormatSize(d.SizeBytes))
+	if d.IsTask {
+		text += ", " + term.Count(d.UnfinishedJobs, "unfinished job") + ", " + term.Count(d.Timers, "delayed job") + ", " + term.Count(d.Schedules, "schedule")
+	}
+	if d.StreamStateKeys > 0 {
+		text += ", " + term.Count(d.StreamStateKeys, "key") + " of stream state"
+	}
+	if d.Unarchived > 0 {
+		text += "; the archive lacks " + term.Count(d.Unarchived, "message")
+	}
+	if !d.IsTask && d.Timers+d.Schedules > 0 {
+		text += "; " + term.Count(d.Timers, "timer") + " and " + term.Count(d.Schedules, "schedule") + " stay, and will create the queue again"
 	}
 	return text
-}
-
-func countOfTask(n int64, noun string) string {
-	if n >= wire.MaxCountedOfTask {
-		return "at least " + term.Count(n, noun)
-	}
-	return term.Count(n, noun)
 }
 
 func newQueueDeleteCmd() *cobra.Command {
@@ -336,16 +335,14 @@ Requires --yes; --dry-run previews the change.`,
 }
 
 func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name string, dryRun, yes bool) error {
-	text, err := c.Queue(cmd.Context(), name, client.ManyPartitions)
+	text, err := c.QueueDeletionPreview(cmd.Context(), name)
 	if err != nil {
 		return err
 	}
-	q, _, err := readQueue(text)
-	if err != nil {
+	d := deletion{DryRun: dryRun}
+	if err := client.Decode(text, &d); err != nil {
 		return err
 	}
-	d := deletion{Queue: name, DryRun: dryRun, Partitions: q.PartitionCount, Messages: value(q.Totals.Total),
-		DeadLetters: value(q.Totals.DeadLetter), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, AsTask: q.AsTask}
 	if !dryRun && !yes {
 		return fmt.Errorf("%s; use --yes to confirm", d)
 	}

@@ -22,6 +22,7 @@ var administrativeReads = []string{
 	"log_refresh_all_stats_v1()",
 	"log_refresh_retained_bytes_v1()",
 	"get_queue_v1('q1')",
+	"get_queue_deletion_preview_v1('q1')",
 	"get_queue_status_v1('q1')",
 	"log_queue_depth_v1('q1')",
 	"list_queues_v1()",

@@ -173,7 +173,7 @@ DO $$
 BEGIN
     PERFORM queen.define_job_queue_v1('removed'), queen.push_v2('kept', '1');
     PERFORM queen.enqueue_v2(q, '1', '{"delayMs": 1000}'), queen.set_schedule_v1(q, 's', '@daily', '1') FROM unnest('{removed,kept}'::text[]) q;
-    ASSERT queen.get_queue_v1('removed')::jsonb -> 'asTask' = '{"consumerGroup": "__QUEUE_MODE__", "timers": 1, "schedules": 1}';
+    ASSERT queen.get_queue_v1('removed')::jsonb -> 'asTask' = '{"consumerGroup": "__QUEUE_MODE__"}';
     PERFORM queen.delete_queue_v1(q) FROM unnest('{removed,kept}'::text[]) q;
     ASSERT ARRAY(SELECT queue::text FROM queen.schedules) = '{kept}';
     PERFORM pg_temp.pass('1 minute');
@@ -186,6 +186,6 @@ BEGIN
 
     PERFORM queen.schedule_v2('removed', '1', now() + interval '1 day'), queen.set_schedule_v1('removed', 's', '@daily', '1');
     PERFORM queen.define_job_queue_v1('removed', p_tenant_id => md5('other')::uuid), queen.delete_queue_v1('removed', md5('other')::uuid);
-    ASSERT queen.get_queue_v1('removed')::jsonb -> 'asTask' @> '{"timers": 1, "schedules": 1}', 'another tenant has deleted its task';
+    ASSERT queen.get_queue_deletion_preview_v1('removed')::jsonb @> '{"timers": 1, "schedules": 1}', 'another tenant has deleted its task';
 END $$;
 ROLLBACK;

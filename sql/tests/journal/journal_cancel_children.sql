@@ -27,7 +27,7 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.take(v_below), CASE WHEN q = 'waits' THEN '7' ELSE '' END, 'only a job that is no child is left');
         PERFORM pg_temp.end_job(v_below, 3, 'failed'), pg_temp.run_checks();
         PERFORM pg_temp.is((queen.get_journal_v1(v_ref) #> '{entries,0,children}')::jsonb - 'task',
-            '{"total": 6, "completed": 1, "failed": 5, "unfinished": 0}', q);
+            '{"total": 6, "completed": 1, "failed": 5, "unfinished": 0, "canceled": 4}', q);
     END LOOP;
 
     -- Children that have not started need no checks of their own.

@@ -1315,6 +1315,17 @@ type CanceledMessage struct {
 	PartitionID string `json:"partitionId"`
 }
 
+// CancellationPreview defines model for CancellationPreview.
+type CancellationPreview struct {
+	// Children Its unfinished children and their descendants, which are canceled too.
+	//
+	// Example: 12
+	Children int64 `json:"children"`
+
+	// RunsHook Whether the cancellation hook of its task would run, because the job has begun its steps.
+	RunsHook bool `json:"runsHook"`
+}
+
 // CancellationsRequest defines model for CancellationsRequest.
 type CancellationsRequest struct {
 	// ConsumerGroup Group that received the messages.
@@ -1430,7 +1441,9 @@ type Child struct {
 
 // ChildCounts defines model for ChildCounts.
 type ChildCounts struct {
-	Completed int64 `json:"completed"`
+	// Canceled Those of the failed ones that were canceled or have expired.
+	Canceled  *int64 `json:"canceled,omitempty"`
+	Completed int64  `json:"completed"`
 
 	// Failed Dead letters, and children that were canceled, have expired or have been deleted.
 	Failed int64 `json:"failed"`
@@ -2020,6 +2033,9 @@ type DeadLetterSummary struct {
 	//
 	// Example: 2026-07-30T09:12:44.011204Z
 	At string `json:"at"`
+
+	// Caught How many of those are child jobs that a redrive leaves out without includeCaught.
+	Caught *int64 `json:"caught,omitempty"`
 
 	// Causes The 50 most frequent, most frequent first.
 	Causes []DeadLetterCause `json:"causes"`
@@ -3083,6 +3099,9 @@ type JobStep struct {
 	// Example: 1000
 	Changed int64 `json:"changed"`
 
+	// Children With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel.
+	Children *int64 `json:"children,omitempty"`
+
 	// Kept The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
 	//
 	// Example: 0
@@ -3107,6 +3126,9 @@ type JobStep struct {
 
 	// Reason Why the first of those is kept.
 	Reason *string `json:"reason,omitempty"`
+
+	// Unaffected With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job.
+	Unaffected *int64 `json:"unaffected,omitempty"`
 }
 
 // JobStepRequest defines model for JobStepRequest.
@@ -5062,6 +5084,53 @@ type QueueDefinition struct {
 	Schedules *[]TaskSchedule `json:"schedules,omitempty"`
 }
 
+// QueueDeletionPreview defines model for QueueDeletionPreview.
+type QueueDeletionPreview struct {
+	// Approximate Whether the queue is too large to count. Its messages are then those of the last statistics refresh, and unfinishedJobs and unarchived are lower bounds.
+	Approximate bool  `json:"approximate"`
+	DeadLetters int64 `json:"deadLetters"`
+
+	// Groups Example: 2
+	Groups int64 `json:"groups"`
+
+	// IsTask Whether the queue is a task, whose timers and schedules are deleted with it. Those of a log stay, and create the queue again.
+	IsTask bool `json:"isTask"`
+
+	// Messages Retained messages, consumed or not.
+	//
+	// Example: 12904
+	Messages int64 `json:"messages"`
+
+	// Partitions Example: 8
+	Partitions int64 `json:"partitions"`
+
+	// Pending Messages that at least one group has not completed.
+	//
+	// Example: 310
+	Pending int64 `json:"pending"`
+
+	// Queue Example: orders
+	Queue     string `json:"queue"`
+	Schedules int64  `json:"schedules"`
+
+	// SizeBytes Size of the messages as pushed.
+	//
+	// Example: 410233
+	SizeBytes int64 `json:"sizeBytes"`
+
+	// StreamStateKeys The keys of state of the stream queries that read the queue.
+	StreamStateKeys int64 `json:"streamStateKeys"`
+
+	// Timers Its timers, or the delayed jobs of a task.
+	Timers int64 `json:"timers"`
+
+	// Unarchived Messages that the archive or the sink in retentionSinkHold has not copied; 0 without a sink.
+	Unarchived int64 `json:"unarchived"`
+
+	// UnfinishedJobs The jobs of a task that are pending, running, retrying or postponed.
+	UnfinishedJobs int64 `json:"unfinishedJobs"`
+}
+
 // QueueDepth defines model for QueueDepth.
 type QueueDepth struct {
 	// Approximate Whether the queue is too large to count. The totals are then from the last statistics refresh, retrying and ready are estimates, and partitions has at most 1000.
@@ -5930,12 +5999,6 @@ type QueueTask struct {
 	//
 	// Example: __QUEUE_MODE__
 	ConsumerGroup string `json:"consumerGroup"`
-
-	// Schedules Its schedules, counted up to 1000. They are deleted with the queue.
-	Schedules int64 `json:"schedules"`
-
-	// Timers Its delayed jobs, counted up to 1000. They are deleted with the queue.
-	Timers int64 `json:"timers"`
 }
 
 // QueueTotalsList defines model for QueueTotalsList.
@@ -6038,11 +6101,17 @@ type RedriveJobRequest struct {
 
 // RedriveJobResponse defines model for RedriveJobResponse.
 type RedriveJobResponse struct {
+	// CanceledChildren The unfinished children of the forgotten spawns and their descendants, which are canceled.
+	CanceledChildren *int64 `json:"canceledChildren,omitempty"`
+
 	// Forgotten The entries that are deleted, so that the job repeats their calls.
 	Forgotten []JournalEntry `json:"forgotten"`
 
 	// Kept The entries that the job replays, in the order in which they were created.
 	Kept []JournalEntry `json:"kept"`
+
+	// RedrivenChildren The failed and expired children of the forgotten waits whose spawns are kept. They run again.
+	RedrivenChildren *int64 `json:"redrivenChildren,omitempty"`
 }
 
 // RedriveResponse defines model for RedriveResponse.
@@ -6363,7 +6432,7 @@ type RetentionBucket struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.
@@ -6472,7 +6541,7 @@ type RetentionDeleted struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.
@@ -6509,7 +6578,7 @@ type RetentionGrouped struct {
 	// Example: 300
 	RetentionMsgs int64 `json:"retentionMsgs"`
 
-	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+	// Rules The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
 	Rules map[string]RetentionRuleDone `json:"rules"`
 
 	// TotalMsgs By all rules, limits of size and compaction included.
@@ -6571,7 +6640,7 @@ type RetentionRuleDone struct {
 	// Messages Example: 300
 	Messages int64 `json:"messages"`
 
-	// Rows Segments.
+	// Rows Segments, or for dead_letter_retention the dead letters, which do not count as messages.
 	//
 	// Example: 3
 	Rows int64 `json:"rows"`
@@ -6822,12 +6891,12 @@ type SeekPreview struct {
 	// Partial Whether the queue is too large to count. The numbers are then lower bounds.
 	Partial *bool `json:"partial,omitempty"`
 
-	// Partitions Partitions in which the group's position would change.
+	// Partitions Partitions in which messages would be skipped or repeated.
 	//
 	// Example: 2
 	Partitions int64 `json:"partitions"`
 
-	// Repeated Messages behind the group's position that would become pending.
+	// Repeated Messages behind the group's position that it would receive. Those that are canceled, have expired or were redriven to another group do not count.
 	//
 	// Example: 0
 	Repeated int64 `json:"repeated"`
@@ -9373,6 +9442,12 @@ type CancelJobParams struct {
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
 }
 
+// GetCancellationPreviewParams defines parameters for GetCancellationPreview.
+type GetCancellationPreviewParams struct {
+	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+}
+
 // ListChildrenParams defines parameters for ListChildren.
 type ListChildrenParams struct {
 	// Name The name of the spawn.
@@ -11136,6 +11211,13 @@ type ClientInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 	CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// GetCancellationPreview Preview what the cancellation of a job would affect
+	//
+	// Cancels nothing. A child that has only just ended can still be counted.
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/cancellation-preview (the `GetCancellationPreview` operationId).
+	GetCancellationPreview(ctx context.Context, reference string, params *GetCancellationPreviewParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// ListChildren List the children of a job
 	//
 	// A child's result appears shortly after its end, and stays as long as the parent.
@@ -11696,6 +11778,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/resources/queues/{queue}/definitions/retire (the `RetireDefinition` operationId).
 	RetireDefinition(ctx context.Context, queue string, body RetireDefinitionJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// GetQueueDeletionPreview Preview what the deletion of a queue would affect
+	//
+	// Deletes nothing. Like the deletion, it returns 409 for the feedQueue of another queue.
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/deletion-preview (the `GetQueueDeletionPreview` operationId).
+	GetQueueDeletionPreview(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetQueueDepth Get the backlog of a queue
 	//
@@ -13725,6 +13814,23 @@ func (c *Client) CancelJob(ctx context.Context, reference string, params *Cancel
 	return c.Client.Do(req)
 }
 
+// GetCancellationPreview Preview what the cancellation of a job would affect
+//
+// Cancels nothing. A child that has only just ended can still be counted.
+//
+// Corresponds with GET /api/v1/jobs/{reference}/cancellation-preview (the `GetCancellationPreview` operationId).
+func (c *Client) GetCancellationPreview(ctx context.Context, reference string, params *GetCancellationPreviewParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetCancellationPreviewRequest(c.Server, reference, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // ListChildren List the children of a job
 //
 // A child's result appears shortly after its end, and stays as long as the parent.
@@ -14946,6 +15052,23 @@ func (c *Client) RetireDefinitionWithBody(ctx context.Context, queue string, con
 // Corresponds with POST /api/v1/resources/queues/{queue}/definitions/retire (the `RetireDefinition` operationId).
 func (c *Client) RetireDefinition(ctx context.Context, queue string, body RetireDefinitionJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewRetireDefinitionRequest(c.Server, queue, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// GetQueueDeletionPreview Preview what the deletion of a queue would affect
+//
+// Deletes nothing. Like the deletion, it returns 409 for the feedQueue of another queue.
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/deletion-preview (the `GetQueueDeletionPreview` operationId).
+func (c *Client) GetQueueDeletionPreview(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewGetQueueDeletionPreviewRequest(c.Server, queue)
 	if err != nil {
 		return nil, err
 	}
@@ -19991,6 +20114,67 @@ func NewCancelJobRequest(server string, reference string, params *CancelJobParam
 	return req, nil
 }
 
+// NewGetCancellationPreviewRequest constructs an http.Request for the GetCancellationPreview method
+func NewGetCancellationPreviewRequest(server string, reference string, params *GetCancellationPreviewParams) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "reference", reference, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/%s/cancellation-preview", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewListChildrenRequest constructs an http.Request for the ListChildren method
 func NewListChildrenRequest(server string, reference string, params *ListChildrenParams) (*http.Request, error) {
 	var err error
@@ -22842,6 +23026,40 @@ func NewRetireDefinitionRequestWithBody(server string, queue string, contentType
 	}
 
 	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewGetQueueDeletionPreviewRequest constructs an http.Request for the GetQueueDeletionPreview method
+func NewGetQueueDeletionPreviewRequest(server string, queue string) (*http.Request, error) {
+	var err error
+
+	var pathParam0 string
+
+	pathParam0, err = runtime.StyleParamWithOptions("simple", false, "queue", queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationPath, Type: "string", Format: ""})
+	if err != nil {
+		return nil, err
+	}
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/resources/queues/%s/deletion-preview", pathParam0)
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
 
 	return req, nil
 }
@@ -27126,6 +27344,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 	CancelJobWithResponse(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*CancelJobReply, error)
 
+	// GetCancellationPreviewWithResponse Preview what the cancellation of a job would affect
+	//
+	// Cancels nothing. A child that has only just ended can still be counted.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/{reference}/cancellation-preview (the `GetCancellationPreview` operationId).
+	GetCancellationPreviewWithResponse(ctx context.Context, reference string, params *GetCancellationPreviewParams, reqEditors ...RequestEditorFn) (*GetCancellationPreviewReply, error)
+
 	// ListChildrenWithResponse List the children of a job
 	//
 	// A child's result appears shortly after its end, and stays as long as the parent.
@@ -27728,6 +27955,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/resources/queues/{queue}/definitions/retire (the `RetireDefinition` operationId).
 	RetireDefinitionWithResponse(ctx context.Context, queue string, body RetireDefinitionJSONRequestBody, reqEditors ...RequestEditorFn) (*RetireDefinitionReply, error)
+
+	// GetQueueDeletionPreviewWithResponse Preview what the deletion of a queue would affect
+	//
+	// Deletes nothing. Like the deletion, it returns 409 for the feedQueue of another queue.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/resources/queues/{queue}/deletion-preview (the `GetQueueDeletionPreview` operationId).
+	GetQueueDeletionPreviewWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueDeletionPreviewReply, error)
 
 	// GetQueueDepthWithResponse Get the backlog of a queue
 	//
@@ -34265,6 +34501,110 @@ func (r CancelJobReply) ContentType() string {
 	return ""
 }
 
+// GetCancellationPreviewReply429Headers the declared response headers of an HTTP 429 response for GetCancellationPreview
+type GetCancellationPreviewReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetCancellationPreviewReply503Headers the declared response headers of an HTTP 503 response for GetCancellationPreview
+type GetCancellationPreviewReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetCancellationPreviewReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *CancellationPreview
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetCancellationPreviewReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetCancellationPreviewReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON200() *CancellationPreview {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetCancellationPreviewReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetCancellationPreviewReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetCancellationPreviewReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetCancellationPreviewReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetCancellationPreviewReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // ListChildrenReply429Headers the declared response headers of an HTTP 429 response for ListChildren
 type ListChildrenReply429Headers struct {
 	RetryAfter *int
@@ -39094,6 +39434,117 @@ func (r RetireDefinitionReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r RetireDefinitionReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// GetQueueDeletionPreviewReply429Headers the declared response headers of an HTTP 429 response for GetQueueDeletionPreview
+type GetQueueDeletionPreviewReply429Headers struct {
+	RetryAfter *int
+}
+
+// GetQueueDeletionPreviewReply503Headers the declared response headers of an HTTP 503 response for GetQueueDeletionPreview
+type GetQueueDeletionPreviewReply503Headers struct {
+	RetryAfter *int
+}
+
+type GetQueueDeletionPreviewReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *QueueDeletionPreview
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *GetQueueDeletionPreviewReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *GetQueueDeletionPreviewReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON200() *QueueDeletionPreview {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r GetQueueDeletionPreviewReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r GetQueueDeletionPreviewReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r GetQueueDeletionPreviewReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r GetQueueDeletionPreviewReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r GetQueueDeletionPreviewReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -47252,6 +47703,21 @@ func (c *ClientWithResponses) CancelJobWithResponse(ctx context.Context, referen
 	return ParseCancelJobReply(rsp)
 }
 
+// GetCancellationPreviewWithResponse Preview what the cancellation of a job would affect
+//
+// Cancels nothing. A child that has only just ended can still be counted.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/{reference}/cancellation-preview (the `GetCancellationPreview` operationId).
+func (c *ClientWithResponses) GetCancellationPreviewWithResponse(ctx context.Context, reference string, params *GetCancellationPreviewParams, reqEditors ...RequestEditorFn) (*GetCancellationPreviewReply, error) {
+	rsp, err := c.GetCancellationPreview(ctx, reference, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetCancellationPreviewReply(rsp)
+}
+
 // ListChildrenWithResponse List the children of a job
 //
 // A child's result appears shortly after its end, and stays as long as the parent.
@@ -48255,6 +48721,21 @@ func (c *ClientWithResponses) RetireDefinitionWithResponse(ctx context.Context, 
 		return nil, err
 	}
 	return ParseRetireDefinitionReply(rsp)
+}
+
+// GetQueueDeletionPreviewWithResponse Preview what the deletion of a queue would affect
+//
+// Deletes nothing. Like the deletion, it returns 409 for the feedQueue of another queue.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/resources/queues/{queue}/deletion-preview (the `GetQueueDeletionPreview` operationId).
+func (c *ClientWithResponses) GetQueueDeletionPreviewWithResponse(ctx context.Context, queue string, reqEditors ...RequestEditorFn) (*GetQueueDeletionPreviewReply, error) {
+	rsp, err := c.GetQueueDeletionPreview(ctx, queue, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseGetQueueDeletionPreviewReply(rsp)
 }
 
 // GetQueueDepthWithResponse Get the backlog of a queue
@@ -54978,6 +55459,104 @@ func ParseCancelJobReply(rsp *http.Response) (*CancelJobReply, error) {
 	return response, nil
 }
 
+// ParseGetCancellationPreviewReply parses an HTTP response from a GetCancellationPreviewWithResponse call
+func ParseGetCancellationPreviewReply(rsp *http.Response) (*GetCancellationPreviewReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetCancellationPreviewReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest CancellationPreview
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetCancellationPreviewReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetCancellationPreviewReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParseListChildrenReply parses an HTTP response from a ListChildrenWithResponse call
 func ParseListChildrenReply(rsp *http.Response) (*ListChildrenReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -59560,6 +60139,111 @@ func ParseRetireDefinitionReply(rsp *http.Response) (*RetireDefinitionReply, err
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers RetireDefinitionReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseGetQueueDeletionPreviewReply parses an HTTP response from a GetQueueDeletionPreviewWithResponse call
+func ParseGetQueueDeletionPreviewReply(rsp *http.Response) (*GetQueueDeletionPreviewReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &GetQueueDeletionPreviewReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest QueueDeletionPreview
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers GetQueueDeletionPreviewReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers GetQueueDeletionPreviewReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

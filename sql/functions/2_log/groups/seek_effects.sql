@@ -1,8 +1,8 @@
 /*
  * Defines what a seek does in each of the given partitions, for both the seek and its preview. target is the cursor's new
- * position.
+ * position. A message that the group would not receive anyway is neither skipped nor repeated.
  *
- * Bounds:    for each partition, as _position_before and _count_open.
+ * Bounds:    for each partition, as _position_before, _count_open and _undeliverable_offsets.
  */
 CREATE OR REPLACE FUNCTION queen._seek_effects(
     p_queue_id uuid,
@@ -15,13 +15,15 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     r_subscription queen.consumer_groups_metadata := queen._stored_subscription(p_queue_id, p_group);
+    v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
 BEGIN
     RETURN QUERY
-    SELECT x.id, x.target, greatest(x.distance, 0) + o.earlier,
-        greatest(-x.distance, 0) - o.later, -- an open message was pending anyway, so it is not repeated
+    SELECT x.id, x.target, greatest(x.distance, 0) + o.earlier - queen._count_offsets(w.offsets * queen._offsets(x.committed + 1, x.target)),
+        -- A conflating group receives only the newest message.
+        CASE WHEN r_subscription.conflation THEN (n.repeated > 0 AND x.committed >= x.head_offset)::integer ELSE n.repeated END,
         (x.lease_expires_at > v_now IS TRUE)::integer + o.leases
     FROM (
-        SELECT h.id, h.log_start, t.committed AS target, c.next_due,
+        SELECT h.id, h.log_start, h.head_offset, f.committed, t.committed AS target, c.next_due,
             CASE WHEN c.worker_id IS NOT NULL THEN c.lease_expires_at END AS lease_expires_at,
             queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, greatest(f.committed, h.log_start - 1))
                 - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, t.committed) AS distance
@@ -36,11 +38,50 @@ BEGIN
         OFFSET 0
     ) x
     CROSS JOIN LATERAL (
-        SELECT count(*) FILTER (WHERE m."offset" BETWEEN x.log_start AND x.target) AS earlier,
-            count(*) FILTER (WHERE m."offset" > greatest(x.target, x.log_start - 1)) AS later,
+        SELECT CASE WHEN (x.distance <> 0 OR x.next_due IS NOT NULL)
+            AND (v_has_cancellations OR (SELECT p.restricted_to >= x.log_start FROM queen.log_partitions p WHERE p.id = x.id))
+        THEN queen._undeliverable_offsets(x.id, p_group,
+            greatest(x.log_start, least(x.committed + 1, x.target + 1, queen._first_open(x.id, p_group, x.next_due))),
+            greatest(x.committed, x.target), v_now)
+        ELSE '{}' END
+        OFFSET 0
+    ) w (offsets)
+    CROSS JOIN LATERAL (
+        SELECT count(*) FILTER (WHERE m."offset" BETWEEN x.log_start AND x.target AND NOT m."offset" <@ w.offsets) AS earlier,
+            count(*) FILTER (WHERE m."offset" > greatest(x.target, x.log_start - 1) AND NOT m."offset" <@ w.offsets) AS later,
             count(DISTINCT m.lease_id) FILTER (WHERE m.due_at > v_now) AS leases
         FROM queen.log_open_messages m WHERE x.next_due IS NOT NULL AND m.partition_id = x.id AND m.consumer_group = p_group
-    ) o;
+    ) o
+    -- An open message was pending anyway, so it is not repeated.
+    CROSS JOIN LATERAL (
+        SELECT greatest(-x.distance, 0) - o.later - queen._count_offsets(w.offsets * queen._offsets(x.target + 1, x.committed))) n (repeated);
+END $$;
+
+/*
+ * Returns the offsets of the stored messages in a range that no pop delivers to a group, because they are canceled, have
+ * expired, or were redriven to another group.
+ *
+ * Bounds:    the cancellations, expiries and redrives in the range.
+ */
+CREATE OR REPLACE FUNCTION queen._undeliverable_offsets(p_partition_id uuid, p_group text, p_from bigint, p_to bigint, p_now timestamptz)
+RETURNS int8multirange
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_has_gaps boolean := (SELECT p.removed_frames > 0 FROM queen.log_partitions p WHERE p.id = p_partition_id);
+BEGIN
+    RETURN (
+        SELECT coalesce(range_agg(queen._just(u.at)), '{}')
+        FROM (
+            SELECT k."offset" FROM queen.log_cancellations k
+            WHERE k.partition_id = p_partition_id AND k."offset" BETWEEN p_from AND p_to
+              AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_now AND NOT queen._ignores_expiry(p_partition_id, p_group))
+            UNION ALL
+            SELECT d."offset" FROM queen.log_redrives d
+            WHERE d.partition_id = p_partition_id AND d."offset" BETWEEN p_from AND p_to AND d.consumer_group <> p_group
+              AND (SELECT s.only_group <> p_group FROM queen._segment_at(p_partition_id, d."offset") s)
+        ) u (at)
+        -- These rows can outlive a message that compaction has removed.
+        WHERE NOT v_has_gaps OR (SELECT coalesce(u.at = ANY (s.offsets), u.at <= s.end_offset) FROM queen._segment_at(p_partition_id, u.at) s));
 END $$;
 
 -- Moves the cursors that _lock_cursors has locked as _seek_effects says. Locks as _move_cursors.

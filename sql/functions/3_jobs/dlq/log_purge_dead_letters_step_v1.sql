@@ -1,6 +1,6 @@
 /*
  * Deletes dead letters older than their queue's deadLetterRetentionSeconds. Counts them per queue in
- * dead_letter_removals. Queues without the option keep their dead letters.
+ * dead_letter_removals and retention_history. Queues without the option keep their dead letters.
  *
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the dead letters SKIP
  *            LOCKED; then the queue's row in dead_letter_removals.
@@ -50,7 +50,8 @@ BEGIN
         EXIT WHEN cardinality(v_ids) = v_max;
     END LOOP;
     WITH gone AS (
-        DELETE FROM queen.log_dlq d WHERE d.id = ANY (v_ids) RETURNING d.queue_id, d.failed_at, d.partition_id, d."offset"
+        DELETE FROM queen.log_dlq d WHERE d.id = ANY (v_ids)
+        RETURNING d.queue_id, d.failed_at, d.partition_id, d."offset", octet_length(d.payload) AS bytes
     ), counted AS (
         INSERT INTO queen.dead_letter_removals AS a (queue_id, removed, newest_failed_at, last_removed_at)
         SELECT g.queue_id, count(*), max(g.failed_at), v_now FROM gone g GROUP BY g.queue_id ORDER BY g.queue_id
@@ -59,7 +60,9 @@ BEGIN
             newest_failed_at = greatest(a.newest_failed_at, EXCLUDED.newest_failed_at),
             last_removed_at = greatest(a.last_removed_at, EXCLUDED.last_removed_at)
     )
-    SELECT array_agg(g.partition_id) AS ids, array_agg(g."offset") AS offsets INTO r_gone FROM gone g;
+    SELECT array_agg(g.partition_id) AS ids, array_agg(g."offset") AS offsets, array_agg(g.queue_id) AS queue_ids, array_agg(g.bytes) AS bytes
+    INTO r_gone FROM gone g;
+    PERFORM queen._record_purge(r_gone.queue_ids, r_gone.bytes);
     PERFORM queen._forget_references_to(r_gone.ids, r_gone.offsets);
     r_out.worked := cardinality(v_ids);
     r_out.done := r_out.worked < v_max;
@@ -68,3 +71,16 @@ END $$;
 COMMENT ON FUNCTION queen.log_purge_dead_letters_step_v1(integer, timestamptz) IS
 'Deletes dead letters older than their queue''s deadLetterRetentionSeconds. Processes one batch and returns its size; '
 'repeat until done is true.';
+
+-- Writes deleted dead letters to retention_history. They count as rows, so that the sums of messages do not include them.
+CREATE OR REPLACE FUNCTION queen._record_purge(p_queue_ids uuid[], p_bytes integer[]) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    INSERT INTO queen.retention_history (tenant_id, queue_id, partition_id, retention_type, rows_deleted, bytes_deleted)
+    SELECT (SELECT q.tenant_id FROM queen.queues q WHERE q.id = u.queue_id), u.queue_id, '00000000-0000-0000-0000-000000000000',
+        'dead_letter_retention', count(*), coalesce(sum(u.bytes), 0)
+    FROM unnest(p_queue_ids, p_bytes) u (queue_id, bytes) GROUP BY u.queue_id;
+EXCEPTION WHEN disk_full THEN
+    RAISE WARNING 'the disk is full, so retention_history lacks the deletion of % dead letters', cardinality(p_queue_ids)
+        USING ERRCODE = 'disk_full';
+END $$;

@@ -1,7 +1,7 @@
 /*
  * Builds the response of GET /api/v1/dlq/summary.
  *
- * Bounds:    the matching dead letters, and 100 small payloads of each cause.
+ * Bounds:    the matching dead letters, and 100 small payloads of each cause; as _count_caught for 10,000.
  */
 CREATE OR REPLACE FUNCTION queen.summarize_dead_letters_v1(
     p_queue text DEFAULT NULL,
@@ -28,11 +28,12 @@ BEGIN
                 v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
             WHERE p_signature IS NULL OR queen._has_cause(d.error, p_signature)
         ),
+        sample AS MATERIALIZED (SELECT * FROM matching m ORDER BY m.failed_at DESC LIMIT 10000),
         cause AS (
             SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,
                 array_agg(DISTINCT s.queue COLLATE "C") AS queues, min(s.failed_at) AS first, max(s.failed_at) AS last,
                 (array_agg(s.id ORDER BY s.failed_at DESC))[1:100] AS newest
-            FROM (SELECT * FROM matching m ORDER BY m.failed_at DESC LIMIT 10000) s
+            FROM sample s
             GROUP BY 1
         )
         SELECT json_build_object(
@@ -47,6 +48,9 @@ BEGIN
                           WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")))
                 ELSE (SELECT count(*) FROM matching) END,
             'sampled', t.n,
+            'caught', queen._count_caught(ARRAY(
+                SELECT unnest(g.ids) FROM (SELECT s.queue, array_agg(s.id) AS ids FROM sample s GROUP BY s.queue) g
+                WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q))),
             'causes', (
                 SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
                     'signature', c.signature,

@@ -94,14 +94,22 @@ $$;
  */
 CREATE OR REPLACE FUNCTION queen._end_feed(r_queue queen.queues) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._require_no_feed_source(r_queue);
+    IF r_queue.feed_queue <> '' THEN
+        PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
+    END IF;
+END $$;
+
+-- Raises QN409 if a queue is the target of a feed.
+CREATE OR REPLACE FUNCTION queen._require_no_feed_source(r_queue queen.queues) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_source text := queen._feed_source(r_queue);
 BEGIN
     IF v_source IS NOT NULL THEN
         PERFORM queen._raise('QN409', format('queue %s is the feedQueue of queue %s; remove that option first',
             to_json(r_queue.name), to_json(v_source)), 'queue');
-    ELSIF r_queue.feed_queue <> '' THEN
-        PERFORM pg_advisory_xact_lock(queen._feed_lock(r_queue.id));
     END IF;
 END $$;
 

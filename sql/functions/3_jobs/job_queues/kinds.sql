@@ -74,18 +74,12 @@ BEGIN
         WHERE d.tenant_id = r_queue.tenant_id AND d.queue = r_queue.name AND d.queue_id = r_queue.id AND NOT d.created_queue);
 END $$;
 
--- Adds the member asTask to the JSON object of a queue that is a task. It counts up to 1,000 timers and schedules.
+-- Adds the member asTask to the JSON object of a queue that is a task.
 CREATE OR REPLACE FUNCTION queen._with_task(p_object json, r_queue queen.queues) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF r_queue.kind <> 'task' THEN
         RETURN p_object;
     END IF;
-    RETURN (left(p_object::text, -1) || ', "asTask" : ' || json_build_object(
-        'consumerGroup', queen._task_group(r_queue.id),
-        'timers', (SELECT count(*) FROM (
-            SELECT FROM queen.log_timers t WHERE t.tenant_id = r_queue.tenant_id AND t.queue = r_queue.name ORDER BY t.timer_key LIMIT 1000) x),
-        'schedules', (SELECT count(*) FROM (
-            SELECT FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name ORDER BY s.name LIMIT 1000) x)
-    )::text || '}')::json;
+    RETURN (left(p_object::text, -1) || ', "asTask" : ' || json_build_object('consumerGroup', queen._task_group(r_queue.id))::text || '}')::json;
 END $$;

@@ -111,3 +111,35 @@ BEGIN
     SELECT j.partition_id, j."offset", true FROM queen._journal_of(p_partition_id, p_offset) j
     WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1);
 END $$;
+
+/*
+ * Counts the unfinished jobs that a cancellation of the children of some spawns would reach, at any depth, as the latest checks
+ * have found them.
+ *
+ * Bounds:    the children of each spawn that it reaches. It looks for further spawns in up to 100,000 of them.
+ */
+CREATE OR REPLACE FUNCTION queen._count_following(p_tenant_id uuid, p_spawns queen.job_spawns[]) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        WITH RECURSIVE spawn AS (
+            SELECT s.partition_id, s."offset", s.name, s.queue FROM unnest(p_spawns) s
+            UNION
+            SELECT n.partition_id, n."offset", n.name, n.queue FROM spawn s
+            CROSS JOIN LATERAL (
+                SELECT c.item FROM queen.job_children c
+                WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
+                  AND (c.follows AND c.state IN ('unfinished', 'dead_letter')) IS TRUE
+                  AND (SELECT q.has_journals FROM queen.queues q WHERE q.id = (SELECT x.id FROM queen._named_queue(p_tenant_id, s.queue) x))
+                LIMIT 100000) c
+            CROSS JOIN LATERAL (
+                SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
+                WHERE k.partition_id = s.partition_id AND k."offset" = s."offset" AND k.name = s.name AND k.item = c.item OFFSET 0) w
+            CROSS JOIN LATERAL queen._journal_of(w.watched_id, w.watched_offset) j
+            CROSS JOIN LATERAL (SELECT * FROM queen.job_spawns x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" OFFSET 0) n
+        )
+        SELECT count(*) FROM spawn s CROSS JOIN LATERAL (
+            SELECT FROM queen.job_children c
+            WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name AND (c.follows AND c.state = 'unfinished') IS TRUE
+            OFFSET 0) c);
+END $$;

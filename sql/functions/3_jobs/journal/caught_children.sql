@@ -69,3 +69,25 @@ BEGIN
     END LOOP;
     RETURN p_replays;
 END $$;
+
+/*
+ * Counts the dead letters for which _caught_error has a reason. The children of one spawn have the same, so it asks once for each spawn.
+ *
+ * Bounds:    two lookups for each dead letter, and as _is_caught for each spawn.
+ */
+CREATE OR REPLACE FUNCTION queen._count_caught(p_ids uuid[]) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT coalesce(sum(g.letters), 0)
+        FROM (
+            SELECT count(*) AS letters, (array_agg(d.id))[1] AS id
+            FROM unnest(p_ids) u (id) CROSS JOIN LATERAL (
+                SELECT x.id, x.caught, ARRAY(
+                    SELECT concat_ws('/', k.partition_id, k."offset", k.name) FROM queen.job_checks k
+                    WHERE k.watched_id = x.partition_id AND k.watched_offset = x."offset" AND (k.item > 0) IS TRUE) AS spawns
+                FROM queen.log_dlq x WHERE x.id = u.id AND strpos(x.headers, 'regent-parent') > 0 OFFSET 0) d
+            GROUP BY d.caught, d.spawns
+        ) g
+        WHERE (SELECT queen._caught_error(x) IS NOT NULL FROM queen.log_dlq x WHERE x.id = g.id));
+END $$;

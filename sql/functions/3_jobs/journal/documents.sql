@@ -36,3 +36,20 @@ BEGIN
         'until', CASE WHEN e.until IS NOT NULL THEN queen._utc_ms(e.until) END,
         'children', p_children, 'encrypted', nullif(e.encrypted, false)), 'value', e.value);
 END $$;
+
+/*
+ * Returns the member children of an entry, or NULL unless it is a spawn.
+ *
+ * Bounds:    the children that have ended without completing.
+ */
+CREATE OR REPLACE FUNCTION queen._children_document(e queen.job_journal) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT to_json(d) FROM (
+            SELECT c.*, CASE WHEN c.failed > 0 THEN (
+                SELECT nullif(count(*) FILTER (WHERE x.state = 'canceled'), 0) FROM queen.job_children x
+                WHERE x.partition_id = e.partition_id AND x."offset" = e."offset" AND x.name = e.name
+                  AND x.state NOT IN ('unfinished', 'completed')) END AS canceled
+            FROM queen._child_counts(e.partition_id, e."offset", e.name) c WHERE e.kind = 'spawn') d);
+END $$;

@@ -2,7 +2,7 @@
  * Returns a page of a job's journal.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    as get_job_v2, and p_limit entries, with those that were created at the same time as the last.
+ * Bounds:    as get_job_v2 and _children_document, and p_limit entries, with those that were created at the same time as the last.
  * Raises:    QN404 for an unknown job; as get_job_v2 and _page_start.
  */
 CREATE OR REPLACE FUNCTION queen.get_journal_v1(p_reference text, p_after text DEFAULT NULL, p_limit integer DEFAULT 1000, p_tenant_id uuid DEFAULT NULL)
@@ -30,8 +30,7 @@ BEGIN
         END IF;
         v_after := e.position;
         e.number := CASE WHEN e.kind = 'signal' THEN 0 ELSE e.number END;
-        v_entries := array_append(v_entries, queen._entry_document(e,
-            CASE WHEN e.kind = 'spawn' THEN (SELECT to_json(c) FROM queen._child_counts(e.partition_id, e."offset", e.name) c) END));
+        v_entries := array_append(v_entries, queen._entry_document(e, queen._children_document(e)));
     END LOOP;
     RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;

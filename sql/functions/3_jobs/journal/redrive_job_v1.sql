@@ -24,6 +24,7 @@ DECLARE
     j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, NULL);
     r_place queen.job_journal := queen._signal_place(v_tenant, j);
     v_forgotten queen.job_journal[];
+    v_spawns text[]; -- the names of the forgotten ones
     v_result json;
     r queen.replay_row;
 BEGIN
@@ -34,18 +35,26 @@ BEGIN
             ELSE format('the job is %s, and only a dead letter can be redriven', j.state) END, 'reference');
     END IF;
     v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
+    v_spawns := ARRAY(SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
     SELECT json_build_object(
         'kept', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
-        'forgotten', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE e.is_forgotten), '[]'))
+        'forgotten', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE e.is_forgotten), '[]'),
+        'canceledChildren', queen._count_following(v_tenant, ARRAY(
+            SELECT s FROM queen.job_spawns s
+            WHERE s.partition_id = r_place.partition_id AND s."offset" = r_place."offset" AND s.name = ANY (v_spawns))),
+        'redrivenChildren', (
+            SELECT count(*) FROM queen.job_children c
+            WHERE c.partition_id = r_place.partition_id AND c."offset" = r_place."offset" AND c.state NOT IN ('unfinished', 'completed')
+              AND (c.state = 'dead_letter' OR c.state = 'canceled' AND c.error IS NOT NULL) -- only an expiry leaves an error
+              AND c.name <> ALL (v_spawns) AND c.name IN (SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'child_wait')))
     INTO v_result
     FROM (
         SELECT x.created_at, (x.kind, x.name, x.number) IN (SELECT f.kind, f.name, f.number FROM unnest(v_forgotten) f) AS is_forgotten,
-            queen._entry_document(x, CASE WHEN x.kind = 'spawn' THEN (
-                SELECT to_json(c) FROM queen._child_counts(x.partition_id, x."offset", x.name) c) END) AS document
+            queen._entry_document(x, queen._children_document(x)) AS document
         FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0
     ) e;
     IF NOT p_dry_run THEN
-        PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks')) WHERE EXISTS (SELECT FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
+        PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks')) WHERE v_spawns <> '{}';
         SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);
         IF r.result <> 'moved' THEN
             PERFORM queen._raise('QN409', coalesce(r.error, 'the dead letter has just been redriven or deleted'),
@@ -59,4 +68,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.redrive_job_v1(text, text, boolean, uuid, text) IS
 'Runs a job that is a dead letter again, and returns the entries of its journal as kept and forgotten. With p_from_step, it also '
-'forgets the step, wait or spawn of that name and all later entries. p_dry_run only returns the lists.';
+'forgets the step, wait or spawn of that name and all later entries. canceledChildren and redrivenChildren count the children that this '
+'cancels or runs again. p_dry_run changes nothing.';

@@ -46,7 +46,7 @@ BEGIN
                 'queue', g.queue,
                 'consumerGroup', g.consumer_group,
                 'countedAt', CASE WHEN g.lag IS NOT NULL THEN queen._utc_ms(g.counted_at) END,
-                'lag', coalesce(g.lag, 0),
+                'lag', n.pending,
                 'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
                 'partitions', coalesce(g.partitions, 0),
                 'laggingPartitions', coalesce(g.lagging_partitions, 0),
@@ -59,7 +59,7 @@ BEGIN
                 'subscriptionMode', g.subscription_mode,
                 'groupState', CASE WHEN g.lag IS NOT NULL THEN g.state END,
                 'controls', queen._controls_if_any(g.queue_id, g.consumer_group),
-                'pending', coalesce(g.lag, 0),
+                'pending', n.pending,
                 'lagSeconds', queen._lag_seconds(g.oldest_pending_at, g.counted_at))
                 ORDER BY g.rank, g.consumer_group, g.queue),
             array_agg(queen._page_cursor(p_sort, g.rank, g.consumer_group, g.queue)
@@ -70,7 +70,8 @@ BEGIN
             WHERE p_after IS NULL OR (m.rank, m.consumer_group, m.queue) > (r_after.rank, r_after.name, r_after.subname)
             ORDER BY m.rank, m.consumer_group, m.queue
             LIMIT p_limit + 1
-        ) g);
+        ) g
+        CROSS JOIN LATERAL (SELECT least(coalesce(g.lag, 0), queen._unfinished_of_task(g.queue_id, g.consumer_group)) OFFSET 0) n (pending));
 END $$;
 COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) IS
 'Returns a page of consumer groups with their state and counts from the last statistics refresh. p_search matches part '

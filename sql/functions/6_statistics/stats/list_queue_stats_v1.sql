@@ -48,7 +48,7 @@ BEGIN
                 'countedAt', queen._utc_ms(s.last_computed_at),
                 'partitions', coalesce(s.child_count, 0),
                 'messages', coalesce(s.total_messages, 0),
-                'pending', coalesce(s.pending_messages, 0),
+                'pending', coalesce(least(s.pending_messages, CASE WHEN g.groups <= 1 THEN queen._unfinished_of_task(q.id, g.slowest[1]) END), 0),
                 'processing', coalesce(s.processing_messages, 0),
                 'deadLetters', coalesce(s.dead_letter_messages, 0),
                 'oldestPendingAt', queen._utc_ms(s.oldest_pending_at),

@@ -80,3 +80,16 @@ BEGIN
     END IF;
     RETURN r;
 END $$;
+
+CREATE OR REPLACE FUNCTION queen._sum_unfinished(c queen.task_counts) RETURNS bigint
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT c.pending + c.running + c.retrying + c.postponed
+$$;
+
+-- Returns the stored count of a task's unfinished jobs, or NULL for a log or a group other than the task's. Unlike the count of that
+-- group's pending messages, it leaves out the canceled and expired jobs that no pop has passed.
+CREATE OR REPLACE FUNCTION queen._unfinished_of_task(p_queue_id uuid, p_group text) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT queen._sum_unfinished(c) FROM queen.task_counts c WHERE c.queue_id = p_queue_id AND queen._matches_group(c.consumer_group, p_group));
+END $$;

@@ -13,7 +13,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_late_seconds CONSTANT integer := 300;
     c_number CONSTANT text := 'FM9,999,999,999,990';
-    v_unfinished bigint := c.pending + c.running + c.retrying + c.postponed;
+    v_unfinished bigint := queen._sum_unfinished(c);
     v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
     r_lost record := queen._expiring_jobs(c.queue_id);
     v_deadlocked bigint := (SELECT count(*) FROM queen.job_checks k WHERE k.deadlocked_queue_id = c.queue_id);
@@ -164,7 +164,9 @@ CREATE OR REPLACE FUNCTION queen._judged_tasks(p_tenant_id uuid, p_queue text DE
     queue_id uuid, queue text, consumer_group text, paused boolean, workers bigint, running bigint, without_worker boolean,
     pending bigint, lag_seconds bigint, dead_letters bigint, counted_at timestamptz, counts queen.task_counts, health queen._health)
 LANGUAGE sql STABLE AS $$
-    SELECT t.*, queen._task_health(t.counts, t.paused, t.without_worker, t.counted_at)
+    SELECT t.queue_id, t.queue, t.consumer_group, t.paused, t.workers, t.running, t.without_worker,
+        least(t.pending, queen._sum_unfinished(t.counts)), t.lag_seconds, t.dead_letters, t.counted_at, t.counts,
+        queen._task_health(t.counts, t.paused, t.without_worker, t.counted_at)
     FROM (
         SELECT s.*, (SELECT c FROM queen.task_counts c WHERE c.queue_id = s.queue_id) AS counts
         FROM queen._task_states(p_tenant_id) s WHERE p_queue IS NULL OR s.queue = p_queue OFFSET 0) t

@@ -28,7 +28,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_list_child_outputs_v1', 'log_list_job_rules_v1', 'log_list_pending_v2', 'log_list_task_status_v1',
             'log_list_topic_offsets_v1', 'log_open_journal_v1', 'log_partitions_changed_v1',
             'log_pop_discovery_v2',
-            'log_pop_v2', 'log_produce_v1', 'log_purge_hashes_step_v1',
+            'log_pop_v2', 'log_preview_cancellation_v1', 'log_produce_v1', 'log_purge_hashes_step_v1',
             'log_query_jobs_v1', 'log_read_job_page_v1', 'log_record_receipt_v1', 'log_record_result_v1', 'log_reopen_entry_v1', 'log_repair_searches_step_v1',
             'log_seconds_until_ready_v1', 'log_set_schedule_v1', 'log_settle_heads_step_v1', 'log_sink_plan_v1',
             'log_sink_read_v2', 'log_spawn_jobs_v1', 'log_store_child_output_v1', 'log_stream_cycle_v1',
@@ -69,8 +69,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Avoids sequential scans, which look cheap while a table is small. Statistics from a time with one queue
         -- would also make the planner scan all partitions for each queue.
         ('indexes', '{enable_seqscan=off}', ARRAY[
-            '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_open',
-            '_count_open_backlog', '_count_range', '_count_retrying', '_count_written', '_doctor_spread',
+            '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_caught', '_count_open',
+            '_count_open_backlog', '_count_range', '_count_retrying', '_count_unarchived', '_count_written', '_doctor_spread',
             '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_jobs', '_forget_references',
             '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_is_canceled', '_is_wide', '_kv_execute',
             '_lag_limit', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
@@ -147,7 +147,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'continue_group_reset_v1', 'count_jobs_v1', 'count_timers_v1', 'delete_dead_letter_v1',
             'delete_dead_letters_step_v1', 'doctor_v1', 'enqueue_v2', 'get_consumer_group_v1', 'get_dead_letter_signatures_v1',
             'get_kv_backlog_v1', 'get_message_series_v1', 'get_message_state_v1', 'get_message_v1',
-            'get_overview_v1', 'get_partition_liveness_v1', 'get_postgres_stats_v1', 'get_queue_lag_v1',
+            'get_overview_v1', 'get_partition_liveness_v1', 'get_postgres_stats_v1', 'get_queue_deletion_preview_v1', 'get_queue_lag_v1',
             'get_queue_ops_v1', 'get_queue_options_v1', 'get_queue_parked_replicas_v1', 'get_queue_status_v1',
             'get_queue_v1', 'get_retention_preview_v1', 'get_retention_series_v1', 'get_schedule_backlog_v1',
             'get_stats_history_v1', 'get_status_v1', 'get_stream_state_v1',

@@ -370,6 +370,17 @@ export type CanceledMessage = {
     partitionId: string;
 };
 
+export type CancellationPreview = {
+    /**
+     * Its unfinished children and their descendants, which are canceled too.
+     */
+    children: number;
+    /**
+     * Whether the cancellation hook of its task would run, because the job has begun its steps.
+     */
+    runsHook: boolean;
+};
+
 export type CancellationsRequest = {
     /**
      * Group that received the messages.
@@ -491,6 +502,10 @@ export type Child = {
 };
 
 export type ChildCounts = {
+    /**
+     * Those of the failed ones that were canceled or have expired.
+     */
+    canceled?: number;
     completed: number;
     /**
      * Dead letters, and children that were canceled, have expired or have been deleted.
@@ -1055,6 +1070,10 @@ export type DeadLetterSummary = {
      * Time of the count. Pass it as to, so that a redrive or purge leaves later failures alone.
      */
     at: string;
+    /**
+     * How many of those are child jobs that a redrive leaves out without includeCaught.
+     */
+    caught?: number;
     /**
      * The 50 most frequent, most frequent first.
      */
@@ -2155,6 +2174,10 @@ export type JobStep = {
      */
     changed: number;
     /**
+     * With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel.
+     */
+    children?: number;
+    /**
      * The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
      */
     kept: number;
@@ -2182,6 +2205,10 @@ export type JobStep = {
      * Why the first of those is kept.
      */
     reason?: string;
+    /**
+     * With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job.
+     */
+    unaffected?: number;
 };
 
 export type JobStepRequest = {
@@ -4180,6 +4207,50 @@ export type QueueDefinition = {
     schedules?: Array<TaskSchedule>;
 };
 
+export type QueueDeletionPreview = {
+    /**
+     * Whether the queue is too large to count. Its messages are then those of the last statistics refresh, and unfinishedJobs and unarchived are lower bounds.
+     */
+    approximate: boolean;
+    deadLetters: number;
+    groups: number;
+    /**
+     * Whether the queue is a task, whose timers and schedules are deleted with it. Those of a log stay, and create the queue again.
+     */
+    isTask: boolean;
+    /**
+     * Retained messages, consumed or not.
+     */
+    messages: number;
+    partitions: number;
+    /**
+     * Messages that at least one group has not completed.
+     */
+    pending: number;
+    queue: string;
+    schedules: number;
+    /**
+     * Size of the messages as pushed.
+     */
+    sizeBytes: number;
+    /**
+     * The keys of state of the stream queries that read the queue.
+     */
+    streamStateKeys: number;
+    /**
+     * Its timers, or the delayed jobs of a task.
+     */
+    timers: number;
+    /**
+     * Messages that the archive or the sink in retentionSinkHold has not copied; 0 without a sink.
+     */
+    unarchived: number;
+    /**
+     * The jobs of a task that are pending, running, retrying or postponed.
+     */
+    unfinishedJobs: number;
+};
+
 export type QueueDepth = {
     /**
      * Whether the queue is too large to count. The totals are then from the last statistics refresh, retrying and ready are estimates, and partitions has at most 1000.
@@ -4911,14 +4982,6 @@ export type QueueTask = {
      * The group that runs its jobs. It cannot be moved or deleted.
      */
     consumerGroup: string;
-    /**
-     * Its schedules, counted up to 1000. They are deleted with the queue.
-     */
-    schedules: number;
-    /**
-     * Its delayed jobs, counted up to 1000. They are deleted with the queue.
-     */
-    timers: number;
 };
 
 export type QueueTotalsList = {
@@ -5027,6 +5090,10 @@ export type RedriveJobRequest = {
 
 export type RedriveJobResponse = {
     /**
+     * The unfinished children of the forgotten spawns and their descendants, which are canceled.
+     */
+    canceledChildren?: number;
+    /**
      * The entries that are deleted, so that the job repeats their calls.
      */
     forgotten: Array<JournalEntry>;
@@ -5034,6 +5101,10 @@ export type RedriveJobResponse = {
      * The entries that the job replays, in the order in which they were created.
      */
     kept: Array<JournalEntry>;
+    /**
+     * The failed and expired children of the forgotten waits whose spawns are kept. They run again.
+     */
+    redrivenChildren?: number;
 };
 
 export type RedriveResponse = {
@@ -5312,7 +5383,7 @@ export type RetentionBucket = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
      */
     rules: {
         [key: string]: RetentionRuleDone;
@@ -5393,7 +5464,7 @@ export type RetentionDeleted = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
      */
     rules: {
         [key: string]: RetentionRuleDone;
@@ -5424,7 +5495,7 @@ export type RetentionGrouped = {
      */
     retentionMsgs: number;
     /**
-     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+     * The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
      */
     rules: {
         [key: string]: RetentionRuleDone;
@@ -5489,7 +5560,7 @@ export type RetentionRuleDone = {
     bytes: number;
     messages: number;
     /**
-     * Segments.
+     * Segments, or for dead_letter_retention the dead letters, which do not count as messages.
      */
     rows: number;
     /**
@@ -5725,11 +5796,11 @@ export type SeekPreview = {
      */
     partial?: boolean;
     /**
-     * Partitions in which the group's position would change.
+     * Partitions in which messages would be skipped or repeated.
      */
     partitions: number;
     /**
-     * Messages behind the group's position that would become pending.
+     * Messages behind the group's position that it would receive. Those that are canceled, have expired or were redriven to another group do not count.
      */
     repeated: number;
     /**
@@ -11254,6 +11325,65 @@ export type CancelJobResponses = {
 
 export type CancelJobResponse = CancelJobResponses[keyof CancelJobResponses];
 
+export type GetCancellationPreviewData = {
+    body?: never;
+    path: {
+        /**
+         * The reference from the result of a push or timer.
+         */
+        reference: string;
+    };
+    query?: {
+        /**
+         * Selects one group. __QUEUE_MODE__ means consumers without a group.
+         */
+        consumerGroup?: string;
+    };
+    url: '/api/v1/jobs/{reference}/cancellation-preview';
+};
+
+export type GetCancellationPreviewErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetCancellationPreviewError = GetCancellationPreviewErrors[keyof GetCancellationPreviewErrors];
+
+export type GetCancellationPreviewResponses = {
+    /**
+     * What it affects besides the job.
+     */
+    200: CancellationPreview;
+};
+
+export type GetCancellationPreviewResponse = GetCancellationPreviewResponses[keyof GetCancellationPreviewResponses];
+
 export type ListChildrenData = {
     body?: never;
     path: {
@@ -14156,6 +14286,64 @@ export type RetireDefinitionResponses = {
 };
 
 export type RetireDefinitionResponse = RetireDefinitionResponses[keyof RetireDefinitionResponses];
+
+export type GetQueueDeletionPreviewData = {
+    body?: never;
+    path: {
+        /**
+         * Name of the queue, percent-encoded.
+         */
+        queue: string;
+    };
+    query?: never;
+    url: '/api/v1/resources/queues/{queue}/deletion-preview';
+};
+
+export type GetQueueDeletionPreviewErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type GetQueueDeletionPreviewError = GetQueueDeletionPreviewErrors[keyof GetQueueDeletionPreviewErrors];
+
+export type GetQueueDeletionPreviewResponses = {
+    /**
+     * The current counts.
+     */
+    200: QueueDeletionPreview;
+};
+
+export type GetQueueDeletionPreviewResponse = GetQueueDeletionPreviewResponses[keyof GetQueueDeletionPreviewResponses];
 
 export type GetQueueDepthData = {
     body?: never;

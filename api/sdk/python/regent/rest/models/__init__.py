@@ -30,6 +30,7 @@ _MODULES = {
     "Buffers": "buffers",
     "BusStatus": "bus_status",
     "CanceledMessage": "canceled_message",
+    "CancellationPreview": "cancellation_preview",
     "CancellationsRequest": "cancellations_request",
     "CancellationsResponse": "cancellations_response",
     "ChangedEntry": "changed_entry",
@@ -239,6 +240,7 @@ _MODULES = {
     "PushSwitchResult": "push_switch_result",
     "QueueCounts": "queue_counts",
     "QueueDefinition": "queue_definition",
+    "QueueDeletionPreview": "queue_deletion_preview",
     "QueueDepth": "queue_depth",
     "QueueDetail": "queue_detail",
     "QueueDetailKind": "queue_detail_kind",
@@ -461,6 +463,7 @@ __all__ = (
     "BufferStats",
     "BusStatus",
     "CanceledMessage",
+    "CancellationPreview",
     "CancellationsRequest",
     "CancellationsResponse",
     "ChangedEntry",
@@ -670,6 +673,7 @@ __all__ = (
     "PushSwitchResult",
     "QueueCounts",
     "QueueDefinition",
+    "QueueDeletionPreview",
     "QueueDepth",
     "QueueDetail",
     "QueueDetailKind",
@@ -892,6 +896,7 @@ if TYPE_CHECKING:
     from .buffers import Buffers
     from .bus_status import BusStatus
     from .canceled_message import CanceledMessage
+    from .cancellation_preview import CancellationPreview
     from .cancellations_request import CancellationsRequest
     from .cancellations_response import CancellationsResponse
     from .changed_entry import ChangedEntry
@@ -1101,6 +1106,7 @@ if TYPE_CHECKING:
     from .push_switch_result import PushSwitchResult
     from .queue_counts import QueueCounts
     from .queue_definition import QueueDefinition
+    from .queue_deletion_preview import QueueDeletionPreview
     from .queue_depth import QueueDepth
     from .queue_detail import QueueDetail
     from .queue_detail_kind import QueueDetailKind

@@ -6,6 +6,8 @@ from typing import Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="ChildCounts")
 
 
@@ -18,6 +20,7 @@ class ChildCounts:
         task (str): The name of their queue.
         total (int):
         unfinished (int):
+        canceled (int | Unset): Those of the failed ones that were canceled or have expired.
     """
 
     completed: int
@@ -25,6 +28,7 @@ class ChildCounts:
     task: str
     total: int
     unfinished: int
+    canceled: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -38,6 +42,8 @@ class ChildCounts:
 
         unfinished = self.unfinished
 
+        canceled = self.canceled
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -49,6 +55,8 @@ class ChildCounts:
                 "unfinished": unfinished,
             }
         )
+        if canceled is not UNSET:
+            field_dict["canceled"] = canceled
 
         return field_dict
 
@@ -65,12 +73,15 @@ class ChildCounts:
 
         unfinished = d.pop("unfinished")
 
+        canceled = d.pop("canceled", UNSET)
+
         child_counts = cls(
             completed=completed,
             failed=failed,
             task=task,
             total=total,
             unfinished=unfinished,
+            canceled=canceled,
         )
 
         child_counts.additional_properties = d

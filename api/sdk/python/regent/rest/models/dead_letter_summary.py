@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.dead_letter_cause import DeadLetterCause
 
@@ -21,12 +23,14 @@ class DeadLetterSummary:
         causes (list[DeadLetterCause]): The 50 most frequent, most frequent first.
         sampled (int): How many of them, newest first, were grouped into causes; at most 10000.
         total (int): All matching dead letters.
+        caught (int | Unset): How many of those are child jobs that a redrive leaves out without includeCaught.
     """
 
     at: str
     causes: list[DeadLetterCause]
     sampled: int
     total: int
+    caught: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -41,6 +45,8 @@ class DeadLetterSummary:
 
         total = self.total
 
+        caught = self.caught
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -51,6 +57,8 @@ class DeadLetterSummary:
                 "total": total,
             }
         )
+        if caught is not UNSET:
+            field_dict["caught"] = caught
 
         return field_dict
 
@@ -72,11 +80,14 @@ class DeadLetterSummary:
 
         total = d.pop("total")
 
+        caught = d.pop("caught", UNSET)
+
         dead_letter_summary = cls(
             at=at,
             causes=causes,
             sampled=sampled,
             total=total,
+            caught=caught,
         )
 
         dead_letter_summary.additional_properties = d

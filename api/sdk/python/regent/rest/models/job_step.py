@@ -31,6 +31,11 @@ class JobStep:
         reason (str | Unset): Why the first of those is kept.
         notes (list[str] | Unset): Sentences that tell why the filter may have missed jobs.
         postponed (int | Unset): Those of the matched jobs that were only postponed, and had not failed.
+        children (int | Unset): With dryRun: the unfinished children of the matched jobs and their descendants, which a
+            cancellation would also cancel.
+        unaffected (int | Unset): With dryRun: the matched jobs that would stay as they are. A retry leaves out those
+            that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a
+            newer job.
     """
 
     before: str
@@ -43,6 +48,8 @@ class JobStep:
     reason: str | Unset = UNSET
     notes: list[str] | Unset = UNSET
     postponed: int | Unset = UNSET
+    children: int | Unset = UNSET
+    unaffected: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -71,6 +78,10 @@ class JobStep:
 
         postponed = self.postponed
 
+        children = self.children
+
+        unaffected = self.unaffected
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -91,6 +102,10 @@ class JobStep:
             field_dict["notes"] = notes
         if postponed is not UNSET:
             field_dict["postponed"] = postponed
+        if children is not UNSET:
+            field_dict["children"] = children
+        if unaffected is not UNSET:
+            field_dict["unaffected"] = unaffected
 
         return field_dict
 
@@ -124,6 +139,10 @@ class JobStep:
 
         postponed = d.pop("postponed", UNSET)
 
+        children = d.pop("children", UNSET)
+
+        unaffected = d.pop("unaffected", UNSET)
+
         job_step = cls(
             before=before,
             canceling=canceling,
@@ -135,6 +154,8 @@ class JobStep:
             reason=reason,
             notes=notes,
             postponed=postponed,
+            children=children,
+            unaffected=unaffected,
         )
 
         job_step.additional_properties = d

@@ -14,29 +14,19 @@ class QueueTask:
     """
     Attributes:
         consumer_group (str): The group that runs its jobs. It cannot be moved or deleted.
-        schedules (int): Its schedules, counted up to 1000. They are deleted with the queue.
-        timers (int): Its delayed jobs, counted up to 1000. They are deleted with the queue.
     """
 
     consumer_group: str
-    schedules: int
-    timers: int
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         consumer_group = self.consumer_group
-
-        schedules = self.schedules
-
-        timers = self.timers
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
             {
                 "consumerGroup": consumer_group,
-                "schedules": schedules,
-                "timers": timers,
             }
         )
 
@@ -47,14 +37,8 @@ class QueueTask:
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
 
-        schedules = d.pop("schedules")
-
-        timers = d.pop("timers")
-
         queue_task = cls(
             consumer_group=consumer_group,
-            schedules=schedules,
-            timers=timers,
         )
 
         queue_task.additional_properties = d

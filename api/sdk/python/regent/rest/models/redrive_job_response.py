@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 if TYPE_CHECKING:
     from ..models.journal_entry import JournalEntry
 
@@ -19,10 +21,16 @@ class RedriveJobResponse:
     Attributes:
         forgotten (list[JournalEntry]): The entries that are deleted, so that the job repeats their calls.
         kept (list[JournalEntry]): The entries that the job replays, in the order in which they were created.
+        canceled_children (int | Unset): The unfinished children of the forgotten spawns and their descendants, which
+            are canceled.
+        redriven_children (int | Unset): The failed and expired children of the forgotten waits whose spawns are kept.
+            They run again.
     """
 
     forgotten: list[JournalEntry]
     kept: list[JournalEntry]
+    canceled_children: int | Unset = UNSET
+    redriven_children: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -36,6 +44,10 @@ class RedriveJobResponse:
             kept_item = kept_item_data.to_dict()
             kept.append(kept_item)
 
+        canceled_children = self.canceled_children
+
+        redriven_children = self.redriven_children
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -44,6 +56,10 @@ class RedriveJobResponse:
                 "kept": kept,
             }
         )
+        if canceled_children is not UNSET:
+            field_dict["canceledChildren"] = canceled_children
+        if redriven_children is not UNSET:
+            field_dict["redrivenChildren"] = redriven_children
 
         return field_dict
 
@@ -66,9 +82,15 @@ class RedriveJobResponse:
 
             kept.append(kept_item)
 
+        canceled_children = d.pop("canceledChildren", UNSET)
+
+        redriven_children = d.pop("redrivenChildren", UNSET)
+
         redrive_job_response = cls(
             forgotten=forgotten,
             kept=kept,
+            canceled_children=canceled_children,
+            redriven_children=redriven_children,
         )
 
         redrive_job_response.additional_properties = d

@@ -24,7 +24,7 @@ class RetentionBucket:
         eviction_msgs (int): By maxWaitTimeSeconds.
         retention_msgs (int): By retentionSeconds.
         rules (RetentionBucketRules): The same for each rule that deleted something: retention, completed_retention,
-            max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records.
+            max_wait_time_eviction, retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
         total_msgs (int): By all rules, limits of size and compaction included.
     """
 

@@ -16,7 +16,7 @@ T = TypeVar("T", bound="RetentionBucketRules")
 @_attrs_define
 class RetentionBucketRules:
     """The same for each rule that deleted something: retention, completed_retention, max_wait_time_eviction,
-    retention_bytes, retention_messages, compaction, delete_records.
+    retention_bytes, retention_messages, compaction, delete_records, dead_letter_retention.
 
     """
 

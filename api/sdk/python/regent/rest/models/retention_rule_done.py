@@ -15,7 +15,7 @@ class RetentionRuleDone:
     Attributes:
         bytes_ (int): As sent.
         messages (int):
-        rows (int): Segments.
+        rows (int): Segments, or for dead_letter_retention the dead letters, which do not count as messages.
         unread (int): Of them, those that some group had not consumed.
     """
 

@@ -16,8 +16,9 @@ class SeekPreview:
     """
     Attributes:
         leases_ended (int):
-        partitions (int): Partitions in which the group's position would change.
-        repeated (int): Messages behind the group's position that would become pending.
+        partitions (int): Partitions in which messages would be skipped or repeated.
+        repeated (int): Messages behind the group's position that it would receive. Those that are canceled, have
+            expired or were redriven to another group do not count.
         skipped (int): Pending messages that would not be delivered.
         partial (bool | Unset): Whether the queue is too large to count. The numbers are then lower bounds.
     """

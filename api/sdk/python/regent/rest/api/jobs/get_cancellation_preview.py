@@ -1,0 +1,223 @@
+from http import HTTPStatus
+from typing import Any
+from urllib.parse import quote
+
+import httpx
+
+from ... import errors
+from ...client import AuthenticatedClient, Client
+from ...models.cancellation_preview import CancellationPreview
+from ...models.error import Error
+from ...types import UNSET, Response, Unset
+
+
+def _get_kwargs(
+    reference: str,
+    *,
+    consumer_group: str | Unset = UNSET,
+) -> dict[str, Any]:
+    params: dict[str, Any] = {}
+
+    params["consumerGroup"] = consumer_group
+
+    params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
+
+    _kwargs: dict[str, Any] = {
+        "method": "get",
+        "url": "/api/v1/jobs/{reference}/cancellation-preview".format(
+            reference=quote(str(reference), safe=""),
+        ),
+        "params": params,
+    }
+
+    return _kwargs
+
+
+def _parse_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> CancellationPreview | Error | None:
+    if response.status_code == 200:
+        response_200 = CancellationPreview.from_dict(response.json())
+
+        return response_200
+
+    if response.status_code == 400:
+        response_400 = Error.from_dict(response.json())
+
+        return response_400
+
+    if response.status_code == 401:
+        response_401 = Error.from_dict(response.json())
+
+        return response_401
+
+    if response.status_code == 403:
+        response_403 = Error.from_dict(response.json())
+
+        return response_403
+
+    if response.status_code == 404:
+        response_404 = Error.from_dict(response.json())
+
+        return response_404
+
+    if response.status_code == 429:
+        response_429 = Error.from_dict(response.json())
+
+        return response_429
+
+    if response.status_code == 500:
+        response_500 = Error.from_dict(response.json())
+
+        return response_500
+
+    if response.status_code == 503:
+        response_503 = Error.from_dict(response.json())
+
+        return response_503
+
+    if client.raise_on_unexpected_status:
+        raise errors.UnexpectedStatus(response.status_code, response.content)
+    else:
+        return None
+
+
+def _build_response(
+    *, client: AuthenticatedClient | Client, response: httpx.Response
+) -> Response[CancellationPreview | Error]:
+    return Response(
+        status_code=HTTPStatus(response.status_code),
+        content=response.content,
+        headers=response.headers,
+        parsed=_parse_response(client=client, response=response),
+    )
+
+
+def sync_detailed(
+    reference: str,
+    *,
+    client: AuthenticatedClient,
+    consumer_group: str | Unset = UNSET,
+) -> Response[CancellationPreview | Error]:
+    """Preview what the cancellation of a job would affect
+
+     Cancels nothing. A child that has only just ended can still be counted.
+
+    Args:
+        reference (str): The reference from the result of a push or timer.
+        consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
+            group.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[CancellationPreview | Error]
+    """
+
+    kwargs = _get_kwargs(
+        reference=reference,
+        consumer_group=consumer_group,
+    )
+
+    response = client.get_httpx_client().request(
+        **kwargs,
+    )
+
+    return _build_response(client=client, response=response)
+
+
+def sync(
+    reference: str,
+    *,
+    client: AuthenticatedClient,
+    consumer_group: str | Unset = UNSET,
+) -> CancellationPreview | Error | None:
+    """Preview what the cancellation of a job would affect
+
+     Cancels nothing. A child that has only just ended can still be counted.
+
+    Args:
+        reference (str): The reference from the result of a push or timer.
+        consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
+            group.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        CancellationPreview | Error
+    """
+
+    return sync_detailed(
+        reference=reference,
+        client=client,
+        consumer_group=consumer_group,
+    ).parsed
+
+
+async def asyncio_detailed(
+    reference: str,
+    *,
+    client: AuthenticatedClient,
+    consumer_group: str | Unset = UNSET,
+) -> Response[CancellationPreview | Error]:
+    """Preview what the cancellation of a job would affect
+
+     Cancels nothing. A child that has only just ended can still be counted.
+
+    Args:
+        reference (str): The reference from the result of a push or timer.
+        consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
+            group.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        Response[CancellationPreview | Error]
+    """
+
+    kwargs = _get_kwargs(
+        reference=reference,
+        consumer_group=consumer_group,
+    )
+
+    response = await client.get_async_httpx_client().request(**kwargs)
+
+    return _build_response(client=client, response=response)
+
+
+async def asyncio(
+    reference: str,
+    *,
+    client: AuthenticatedClient,
+    consumer_group: str | Unset = UNSET,
+) -> CancellationPreview | Error | None:
+    """Preview what the cancellation of a job would affect
+
+     Cancels nothing. A child that has only just ended can still be counted.
+
+    Args:
+        reference (str): The reference from the result of a push or timer.
+        consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
+            group.
+
+    Raises:
+        errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
+        httpx.TimeoutException: If the request takes longer than Client.timeout.
+
+    Returns:
+        CancellationPreview | Error
+    """
+
+    return (
+        await asyncio_detailed(
+            reference=reference,
+            client=client,
+            consumer_group=consumer_group,
+        )
+    ).parsed
