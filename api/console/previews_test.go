@@ -127,12 +127,15 @@ func TestSeekPreviewOfOpenMessagesAndConflation(t *testing.T) {
 	s.ok(s.submit(back))
 	require.Equal(t, 4, s.drain("orders", "billing"))
 
-	const newest = "/api/v1/pop/queue/prices?consumerGroup=cache&subscriptionMode=all&conflation=true&autoAck=true&batch=10&partitions=10"
+	const newest = "/api/v1/pop/queue/prices?consumerGroup=cache&subscriptionMode=all&conflation=true&batch=10&partitions=10"
 	s.sql(`SELECT queen.push_v1('prices', '1', p_partition => (n % 2)::text) FROM generate_series(1, 10) n`)
-	s.ok(s.get(newest))
+	var popped wire.PopResponse
+	require.NoError(t, json.NewDecoder(s.ok(s.get(newest)).Body).Decode(&popped))
+	for _, m := range popped.Messages {
+		s.call("ack", object{"transactionId": m.TransactionID, "partitionId": m.PartitionID, "leaseId": m.LeaseID, "consumerGroup": "cache", "status": "completed"})
+	}
 	back = s.get("seek?queue=prices&group=cache&to=earliest")
 	s.ok(s.submit(back))
-	var popped wire.PopResponse
 	require.NoError(t, json.NewDecoder(s.ok(s.get(newest)).Body).Decode(&popped))
 	require.Len(t, popped.Messages, 2)
 	require.Equal(t, 2, back.shown("Repeated #"))
@@ -362,7 +365,7 @@ func TestOverviewLeavesOutCanceledJobs(t *testing.T) {
 	s.complete(s.get(`cancel-jobs?queue=mail&match={"odd":true}`), "confirm", "mail")
 	s.call("stats/refresh", object{})
 	for page, want := range map[string]string{"./?panel=problems": "3,001 jobs", "./?panel=jobs": "Pending 3,001", "./?panel=largest": "mail Paused 3,001",
-		"task?queue=mail": "Pending 3,001", "queue?queue=mail": "Pending 3,001", "groups": "Paused 3,001", "cancel-jobs?queue=mail": "Cancel 3,001 jobs"} {
+		"./?panel=activity": "Pending 3,001", "task?queue=mail": "Pending 3,001", "queue?queue=mail": "Pending 3,001", "groups": "Paused 3,001", "cancel-jobs?queue=mail": "Cancel 3,001 jobs"} {
 		require.Contains(t, s.text(page), want, page)
 	}
 }

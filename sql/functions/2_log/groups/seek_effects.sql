@@ -18,7 +18,8 @@ DECLARE
     v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
 BEGIN
     RETURN QUERY
-    SELECT x.id, x.target, greatest(x.distance, 0) + o.earlier - queen._count_offsets(w.offsets * queen._offsets(x.committed + 1, x.target)),
+    SELECT x.id, x.target,
+        greatest(x.distance, 0) + o.earlier - queen._count_offsets(w.offsets * queen._offsets(x.committed + 1, x.target)),
         -- A conflating group receives only the newest message.
         CASE WHEN r_subscription.conflation THEN (n.repeated > 0 AND x.committed >= x.head_offset)::integer ELSE n.repeated END,
         (x.lease_expires_at > v_now IS TRUE)::integer + o.leases
@@ -54,7 +55,8 @@ BEGIN
     ) o
     -- An open message was pending anyway, so it is not repeated.
     CROSS JOIN LATERAL (
-        SELECT greatest(-x.distance, 0) - o.later - queen._count_offsets(w.offsets * queen._offsets(x.target + 1, x.committed))) n (repeated);
+        SELECT greatest(-x.distance, 0) - o.later
+            - queen._count_offsets(w.offsets * queen._offsets(x.target + 1, x.committed))) n (repeated);
 END $$;
 
 /*
@@ -81,7 +83,8 @@ BEGIN
               AND (SELECT s.only_group <> p_group FROM queen._segment_at(p_partition_id, d."offset") s)
         ) u (at)
         -- These rows can outlive a message that compaction has removed.
-        WHERE NOT v_has_gaps OR (SELECT coalesce(u.at = ANY (s.offsets), u.at <= s.end_offset) FROM queen._segment_at(p_partition_id, u.at) s));
+        WHERE NOT v_has_gaps OR (
+            SELECT coalesce(u.at = ANY (s.offsets), u.at <= s.end_offset) FROM queen._segment_at(p_partition_id, u.at) s));
 END $$;
 
 -- Moves the cursors that _lock_cursors has locked as _seek_effects says. Locks as _move_cursors.

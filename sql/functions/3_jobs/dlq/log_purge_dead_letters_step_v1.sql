@@ -60,7 +60,8 @@ BEGIN
             newest_failed_at = greatest(a.newest_failed_at, EXCLUDED.newest_failed_at),
             last_removed_at = greatest(a.last_removed_at, EXCLUDED.last_removed_at)
     )
-    SELECT array_agg(g.partition_id) AS ids, array_agg(g."offset") AS offsets, array_agg(g.queue_id) AS queue_ids, array_agg(g.bytes) AS bytes
+    SELECT array_agg(g.partition_id) AS ids, array_agg(g."offset") AS offsets,
+        array_agg(g.queue_id) AS queue_ids, array_agg(g.bytes) AS bytes
     INTO r_gone FROM gone g;
     PERFORM queen._record_purge(r_gone.queue_ids, r_gone.bytes);
     PERFORM queen._forget_references_to(r_gone.ids, r_gone.offsets);

@@ -62,7 +62,8 @@ BEGIN
                         SELECT (array_agg(DISTINCT n.name))[1:5]
                         FROM unnest(c.newest) u (id) CROSS JOIN LATERAL (
                             SELECT queen._django_task(d.payload) COLLATE "C" FROM queen.log_dlq d
-                            WHERE d.id = u.id AND octet_length(d.payload) <= 16384 AND queen._records_completions(d.queue_id) OFFSET 0) n (name)
+                            WHERE d.id = u.id AND octet_length(d.payload) <= 16384
+                              AND queen._records_completions(d.queue_id) OFFSET 0) n (name)
                         WHERE n.name IS NOT NULL))) ORDER BY c.n DESC, c.signature), '[]')
                 FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
         FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t);

@@ -81,5 +81,6 @@ BEGIN
     IF r_queue.kind <> 'task' THEN
         RETURN p_object;
     END IF;
-    RETURN (left(p_object::text, -1) || ', "asTask" : ' || json_build_object('consumerGroup', queen._task_group(r_queue.id))::text || '}')::json;
+    RETURN (left(p_object::text, -1) || ', "asTask" : '
+        || json_build_object('consumerGroup', queen._task_group(r_queue.id))::text || '}')::json;
 END $$;

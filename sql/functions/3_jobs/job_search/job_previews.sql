@@ -15,7 +15,8 @@ BEGIN
             SELECT d.id FROM unnest(p_runs) u CROSS JOIN LATERAL (
                 SELECT x.id FROM queen.log_dlq x
                 WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
-                  AND x."offset" <@ u.offsets AND x.consumer_group = u.consumer_group AND strpos(x.headers, 'regent-parent') > 0 OFFSET 0) d));
+                  AND x."offset" <@ u.offsets AND x.consumer_group = u.consumer_group
+                  AND strpos(x.headers, 'regent-parent') > 0 OFFSET 0) d));
     ELSIF p_action = 'rerun' THEN -- under one run for each key, only a key's newest job runs again
         RETURN (
             SELECT sum(u.jobs - (SELECT h.head_offset <@ u.offsets FROM queen.partition_head h WHERE h.id = u.partition_id)::integer)
@@ -55,11 +56,13 @@ BEGIN
     RETURN ARRAY(
         SELECT s.spawn FROM unnest(p_runs) u CROSS JOIN LATERAL (
             SELECT x FROM queen.job_spawns x
-            WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets) AND x."offset" <@ u.offsets
+            WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
+              AND x."offset" <@ u.offsets
             UNION ALL
             SELECT x.spawn FROM queen.log_redrives d, queen._journal_of(d.partition_id, d."offset") k, LATERAL (
                 SELECT y FROM queen.job_spawns y WHERE y.partition_id = k.partition_id AND y."offset" = k."offset" OFFSET 0) x (spawn)
-            WHERE d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets) AND d."offset" < upper(u.offsets) AND d."offset" <@ u.offsets
+            WHERE d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets) AND d."offset" < upper(u.offsets)
+              AND d."offset" <@ u.offsets
         ) s (spawn)
         WHERE u.queue_id = ANY (v_queue_ids) AND (u.consumer_group <> queen._task_group(u.queue_id)) IS NOT TRUE);
 END $$;

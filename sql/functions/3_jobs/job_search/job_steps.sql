@@ -58,7 +58,8 @@ BEGIN
     END IF;
     RETURN (
         SELECT json_build_object('matched', coalesce(sum(g.jobs), 0), 'changed', coalesce(r.changed, 0),
-            'canceling', coalesce(r.canceling, 0), 'kept', coalesce(r.kept, 0), 'reason', r.reason, 'postponed', coalesce(sum(g.postponed), 0),
+            'canceling', coalesce(r.canceling, 0), 'kept', coalesce(r.kept, 0), 'reason', r.reason,
+            'postponed', coalesce(sum(g.postponed), 0),
             'unaffected', CASE WHEN p_dry_run THEN coalesce(queen._count_unaffected(p_action, f, v_runs[:r.runs]), 0) ELSE 0 END,
             'children', CASE WHEN p_dry_run AND p_action = 'cancel'
                 THEN queen._count_following(f.tenant_id, queen._spawns_of_runs(v_runs[:r.runs])) ELSE 0 END,
@@ -66,7 +67,8 @@ BEGIN
             'notes', queen._filter_notes(f, count(*) > 0), 'before', queen._utc(f.arrived_before),
             'next', queen._job_cursor(v_list, v_runs[r.runs + 1], f.arrived_before))
         FROM (
-            SELECT u.queue, u.state, sum(u.jobs) AS jobs, CASE WHEN (SELECT NOT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, u.queue) q)
+            SELECT u.queue, u.state, sum(u.jobs) AS jobs,
+                CASE WHEN (SELECT NOT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, u.queue) q)
                 THEN sum(u.jobs) FILTER (WHERE u.consumer_group NOT IN ('__QUEUE_MODE__', '__timer__')) END AS events,
                 nullif(sum(v_postponed[u.ordinality]), 0) AS postponed
             FROM unnest(v_runs[:r.runs]) WITH ORDINALITY u GROUP BY 1, 2) g);
@@ -108,7 +110,8 @@ DECLARE
     r queen._job_changes;
     v_timers queen.log_timers[];
 BEGIN
-    PERFORM FROM queen.log_timers t WHERE t.tenant_id = f.tenant_id AND t.queue = p_runs[1].queue AND t.timer_key = p_runs[1].name FOR UPDATE;
+    PERFORM FROM queen.log_timers t
+    WHERE t.tenant_id = f.tenant_id AND t.queue = p_runs[1].queue AND t.timer_key = p_runs[1].name FOR UPDATE;
     r.runs := coalesce((
         SELECT u.ordinality - 1 FROM unnest(p_runs) WITH ORDINALITY u
         WHERE u.ordinality > 1 AND (

@@ -14,7 +14,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_children queen.job_children[] := ARRAY(
         (SELECT c FROM queen.job_children c
-         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.follows AND c.state = 'unfinished' AND k.name IN ('', c.name))
+         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset"
+           AND c.follows AND c.state = 'unfinished' AND k.name IN ('', c.name))
         UNION ALL
         (SELECT c FROM queen.job_children c
          WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.state NOT IN ('unfinished', 'completed')
@@ -45,7 +46,8 @@ BEGIN
           AND c.follows IS TRUE
         RETURNING c.item
     )
-    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels) SELECT k.partition_id, k."offset", v_name, r.item, true FROM reached r;
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
+    SELECT k.partition_id, k."offset", v_name, r.item, true FROM reached r;
     RETURN true;
 END $$;
 
@@ -61,7 +63,8 @@ DECLARE
 BEGIN
     RETURN ARRAY(
         SELECT jsonb_populate_record(NULL::queen._job_run, jsonb_build_object('queue_id', v_queue_id, 'consumer_group', v_group,
-            'partition_id', w.watched_id, 'offsets', range_agg(int8range(w.watched_offset, w.watched_offset, '[]'))::text, 'jobs', count(*)))
+            'partition_id', w.watched_id, 'offsets', range_agg(int8range(w.watched_offset, w.watched_offset, '[]'))::text,
+            'jobs', count(*)))
         FROM unnest(p_watches) w
         WHERE v_group <> queen._definition_group('{"conflation": true}')
           AND (SELECT p.queue_id = v_queue_id AND p.log_start <= w.watched_offset FROM queen.log_partitions p WHERE p.id = w.watched_id)
@@ -96,7 +99,8 @@ BEGIN
         RETURNING c.item
     ), unwatched AS (
         DELETE FROM queen.job_checks d
-        WHERE d.partition_id = k.partition_id AND d."offset" = k."offset" AND d.name = k.name AND d.item = ANY (ARRAY(SELECT e.item FROM ended e))
+        WHERE d.partition_id = k.partition_id AND d."offset" = k."offset" AND d.name = k.name
+          AND d.item = ANY (ARRAY(SELECT e.item FROM ended e))
     )
     INSERT INTO queen.job_child_counts AS n (partition_id, "offset", name, output_bytes, completed, failed, ended_at)
     SELECT k.partition_id, k."offset", k.name, 0, 0, count(*), clock_timestamp() FROM ended
@@ -136,10 +140,12 @@ BEGIN
                 SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
                 WHERE k.partition_id = s.partition_id AND k."offset" = s."offset" AND k.name = s.name AND k.item = c.item OFFSET 0) w
             CROSS JOIN LATERAL queen._journal_of(w.watched_id, w.watched_offset) j
-            CROSS JOIN LATERAL (SELECT * FROM queen.job_spawns x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" OFFSET 0) n
+            CROSS JOIN LATERAL (
+                SELECT * FROM queen.job_spawns x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" OFFSET 0) n
         )
         SELECT count(*) FROM spawn s CROSS JOIN LATERAL (
             SELECT FROM queen.job_children c
-            WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name AND (c.follows AND c.state = 'unfinished') IS TRUE
+            WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
+              AND (c.follows AND c.state = 'unfinished') IS TRUE
             OFFSET 0) c);
 END $$;

@@ -13,7 +13,8 @@ END $$;
 -- Returns a page of documents under the member p_name.
 CREATE OR REPLACE FUNCTION queen._numbered_page(p_name text, p_documents json[], p_next integer) RETURNS json
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_next IS NULL THEN json_build_object(p_name, p_documents) ELSE json_build_object(p_name, p_documents, 'next', p_next::text) END
+    SELECT CASE WHEN p_next IS NULL THEN json_build_object(p_name, p_documents)
+        ELSE json_build_object(p_name, p_documents, 'next', p_next::text) END
 $$;
 
 -- Returns an object without its null members, and with one more unless p_value is NULL. That keeps its text and its own nulls.

@@ -5,8 +5,12 @@
  * Bounds:    as get_job_v2 and _children_document, and p_limit entries, with those that were created at the same time as the last.
  * Raises:    QN404 for an unknown job; as get_job_v2 and _page_start.
  */
-CREATE OR REPLACE FUNCTION queen.get_journal_v1(p_reference text, p_after text DEFAULT NULL, p_limit integer DEFAULT 1000, p_tenant_id uuid DEFAULT NULL)
-RETURNS json
+CREATE OR REPLACE FUNCTION queen.get_journal_v1(
+    p_reference text,
+    p_after text DEFAULT NULL,
+    p_limit integer DEFAULT 1000,
+    p_tenant_id uuid DEFAULT NULL
+) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE

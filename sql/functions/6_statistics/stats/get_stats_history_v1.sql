@@ -33,7 +33,7 @@ $$;
 /*
  * Builds the response of GET /api/v1/stats/history.
  *
- * Bounds:    about 120 steps.
+ * Bounds:    about 120 steps, and one row for each task.
  * Raises:    QN400 for an invalid range, or a group without a queue; QN404 for an unknown queue.
  */
 CREATE OR REPLACE FUNCTION queen.get_stats_history_v1(
@@ -63,6 +63,12 @@ BEGIN
     SELECT s.* INTO r_now FROM queen.stats s WHERE s.stat_type = v_type AND s.stat_key = v_key;
     SELECT g.* INTO r_group FROM queen.group_stats g
     WHERE g.queue_id = r_now.queue_id AND g.consumer_group = p_consumer_group;
+    r_now.pending_messages := r_now.pending_messages - (
+        SELECT coalesce(sum(u.jobs), 0) FROM queen._unpassed_jobs() u
+        WHERE u.tenant_id = v_tenant AND (p_queue IS NULL OR u.queue_id = r_now.queue_id));
+    r_group.lag := r_group.lag - greatest(r_group.lag - (
+        SELECT queen._sum_unfinished(k) FROM queen.task_counts k
+        WHERE k.queue_id = r_now.queue_id AND k.consumer_group = p_consumer_group), 0);
     RETURN (
         WITH of_group AS MATERIALIZED (
             SELECT * FROM queen._history_points('group', queen._group_history_key(r_now.queue_id, p_consumer_group),

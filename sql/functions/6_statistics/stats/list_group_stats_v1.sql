@@ -21,9 +21,9 @@ DECLARE
 BEGIN
     RETURN (
         WITH matching AS (
-            SELECT g.*, q.name AS queue, c.last_computed_at AS counted_at, t.state,
+            SELECT g.*, q.name AS queue, c.last_computed_at AS counted_at, t.state, n.pending,
                 coalesce(CASE
-                    WHEN p_sort IN ('pending', 'lag') THEN -g.lag
+                    WHEN p_sort IN ('pending', 'lag') THEN -n.pending
                     WHEN p_sort = 'age' THEN queen._time_rank(g.oldest_pending_at)
                     -- Within a state, the longest lag comes first.
                     WHEN p_sort = 'state' THEN t.rank * 100000000000000000
@@ -34,6 +34,8 @@ BEGIN
             ) r USING (queue_id, consumer_group)) g
             JOIN queen.queues q ON q.id = g.queue_id
             LEFT JOIN queen.stats c ON c.queue_id = g.queue_id
+            LEFT JOIN queen.task_counts k ON k.queue_id = g.queue_id AND k.consumer_group = g.consumer_group
+            CROSS JOIN LATERAL (SELECT least(coalesce(g.lag, 0), queen._sum_unfinished(k))) n (pending)
             CROSS JOIN LATERAL queen._group_state(g.counts, c.last_computed_at) t
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
               AND (g.subscription_mode IS NOT NULL OR NOT g.registered) -- not deleted since the refresh
@@ -46,7 +48,7 @@ BEGIN
                 'queue', g.queue,
                 'consumerGroup', g.consumer_group,
                 'countedAt', CASE WHEN g.lag IS NOT NULL THEN queen._utc_ms(g.counted_at) END,
-                'lag', n.pending,
+                'lag', g.pending,
                 'oldestPendingAt', queen._utc_ms(g.oldest_pending_at),
                 'partitions', coalesce(g.partitions, 0),
                 'laggingPartitions', coalesce(g.lagging_partitions, 0),
@@ -59,7 +61,7 @@ BEGIN
                 'subscriptionMode', g.subscription_mode,
                 'groupState', CASE WHEN g.lag IS NOT NULL THEN g.state END,
                 'controls', queen._controls_if_any(g.queue_id, g.consumer_group),
-                'pending', n.pending,
+                'pending', g.pending,
                 'lagSeconds', queen._lag_seconds(g.oldest_pending_at, g.counted_at))
                 ORDER BY g.rank, g.consumer_group, g.queue),
             array_agg(queen._page_cursor(p_sort, g.rank, g.consumer_group, g.queue)
@@ -70,8 +72,7 @@ BEGIN
             WHERE p_after IS NULL OR (m.rank, m.consumer_group, m.queue) > (r_after.rank, r_after.name, r_after.subname)
             ORDER BY m.rank, m.consumer_group, m.queue
             LIMIT p_limit + 1
-        ) g
-        CROSS JOIN LATERAL (SELECT least(coalesce(g.lag, 0), queen._unfinished_of_task(g.queue_id, g.consumer_group)) OFFSET 0) n (pending));
+        ) g);
 END $$;
 COMMENT ON FUNCTION queen.list_group_stats_v1(text, text, text, text, integer, text, uuid) IS
 'Returns a page of consumer groups with their state and counts from the last statistics refresh. p_search matches part '

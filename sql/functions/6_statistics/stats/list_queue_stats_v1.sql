@@ -20,15 +20,16 @@ DECLARE
 BEGIN
     RETURN (
         WITH matching AS (
-            SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at, q AS queue,
+            SELECT q.id, q.name, q.namespace, q.task, q.cleanup_policy, q.created_at, q AS queue, coalesce(u.jobs, 0) AS unpassed,
                 coalesce(CASE p_sort
-                    WHEN 'pending' THEN -s.pending_messages
+                    WHEN 'pending' THEN coalesce(u.jobs, 0) - s.pending_messages
                     WHEN 'age' THEN queen._time_rank(s.oldest_pending_at)
                     WHEN 'deadLetters' THEN -s.dead_letter_messages
                     WHEN 'size' THEN -s.size_bytes
                     WHEN 'bytes' THEN -s.retained_bytes END, 0) AS rank
             FROM queen.queues q
             LEFT JOIN queen.stats s ON s.queue_id = q.id
+            LEFT JOIN queen._unpassed_jobs() u ON u.queue_id = q.id
             WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue)
               AND (p_search IS NULL OR strpos(lower(q.name COLLATE "default"), lower(p_search)) > 0)
         ),
@@ -48,7 +49,7 @@ BEGIN
                 'countedAt', queen._utc_ms(s.last_computed_at),
                 'partitions', coalesce(s.child_count, 0),
                 'messages', coalesce(s.total_messages, 0),
-                'pending', coalesce(least(s.pending_messages, CASE WHEN g.groups <= 1 THEN queen._unfinished_of_task(q.id, g.slowest[1]) END), 0),
+                'pending', coalesce(s.pending_messages - q.unpassed, 0),
                 'processing', coalesce(s.processing_messages, 0),
                 'deadLetters', coalesce(s.dead_letter_messages, 0),
                 'oldestPendingAt', queen._utc_ms(s.oldest_pending_at),

@@ -37,6 +37,9 @@ $$;
  * interpolated. Its tenant gets a row in each of those steps in advance, because only then is the backlog of its other
  * queues known. In those rows the age of the outdated queue's backlog stays as it was counted.
  *
+ * The backlog of a task is without its canceled and expired jobs. Those are counted later in the refresh, so a task that has
+ * pending messages is recorded whenever it is counted.
+ *
  * Locks:     the caller holds the task's advisory lock.
  * Bounds:    reads all queues and groups; writes one row per step for each group, queue and tenant that changed.
  */
@@ -52,17 +55,20 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     WITH queue AS MATERIALIZED (
         SELECT
-            s.stat_key, s.tenant_id, s.pending_messages AS pending, s.dead_letter_messages AS dead,
-            s.oldest_pending_at AS oldest, s.last_computed_at, w.seconds, c.pending AS new_pending,
+            s.stat_key, s.tenant_id, s.pending_messages - coalesce(u.jobs, 0) AS pending, s.dead_letter_messages AS dead,
+            s.oldest_pending_at AS oldest, s.last_computed_at, w.seconds,
+            c.pending - least(coalesce(u.jobs, 0), c.pending) AS new_pending,
             s.max_lag_seconds AS lag, queen._lag_seconds(c.oldest_pending_at, p_at) AS new_lag,
             greatest(c.pushed - s.pushed_total, 0) AS pushed,
             coalesce(round(g.rate * w.seconds), 0) AS consumed,
             c.queue_id AS counted_id, s.queue_id = ANY (p_outdated) AS outdated,
             s.queue_id = ANY (p_deleted) OR c.queue_id IS NOT NULL AND (g.rate > 0
+                OR c.pending > 0 AND s.queue_id IN (SELECT k.queue_id FROM queen.task_counts k)
                 OR (s.pushed_total, s.pending_messages, s.dead_letter_messages, s.oldest_pending_at)
                     IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at)) AS changed
         FROM queen.stats s
         LEFT JOIN unnest(r_counts) c ON c.queue_id = s.queue_id
+        LEFT JOIN queen._unpassed_jobs() u ON u.queue_id = s.queue_id
         LEFT JOIN (
             SELECT x.queue_id, sum(x.consumed_per_second) AS rate FROM queen.group_stats x
             WHERE x.consumed_per_second > 0
@@ -77,13 +83,15 @@ BEGIN
         FROM queue q WHERE q.changed
         UNION ALL
         SELECT 'group', queen._group_history_key(queue_id, consumer_group), q.tenant_id, q.seconds, 0,
-            coalesce(round(g.consumed_per_second * q.seconds), 0), 0, coalesce(f.lag, 0), coalesce(g.lag, 0),
+            coalesce(round(g.consumed_per_second * q.seconds), 0), 0, coalesce(f.lag, 0) - u.jobs, greatest(g.lag - u.jobs, 0),
             f.oldest_pending_at, queen._lag_seconds(f.oldest_pending_at, q.last_computed_at),
             queen._lag_seconds(g.oldest_pending_at, p_at)
         FROM unnest(r_former) f
         FULL JOIN queen.group_stats g USING (queue_id, consumer_group)
+        LEFT JOIN queen.task_counts k USING (queue_id, consumer_group)
         JOIN queue q ON q.counted_id = queue_id
-        WHERE g.consumed_per_second > 0
+        CROSS JOIN LATERAL (SELECT greatest(f.lag - queen._sum_unfinished(k), 0)) u (jobs)
+        WHERE g.consumed_per_second > 0 OR g.lag > 0 AND k.queue_id IS NOT NULL
            OR (coalesce(f.lag, 0), f.oldest_pending_at) IS DISTINCT FROM (coalesce(g.lag, 0), g.oldest_pending_at)
     ),
     -- Each step covers the time from start_age to end_age seconds before this refresh.

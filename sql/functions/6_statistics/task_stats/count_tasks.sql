@@ -12,7 +12,8 @@ BEGIN
     INSERT INTO queen.task_counts
     SELECT (t.counts).*
     FROM (
-        SELECT queen._count_task(d.queue_id, queen._definition_group(d.definition), queen._max_counted_partitions(), p_at) AS counts, c AS stored
+        SELECT queen._count_task(d.queue_id, queen._definition_group(d.definition), queen._max_counted_partitions(), p_at) AS counts,
+            c AS stored
         FROM queen.queue_definitions d
         JOIN queen.stats s ON s.queue_id = d.queue_id
         LEFT JOIN queen.task_counts c ON c.queue_id = d.queue_id
@@ -86,10 +87,14 @@ LANGUAGE sql IMMUTABLE AS $$
     SELECT c.pending + c.running + c.retrying + c.postponed
 $$;
 
--- Returns the stored count of a task's unfinished jobs, or NULL for a log or a group other than the task's. Unlike the count of that
--- group's pending messages, it leaves out the canceled and expired jobs that no pop has passed.
-CREATE OR REPLACE FUNCTION queen._unfinished_of_task(p_queue_id uuid, p_group text) RETURNS bigint
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (SELECT queen._sum_unfinished(c) FROM queen.task_counts c WHERE c.queue_id = p_queue_id AND queen._matches_group(c.consumer_group, p_group));
-END $$;
+/*
+ * Returns how many of each task's pending messages in queen.stats are canceled or expired jobs that no pop has passed. If another
+ * group is behind too, they may be pending for that one, so the task has no row.
+ */
+CREATE OR REPLACE FUNCTION queen._unpassed_jobs() RETURNS TABLE (queue_id uuid, tenant_id uuid, jobs bigint)
+LANGUAGE sql STABLE AS $$
+    SELECT s.queue_id, s.tenant_id, s.pending_messages - queen._sum_unfinished(c)
+    FROM queen.task_counts c JOIN queen.stats s ON s.queue_id = c.queue_id
+    WHERE c.canceled > 0 AND s.pending_messages > queen._sum_unfinished(c) AND NOT EXISTS (
+        SELECT FROM queen.group_stats g WHERE g.queue_id = c.queue_id AND g.consumer_group <> c.consumer_group AND g.lag > 0)
+$$;

@@ -28,7 +28,8 @@ BEGIN
     IF c.due_at <= p_at AND queen._has_controls(c.queue_id, c.consumer_group) THEN
         v_is_limited := queen._restriction(c.queue_id, c.consumer_group) = 'limited';
     END IF;
-    SELECT s.state, s.affected, format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
+    SELECT s.state, s.affected,
+        format(s.reason, to_char(s.affected, c_number) || CASE s.affected WHEN 1 THEN ' job is' ELSE ' jobs are' END)
     INTO r.state, r.affected, r.reason
     FROM (VALUES
         (1, 'paused', p_paused, 0, NULL),
@@ -39,8 +40,10 @@ BEGIN
         (6, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
             '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
         (7, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
-            to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END || ' expired without a run',
-            'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job' || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
+            to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END
+                || ' expired without a run',
+            'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job'
+                || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
         (8, 'limited', v_is_limited, 0, NULL),
         (9, 'active', v_unfinished > 0, 0, NULL),
         (10, 'idle', true, 0, NULL)
@@ -72,7 +75,8 @@ DECLARE
     v_jobs bigint;
 BEGIN
     SELECT coalesce(sum(h.completed), 0) AS completed, coalesce(sum(h.failed), 0) AS failed,
-        sum(h.retried + h.failed) FILTER (WHERE h.is_last_minute) >= 10 * greatest(sum(h.completed) FILTER (WHERE h.is_last_minute), 1) AS is_outage
+        sum(h.retried + h.failed) FILTER (WHERE h.is_last_minute)
+            >= 10 * greatest(sum(h.completed) FILTER (WHERE h.is_last_minute), 1) AS is_outage
     INTO r
     FROM (
         SELECT x.*, x.step_at > statement_timestamp() - interval '1 minute' AS is_last_minute FROM queen.task_history x
@@ -132,7 +136,8 @@ BEGIN
             (10, statement_timestamp() - interval '5 minutes', 5),
             (900, greatest(v_completed_at, statement_timestamp() - interval '1 day'), 3)
         ) w (step, since, min_jobs)
-        CROSS JOIN LATERAL (SELECT * FROM queen.task_history x WHERE x.subject_id = p_queue_id AND x.step_seconds = w.step AND x.step_at > w.since OFFSET 0) h
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.task_history x WHERE x.subject_id = p_queue_id AND x.step_seconds = w.step AND x.step_at > w.since OFFSET 0) h
         GROUP BY w.step, w.min_jobs
         HAVING sum(h.expired + h.deleted) >= greatest(w.min_jobs, sum(h.completed) / 10)
         ORDER BY sum(h.expired + h.deleted) DESC LIMIT 1;

@@ -51,7 +51,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT h.queue_id, sum(h.messages_deleted)::bigint AS messages, sum(h.bytes_deleted)::bigint AS bytes,
             max(h.executed_at) AS last_at
         FROM queen.retention_history h
-        WHERE h.executed_at > statement_timestamp() - interval '1 day'
+        WHERE h.executed_at > statement_timestamp() - interval '1 day' AND h.retention_type <> 'dead_letter_retention'
         GROUP BY h.queue_id
     ) d ON d.queue_id = q.id
     WHERE q.tenant_id = (SELECT queen._tenant(p_tenant_id)) AND q.deleted_at IS NULL

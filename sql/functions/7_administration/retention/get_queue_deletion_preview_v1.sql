@@ -40,7 +40,8 @@ BEGIN
         'pending', r.pending,
         'sizeBytes', coalesce(r.size_bytes, 0),
         'groups', r.groups,
-        'unfinishedJobs', (SELECT coalesce(sum(j.value::bigint), 0) FROM jsonb_each(v_jobs) j WHERE j.key IN ('pending', 'running', 'retrying')),
+        'unfinishedJobs', (
+            SELECT coalesce(sum(j.value::bigint), 0) FROM jsonb_each(v_jobs) j WHERE j.key IN ('pending', 'running', 'retrying')),
         'deadLetters', (SELECT count(*) FROM queen.log_dlq d WHERE d.queue_id = r_queue.id),
         'timers', coalesce((v_jobs -> 'scheduled')::bigint, queen.count_timers_v1(p_queue, NULL, r_queue.tenant_id)),
         'schedules', (SELECT count(*) FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name),
