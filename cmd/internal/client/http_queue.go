@@ -39,9 +39,11 @@ func (c *Routes) RetentionPreview(ctx context.Context, name string) (json.RawMes
 	return c.ofQueue(ctx, "preview", name, func(ctx context.Context) (*http.Response, error) { return c.GetRetentionPreview(ctx, c.segment(name)) })
 }
 
-// QueueDeletionPreview implements Client.
-func (c *HTTP) QueueDeletionPreview(ctx context.Context, name string) (json.RawMessage, error) {
-	return c.ofQueue(ctx, "delete", name, func(ctx context.Context) (*http.Response, error) { return c.GetQueueDeletionPreview(ctx, name) })
+// QueueDeletionPreview counts what the deletion of a queue would affect.
+func (c *Routes) QueueDeletionPreview(ctx context.Context, name string) (json.RawMessage, error) {
+	return c.ofQueue(ctx, "delete", name, func(ctx context.Context) (*http.Response, error) {
+		return c.GetQueueDeletionPreview(ctx, c.segment(name))
+	})
 }
 
 // ofQueue sends a request about a queue and maps 404 to ErrNoQueue.
