@@ -3,6 +3,7 @@ BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
 \ir ../lib/enqueue.sql
+\ir ../lib/job_search.sql
 -- Ends the history's current step, and refreshes.
 CREATE FUNCTION pg_temp.next_step() RETURNS void LANGUAGE plpgsql AS $$
 DECLARE
@@ -17,7 +18,7 @@ END $$;
 CREATE FUNCTION pg_temp.history(p_queue text, p_group text DEFAULT NULL) RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(p ->> 'pending', ' ') FROM json_array_elements(queen.get_stats_history_v1(p_queue, p_consumer_group => p_group) -> 'points') p
 $$;
-CREATE FUNCTION pg_temp.listed(p_rows json) RETURNS text LANGUAGE sql AS $$
+CREATE FUNCTION pg_temp.ranked(p_rows json) RETURNS text LANGUAGE sql AS $$
     SELECT string_agg(concat(r ->> 'name', r ->> 'queue', ' ', r ->> 'pending'), ', ') FROM json_array_elements(p_rows) r
 $$;
 SET CONSTRAINTS ALL IMMEDIATE; -- as if each cancellation committed
@@ -31,8 +32,8 @@ BEGIN
     PERFORM pg_temp.next_step();
     PERFORM queen.cancel_job_v1(e.reference) FROM enqueued e WHERE e.n IN (3, 4, 5);
     PERFORM pg_temp.next_step(), pg_temp.pass('2 min'), pg_temp.next_step();
-    PERFORM pg_temp.is(pg_temp.listed(queen.list_queue_stats_v1(p_sort => 'pending') -> 'queues'), 'orders 7, mail 5', 'queues');
-    PERFORM pg_temp.is(pg_temp.listed(queen.list_group_stats_v1(p_sort => 'pending') -> 'groups'), 'orders 7, mail 5', 'groups');
+    PERFORM pg_temp.is(pg_temp.ranked(queen.list_queue_stats_v1(p_sort => 'pending') -> 'queues'), 'orders 7, mail 5', 'queues');
+    PERFORM pg_temp.is(pg_temp.ranked(queen.list_group_stats_v1(p_sort => 'pending') -> 'groups'), 'orders 7, mail 5', 'groups');
     PERFORM pg_temp.run_all('mail'), pg_temp.next_step();
     PERFORM pg_temp.is(pg_temp.history('mail'), '10 7 5 0', 'the task');
     PERFORM pg_temp.is(pg_temp.history('mail', '__QUEUE_MODE__'), '10 7 5 0', 'its group');
