@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -119,6 +120,7 @@ func (s *Server) buildHandler() (err error) {
 	s.handler, p.OpenAPI, err = httpapi.New(httpapi.Config{
 		Version: c.Version, Commit: c.Commit, MaxBodyBytes: c.MaxBodyBytes, BodyTimeout: c.BodyTimeout, AcquireTimeout: c.AcquireTimeout,
 		PopTimeout: c.PopTimeout, SubscriptionMode: c.SubscriptionMode, MaxItems: c.MaxItems,
+		MaxKVValueBytes: cmp.Or(c.KV, defaultKV()).Limits.MaxValueBytes, MaxScheduleBytes: c.TimerMaxPayloadBytes,
 		CORSOrigins: c.CORSOrigins, AuthRequired: c.Guarded(), Loopback: c.local(), ReadOnly: c.ReadOnly, MaxReplicaLag: c.MaxReplicaLag,
 	}, httpapi.Deps{
 		KV: p.KV, Quota: p.Quota,

@@ -16,12 +16,12 @@ func (h *base) admit(budget *admission.Budget, next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		body, charged := r.Body, budget.Reader(r.Body)
-		defer charged.Release()
-		r.Body = chargedBody{charged, w.Header()}
+		body, charged := r.Body, &chargedBody{reader: budget.Reader(r.Body), response: w.Header()}
+		defer charged.reader.Release()
+		r.Body = charged
 		next.ServeHTTP(w, r)
 		r.Body = body
-		if charged.Rejected() {
+		if charged.hasMore || charged.reader.Rejected() {
 			// Many clients read the response only after they have sent the whole body.
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(h.cfg.BodyTimeout))
 			_, _ = io.CopyN(io.Discard, body, h.cfg.MaxBodyBytes)
@@ -33,10 +33,12 @@ func (h *base) admit(budget *admission.Budget, next http.Handler) http.Handler {
 type chargedBody struct {
 	reader   *admission.Reader
 	response http.Header
+	hasMore  bool // the last read has not reached the end, as when a body is too large
 }
 
-func (b chargedBody) Read(p []byte) (int, error) {
+func (b *chargedBody) Read(p []byte) (int, error) {
 	n, err := b.reader.Read(p)
+	b.hasMore = err == nil
 	if b.reader.Rejected() {
 		maps.Copy(b.response, admission.ErrOverBudget.GetHeaders())
 	}
@@ -44,4 +46,4 @@ func (b chargedBody) Read(p []byte) (int, error) {
 }
 
 // Close leaves the underlying body open for admit. net/http closes it.
-func (chargedBody) Close() error { return nil }
+func (*chargedBody) Close() error { return nil }

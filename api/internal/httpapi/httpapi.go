@@ -38,6 +38,8 @@ type Config struct {
 	Version, Commit  string
 	MaxBodyBytes     int64
 	MaxItems         int
+	MaxKVValueBytes  int
+	MaxScheduleBytes int // of its payload
 	BodyTimeout      time.Duration
 	AcquireTimeout   time.Duration
 	PopTimeout       time.Duration // for a waiting pop that sets none

@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -49,7 +50,9 @@ type inputRules struct {
 	lists           []string // the parameters that can be repeated
 	body            *huma.Schema
 	schemas         huma.Registry
-	scansBody       bool // the handler reads the body in one pass, and reports unknown members itself
+	value           valueLimit
+	maxBytes        int64 // see maxBodyBytes
+	scansBody       bool  // the handler reads the body in one pass, and reports unknown members itself
 }
 
 // describe completes the rules from an operation as Huma has documented it.
@@ -67,6 +70,7 @@ func (u *inputRules) describe(op *huma.Operation, rule auth.Rule) {
 		u.body = u.resolve(op.RequestBody.Content["application/json"].Schema)
 	}
 	u.members = memberNames(u.body)
+	u.maxBytes = u.maxBodyBytes(op)
 	switch verb, _, _ := strings.Cut(op.OperationID, "-"); {
 	case op.Method == http.MethodGet && verb != "pop", rule == auth.ReadOnly, rule == auth.Public:
 		u.effect = reads
@@ -101,7 +105,11 @@ func (u *inputRules) check(ctx huma.Context, next func(huma.Context)) {
 	c := inputCheck{inputRules: u, op: ctx.Operation(), request: r}
 	var invalid *wire.Error
 	if r.ContentLength != 0 && !u.scansBody {
-		invalid = c.checkBody(peekBody(ctx, r))
+		if body := peekBody(ctx, r, u.maxBytes); u.maxBytes > 0 && int64(len(body)) >= u.maxBytes {
+			invalid = u.bodyTooLarge(c.op)
+		} else {
+			invalid = c.checkBody(body)
+		}
 	}
 	if invalid == nil && r.URL.RawQuery != "" && (u.params != nil || r.Method != http.MethodGet) {
 		invalid = c.normalizeQuery()
@@ -133,8 +141,8 @@ func (u *inputRules) checkScanned(op *huma.Operation, body []byte) *wire.Error {
 // maxUnusedBody is how much is examined of a body for which the operation has no use.
 const maxUnusedBody = 64 << 10
 
-// peekBody returns the body, and leaves it and any error for Huma to read.
-func peekBody(ctx huma.Context, r *http.Request) []byte {
+// peekBody returns the body, and leaves it and any error for Huma to read. It stops at maxBytes, unless that is 0.
+func peekBody(ctx huma.Context, r *http.Request, maxBytes int64) []byte {
 	op := ctx.Operation()
 	if op.BodyReadTimeout > 0 {
 		_ = ctx.SetReadDeadline(time.Now().Add(op.BodyReadTimeout))
@@ -146,7 +154,7 @@ func peekBody(ctx huma.Context, r *http.Request) []byte {
 		_ = ctx.SetReadDeadline(time.Time{})
 		return body
 	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, op.MaxBodyBytes))
+	body, err := io.ReadAll(io.LimitReader(r.Body, min(op.MaxBodyBytes, cmp.Or(maxBytes, op.MaxBodyBytes))))
 	if err != nil {
 		r.Body = failedBody{r.Body, err}
 		return nil

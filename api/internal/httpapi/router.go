@@ -59,7 +59,7 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 	defer describeErrorsAsJSON(op.Responses)
 	_, warns := reflect.TypeFor[I]().FieldByName("memberWarnings")
 	raw, isRaw := reflect.TypeFor[I]().FieldByName("RawBody")
-	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas, scansBody: warns && isRaw && !typed}
+	rules := &inputRules{schemas: api.OpenAPI().Components.Schemas, scansBody: warns && isRaw && !typed, value: api.cfg.valueLimits()[op.OperationID]}
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[I]()) {
 		if name := f.Tag.Get("query"); name != "" && f.Tag.Get("hidden") == "true" { // the document lacks it
 			rules.params = append(rules.params, name)

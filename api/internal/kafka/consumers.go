@@ -149,7 +149,7 @@ func (topics describedTopics) assignment() (all kmsg.Assignment) {
 // hour. Clients then ask with DescribeGroups.
 func (r *request) describeConsumers(in *kmsg.ConsumerGroupDescribeRequest, out *kmsg.ConsumerGroupDescribeResponse) error {
 	size := func(row db.KafkaConsumersRow) int { return len(row.Members) }
-	return eachGroup(r, in.Groups, func(name string) (db.KafkaConsumersRow, error) {
+	eachGroup(in.Groups, func(name string) (db.KafkaConsumersRow, error) {
 		return readCharged(r, size, func(maxBytes int32) (row db.KafkaConsumersRow, err error) {
 			err = r.callOrWithhold(func(ctx context.Context, q db.Querier) (err error) {
 				row, err = q.KafkaDescribeConsumers(ctx, db.KafkaDescribeConsumersParams{ConsumerGroup: name, MaxBytes: maxBytes, TenantID: r.tenant()})
@@ -176,4 +176,5 @@ func (r *request) describeConsumers(in *kmsg.ConsumerGroupDescribeRequest, out *
 		}
 		out.Groups = append(out.Groups, group)
 	})
+	return nil
 }

@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -66,12 +65,8 @@ func (r *request) fetch(in *kmsg.FetchRequest, out *kmsg.FetchResponse) error {
 		out.ErrorCode = kerr.FetchSessionIDNotFound.Code
 		return nil
 	}
-	named := len(in.Topics)
-	for _, topic := range in.Topics {
-		named += max(len(topic.Partitions)-1, 0)
-	}
-	if named > maxPartitions {
-		return fmt.Errorf("a Fetch request names more than %d partitions", maxPartitions)
+	if r.named > maxPartitions { // the errors for so many partitions would not be charged to any share of the memory
+		return r.authorize()
 	}
 	failure := r.nameTopics(in)
 	partitions, bySource := r.fetchedPartitions(in, out), map[waiting.Source][]*fetchedPartition{}

@@ -2,7 +2,6 @@ package kafka
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -11,15 +10,9 @@ import (
 	"regent.local/regent/db"
 )
 
-// maxGroups limits the groups that one request names.
-const maxGroups = 10_000
-
 // eachGroup calls fn for each group, and passes its result to done. After a failure the remaining groups fail in the
 // same way at once, instead of each waiting for the database.
-func eachGroup[Row any](r *request, groups []string, fn func(string) (Row, error), done func(string, Row, error)) error {
-	if len(groups) > maxGroups {
-		return fmt.Errorf("a %s request names more than %d groups", r.key.Name(), maxGroups)
-	}
+func eachGroup[Row any](groups []string, fn func(string) (Row, error), done func(string, Row, error)) {
 	var failure error
 	for _, group := range groups {
 		var row Row
@@ -28,7 +21,6 @@ func eachGroup[Row any](r *request, groups []string, fn func(string) (Row, error
 		}
 		done(group, row, failure)
 	}
-	return nil
 }
 
 func descriptionBytes(row db.KafkaDescriptionRow) int {
@@ -39,7 +31,7 @@ func descriptionBytes(row db.KafkaDescriptionRow) int {
 //
 // Differences from Kafka: it reports no authorized operations, and a group that only workers use is Empty.
 func (r *request) describeGroups(in *kmsg.DescribeGroupsRequest, out *kmsg.DescribeGroupsResponse) error {
-	return eachGroup(r, in.Groups, func(name string) (db.KafkaDescriptionRow, error) {
+	eachGroup(in.Groups, func(name string) (db.KafkaDescriptionRow, error) {
 		return readCharged(r, descriptionBytes, func(maxBytes int32) (row db.KafkaDescriptionRow, err error) {
 			err = r.callOrWithhold(func(ctx context.Context, q db.Querier) (err error) {
 				row, err = q.KafkaDescribeGroupUpTo(ctx, db.KafkaDescribeGroupUpToParams{ConsumerGroup: name, MaxBytes: maxBytes, TenantID: r.tenant()})
@@ -59,6 +51,7 @@ func (r *request) describeGroups(in *kmsg.DescribeGroupsRequest, out *kmsg.Descr
 		}
 		out.Groups = append(out.Groups, group)
 	})
+	return nil
 }
 
 // listGroups answers ListGroups, versions 0 to 5.
@@ -90,7 +83,7 @@ func (r *request) listGroups(in *kmsg.ListGroupsRequest, out *kmsg.ListGroupsRes
 // Differences from Kafka: an empty group id is invalid.
 func (r *request) deleteGroups(in *kmsg.DeleteGroupsRequest, out *kmsg.DeleteGroupsResponse) error {
 	groups, _ := distinct(in.Groups, itself)
-	return eachGroup(r, groups, func(name string) (row db.KafkaOutcomeRow, err error) {
+	eachGroup(groups, func(name string) (row db.KafkaOutcomeRow, err error) {
 		err = r.call(func(ctx context.Context, q db.Querier) (err error) {
 			row, err = q.KafkaDeleteGroup(ctx, name, r.tenant())
 			return err
@@ -101,4 +94,5 @@ func (r *request) deleteGroups(in *kmsg.DeleteGroupsRequest, out *kmsg.DeleteGro
 			Group: name, ErrorCode: r.groupCode(name, err, row.Error, row.Reason),
 		})
 	})
+	return nil
 }

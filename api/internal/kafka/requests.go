@@ -115,8 +115,8 @@ func init() {
 func inTurn[In kmsg.Request, Out kmsg.Response](handle func(*request, In, Out) error) func(*request, kmsg.Request) func() (kmsg.Response, error) {
 	return func(r *request, in kmsg.Request) func() (kmsg.Response, error) {
 		return func() (kmsg.Response, error) {
-			if r.key != kmsg.Fetch { // it has its own limits, and is too frequent to be counted
-				r.named = namedIn(reflect.ValueOf(in))
+			r.named = namedIn(reflect.ValueOf(in))
+			if r.key != kmsg.Fetch { // its response has its own limit
 				if err := r.reserve(elementBytes * elementsIn(reflect.ValueOf(in))); err != nil {
 					return nil, err
 				}
@@ -298,14 +298,6 @@ func itself(name string) string { return name }
 var errRepeated = refuse(kerr.InvalidRequest, "the request names the same topic, partition or setting more than once")
 
 func (r *request) tenant() uuid.UUID { return r.caller.Tenant() }
-
-// authorize returns an error unless the caller's role allows this kind of request.
-func (r *request) authorize() error {
-	if r.caller.Satisfies(r.api.rule) {
-		return nil
-	}
-	return refuse(r.api.errors.denied, "%s needs the access level %s", r.key.Name(), r.api.rule.Name())
-}
 
 // read is pool.Read if admit allows it. Like call, it goes on when the client has gone, because some clients
 // send their last request and close the connection at once.

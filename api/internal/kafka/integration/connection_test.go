@@ -29,7 +29,7 @@ func TestWhatCannotBeAnsweredClosesTheConnection(t *testing.T) {
 		"cannot read a Fetch":                              {0, 0, 0, 10, 0, 1, 0, 4, 0, 0, 0, 1, 0xff, 0xff},
 		"more than 10000 topics and":                       frame(&kmsg.ProduceRequest{Version: 9, Topics: make([]kmsg.ProduceRequestTopic, 10_001)}),
 		"more than 2097152 bytes":                          frame(&kmsg.DeleteTopicsRequest{Version: 5, TopicNames: make([]string, 3<<20)}),
-		"more than 10000 partitions":                       frame(fetchRequest("t", make([]int64, 10_001)...)),
+		"Fetch request may name at most 10000":             frame(fetchRequest("t", make([]int64, 10_001)...)),
 	} {
 		s, before := b.dial(), &kmsg.MetadataRequest{Version: 12}
 		s.send(before)

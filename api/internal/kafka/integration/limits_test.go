@@ -32,6 +32,7 @@ func TestARequestThatNamesTooMuchChangesNothing(t *testing.T) {
 	s.mustProduce("t", "0")
 	create, grow := &kmsg.CreateTopicsRequest{Version: 7}, &kmsg.CreatePartitionsRequest{Version: 3}
 	remove, alter := &kmsg.DeleteTopicsRequest{Version: 5}, &kmsg.IncrementalAlterConfigsRequest{Version: 1}
+	describe, groups := &kmsg.DescribeConfigsRequest{Version: 4}, make([]string, tooMany)
 	for i := range tooMany {
 		name := "t"
 		if i > 0 {
@@ -39,7 +40,8 @@ func TestARequestThatNamesTooMuchChangesNothing(t *testing.T) {
 		}
 		create.Topics = append(create.Topics, kmsg.CreateTopicsRequestTopic{Topic: "new" + name, NumPartitions: 1, ReplicationFactor: 1})
 		grow.Topics = append(grow.Topics, kmsg.CreatePartitionsRequestTopic{Topic: name, Count: 2})
-		remove.TopicNames = append(remove.TopicNames, name)
+		remove.TopicNames, groups[i] = append(remove.TopicNames, name), name
+		describe.Resources = append(describe.Resources, kmsg.DescribeConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: name})
 		alter.Resources = append(alter.Resources, kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: name})
 	}
 	for kind, code := range map[string]int16{
@@ -47,6 +49,9 @@ func TestARequestThatNamesTooMuchChangesNothing(t *testing.T) {
 		"CreateTopics":     ask[*kmsg.CreateTopicsResponse](s, create).Topics[0].ErrorCode,
 		"CreatePartitions": ask[*kmsg.CreatePartitionsResponse](s, grow).Topics[0].ErrorCode,
 		"AlterConfigs":     ask[*kmsg.IncrementalAlterConfigsResponse](s, alter).Resources[0].ErrorCode,
+		"DescribeConfigs":  ask[*kmsg.DescribeConfigsResponse](s, describe).Resources[0].ErrorCode,
+		"DescribeGroups":   ask[*kmsg.DescribeGroupsResponse](s, &kmsg.DescribeGroupsRequest{Version: 5, Groups: groups}).Groups[0].ErrorCode,
+		"DeleteGroups":     ask[*kmsg.DeleteGroupsResponse](s, &kmsg.DeleteGroupsRequest{Version: 2, Groups: groups}).Groups[0].ErrorCode,
 		"DeleteTopics":     ask[*kmsg.DeleteTopicsResponse](s, remove).Topics[0].ErrorCode,
 	} {
 		require.Equal(t, "INVALID_REQUEST", named(code), kind)
