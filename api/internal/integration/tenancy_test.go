@@ -329,7 +329,7 @@ var functionArguments = map[string]string{
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'{key}'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,
-	"p_part": `'payloads'`, "p_as_of": `now()`, "log_find_job_page_v1.p_after": `NULL`, "p_before": `now()`, "p_from": `'2030-01-01'`, "p_to": `'2030-01-02'`, "p_offset": `0`, "p_task": `'t'`, "p_period_ms": `1`, "p_holder": `'h'`, "p_fence": `1`, "p_succeeded": `true`,
+	"p_part": `'payloads'`, "p_as_of": `now()`, "log_next_job_page_v1.p_after": `NULL`, "p_first_partition": `NULL`, "p_last_partition": `NULL`, "p_before": `now()`, "p_from": `'2030-01-01'`, "p_to": `'2030-01-02'`, "p_offset": `0`, "p_task": `'t'`, "p_period_ms": `1`, "p_holder": `'h'`, "p_fence": `1`, "p_succeeded": `true`,
 }
 
 // serverWideFunctions work on all tenants, so a tenant's session must not call them.

@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -122,11 +124,11 @@ func TestJobsViewKeepsItsSnapshot(t *testing.T) {
 //
 //test:slow
 func TestJobQueriesOfRolesAndTenants(t *testing.T) {
-	const roles = "shop_reader, shop_writer, shop_admin, queen_reader, queen_writer, queen_admin, queen_server"
+	const roles = "support, shop_reader, shop_writer, shop_admin, queen_reader, queen_writer, queen_admin, queen_server"
 	dsn := dbtest.New(t).DSN
 	require.NoError(t, migrate.Roles(t.Context(), dsn, nil))
 	s := newPsqlSession(t, dsn)
-	s.run(`CREATE ROLE shop_reader IN ROLE queen_reader; CREATE ROLE shop_writer IN ROLE queen_writer; CREATE ROLE shop_admin IN ROLE queen_admin;
+	s.run(`CREATE ROLE support; CREATE ROLE shop_reader IN ROLE queen_reader; CREATE ROLE shop_writer IN ROLE queen_writer; CREATE ROLE shop_admin IN ROLE queen_admin;
 		INSERT INTO queen.tenant_roles SELECT r, 'b0000000-0000-4000-8000-000000000001' FROM unnest('{shop_reader,shop_writer,shop_admin}'::regrole[]) r`)
 	t.Cleanup(func() { s.run(`RESET SESSION AUTHORIZATION; DROP OWNED BY ` + roles + `; DROP ROLE ` + roles) })
 	become := func(role string) { s.run(`SET SESSION AUTHORIZATION ` + role) }
@@ -138,7 +140,7 @@ func TestJobQueriesOfRolesAndTenants(t *testing.T) {
 	become("queen_server")
 	s.run(`SELECT queen.log_report_worker_v1(gen_random_uuid(), n, '[]', '[]', false, t)
 		FROM (VALUES ('main', NULL), ('shop', 'b0000000-0000-4000-8000-000000000001'::uuid)) v (n, t)`)
-	mainPage := s.run(`SELECT quote_literal(runs) FROM queen.log_find_job_page_v1('mail', 'pending', now(), NULL)`)
+	mainPage := s.run(`SELECT quote_literal(runs) FROM queen.log_next_job_page_v1('mail', 'pending', NULL, NULL, now(), NULL)`)
 
 	for role, tenant := range map[string]string{"queen_reader": "main", "queen_admin": "main", "queen_server": "main", "shop_reader": "shop", "shop_admin": "shop"} {
 		become(role)
@@ -148,6 +150,18 @@ func TestJobQueriesOfRolesAndTenants(t *testing.T) {
 		require.Equal(t, tenant, s.run(`SELECT worker FROM queen.worker_status`), role)
 		s.run(`COMMIT`)
 	}
+
+	// The manual's way to share a query.
+	page, err := os.ReadFile("../../../docs/reference/security.md")
+	require.NoError(t, err)
+	s.run(`RESET SESSION AUTHORIZATION; GRANT CREATE ON SCHEMA public TO queen_reader`)
+	become("queen_reader")
+	s.run(regexp.MustCompile("(?s)```sql\n(CREATE FUNCTION pending_mail.*?)```").FindStringSubmatch(string(page))[1])
+	become("support")
+	require.Equal(t, `"main"`, s.run(`SELECT payload FROM pending_mail`))
+	s.refused(`SELECT * FROM queen.jobs`, "permission denied")
+	become("queen_writer")
+	s.refused(`SELECT * FROM pending_mail()`, "permission denied")
 
 	become("shop_reader")
 	s.refused(`SELECT queen.log_read_job_page_v1('payloads', `+mainPage+`, now())`, "QN403")

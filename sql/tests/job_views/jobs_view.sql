@@ -7,11 +7,13 @@ BEGIN;
 \ir ../lib/job_search.sql
 \ir ../lib/job_operations.sql
 \ir ../lib/jobs_view.sql
+\ir ../lib/journal.sql
 -- Every state.
 DO $$
 BEGIN
     PERFORM queen.define_job_queue_v1('a', '{"retryBackoffMs": 3600000}'), pg_temp.enqueue('a', 0, '[{"transactionId": "first"}]');
     PERFORM pg_temp.take('a'), pg_temp.postpone('a'), pg_temp.enqueue('a', 1, pg_temp.times(5)), pg_temp.take('a');
+    PERFORM queen.set_progress_v1(h.partition_id, h.at, h.lease_id, to_json(h.n * 10)) FROM held h WHERE h.n BETWEEN 1 AND 4;
     PERFORM queen.set_output_v1(h.partition_id, h.at, h.lease_id, '{"sent": true}') FROM held h WHERE h.n = 1;
     PERFORM pg_temp.end_job('a', 1), pg_temp.fail('a', 2, 'down'), pg_temp.fail('a', 3, 'bad', 'dlq');
     PERFORM pg_temp.enqueue('a', 6, '[{"priority": "high"}, {"priority": "low", "delayMs": 60000}, {"partition": "k", "delayMs": 60000}, {}, {"expiresMs": 1}]');
@@ -22,6 +24,7 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.viewed('a', $e$nullif(priority, 'normal')$e$), '- - - - - - high low - - -', 'priorities');
     PERFORM pg_temp.is(pg_temp.viewed('a', 'last_error'), '- - down bad - - - - - - the job expired before it started', 'errors');
     PERFORM pg_temp.is(pg_temp.viewed('a', $e$output -> 'sent'$e$), '- true - - - - - - - - -', 'outputs');
+    PERFORM pg_temp.is(pg_temp.viewed('a', 'progress'), '- 10 20 30 40 - - - - - -', 'progress');
     PERFORM pg_temp.is((SELECT j.payload FROM queen.jobs j WHERE j.id = 'first'), '0', 'by id');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.jobs), 11, 'no events');
     PERFORM pg_temp.check_view('a');
@@ -64,6 +67,32 @@ BEGIN
         FROM queen.jobs j WHERE j.task = 'many'), '(900,900,t)', 'pages');
 END $$;
 
+-- The jobs of a task with many keys are in several slices, each once.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('keys', '{"ordered": true, "conflation": true, "retryBackoffMs": 3600000}');
+    PERFORM pg_temp.enqueue('keys', 0, jsonb_agg(jsonb_build_object('partition', 'k' || i))) FROM generate_series(0, 159) i;
+    PERFORM pg_temp.take('keys', 150);
+    PERFORM pg_temp.end_job('keys', h.n, ('{completed,failed,dlq}'::text[])[h.n % 4]) FROM held h WHERE h.queue = 'keys' AND h.n % 4 > 0;
+    PERFORM pg_temp.is((SELECT (count(*), count(DISTINCT j.key), count(DISTINCT j.state))::text FROM queen.jobs j WHERE j.task = 'keys'), '(160,160,5)', 'slices');
+    PERFORM pg_temp.check_view('keys');
+    ASSERT (SELECT bool_and((queen.get_job_v2(queen.find_job_v1('keys', j.id))).partition = j.key) AND count(queen.find_job_v1('keys', j.id)) = 5
+        FROM (SELECT DISTINCT ON (x.state) x.id, x.key FROM queen.jobs x WHERE x.task = 'keys') j), 'by id';
+    ASSERT queen.find_job_v1('keys', 'first') IS NULL AND queen.find_job_v1('a', 'first') IS NOT NULL, 'only in its task';
+END $$;
+
+-- Children name their parent in every state.
+DO $$
+DECLARE
+    v_parent text := pg_temp.start('parent');
+BEGIN
+    PERFORM pg_temp.spawn('parent', 'child', '{1,2,3}', '{"partition": "p"}', p_last => false), pg_temp.enqueue('child', 4, '[{"partition": "p"}]');
+    PERFORM pg_temp.spawn('parent', 'child', '{5}', '{"delayMs": 60000}', 3), pg_temp.take('child');
+    PERFORM pg_temp.end_job('child', 1), pg_temp.end_job('child', 2, 'dlq');
+    PERFORM pg_temp.is(pg_temp.viewed('child', '(queen.get_job_v2(coalesce(parent, reference))).queue'), 'parent parent parent child parent', 'parents');
+    PERFORM pg_temp.check_view('child');
+END $$;
+
 -- A payload that jsonb cannot hold or print, or that is encrypted, is null and fails no query.
 DO $$
 BEGIN
@@ -101,13 +130,13 @@ END $$;
 SET LOCAL track_functions = 'pl';
 CREATE FUNCTION pg_temp.calls(p_query text) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
-    v_searches bigint := coalesce(pg_stat_get_xact_function_calls('queen.log_find_job_page_v1'::regproc), 0);
+    v_searches bigint := coalesce(pg_stat_get_xact_function_calls('queen.log_next_job_page_v1'::regproc), 0);
     v_reads bigint := coalesce(pg_stat_get_xact_function_calls('queen.log_read_job_page_v1'::regproc), 0);
     v_plan json;
 BEGIN
     EXECUTE 'EXPLAIN (ANALYZE, FORMAT JSON) ' || p_query INTO v_plan;
     ASSERT (v_plan #>> '{0,Plan,Total Cost}')::numeric < 100000, 'by default, PostgreSQL would compile ' || p_query;
-    RETURN concat_ws(' ', pg_stat_get_xact_function_calls('queen.log_find_job_page_v1'::regproc) - v_searches,
+    RETURN concat_ws(' ', pg_stat_get_xact_function_calls('queen.log_next_job_page_v1'::regproc) - v_searches,
         coalesce(pg_stat_get_xact_function_calls('queen.log_read_job_page_v1'::regproc), 0) - v_reads);
 END $$;
 DO $$

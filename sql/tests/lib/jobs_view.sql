@@ -10,6 +10,7 @@ BEGIN
             'id', CASE WHEN l ->> 'transactionId' LIKE 'dlq:%' AND v.id NOT LIKE 'dlq:%' THEN v.id ELSE l ->> 'transactionId' END,
             'reference', l ->> 'reference', 'attempts', j.attempts, 'last_error', j.last_error, 'run_at', j.run_at,
             'started_at', j.started_at, 'finished_at', j.finished_at, 'worker', j.worker,
+            'parent', queen.describe_job_v1(j.reference) ->> 'parent', 'progress', j.progress,
             'output', CASE WHEN j.state = 'completed' THEN j.output END) AS want,
             (v.payload, queen._utc_ms(v.enqueued_at)) IS NOT DISTINCT FROM ((l ->> 'payloadPreview')::jsonb, l ->> 'createdAt') AS same_message
         FROM (SELECT * FROM queen.jobs x WHERE x.queue = p_task) v

@@ -104,6 +104,7 @@ INSERT INTO situation VALUES
     ('slow failures before a backlog', 'failing', 44, '{}', $$add(50); work(6, 'failed'); wait('20 min')$$),
     ('all jobs wait for a retry', 'failing', 300, '{}', $$add(300); work(200, 'failed'); work(100, 'failed'); wait('30 min')$$),
     ('all jobs fail for good', 'failing', 8, '{"retryLimit": 0}', $$add(8); work(8, 'failed')$$),
+    ('all jobs of a second batch fail for good', 'failing', 30, '{}', $$add(70); work(40, 'completed'); work(30, 'dlq')$$),
     ('a nightly job keeps failing', 'failing', 1, '{}', $$add(1); fail_often(); wait('30 min')$$),
     ('every night fails for good', 'failing', 7, '{}', $$nights(1, 'completed'); nights(7, 'dlq')$$),
     ('every night fails for one Django task', 'failing', 3, '{}', $$nights(3, 'dlq', 'n.bad'); nights(1, 'completed', 'n.good')$$),
@@ -162,7 +163,7 @@ BEGIN
     END LOOP;
     ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
-    ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 30, "approximate": false}', v;
+    ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 60, "approximate": false}', v;
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');

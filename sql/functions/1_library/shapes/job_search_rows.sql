@@ -35,7 +35,8 @@ SELECT
     NULL::boolean AS is_strict,
     NULL::jsonb AS parameters, -- see payload_filter.sql
     NULL::boolean AS returns_payloads,
-    NULL::boolean AS includes_caught -- in a redrive; see caught_children.sql
+    NULL::boolean AS includes_caught, -- in a redrive; see caught_children.sql
+    NULL::text AS last_partition -- ends the walk through the partitions of a queue
 WHERE false;
 
 -- Jobs of one partition that have the same state, or one timer. The columns up to at are a position, from which

@@ -6,6 +6,16 @@ SELECT
     NULL::timestamptz AS as_of
 WHERE false;
 
+-- A state, and a range of a task's partitions by name. NULL leaves that end open.
+CREATE OR REPLACE VIEW queen._job_slice AS
+SELECT
+    NULL::text AS state,
+    NULL::text AS first_partition,
+    NULL::text AS last_partition,
+    NULL::text AS next_partition, -- where the following slice begins; only in the last row of a slice
+    NULL::integer AS partitions
+WHERE false;
+
 -- Some jobs of a task that have one state. They are numbered from 1, in order of run and offset.
 CREATE OR REPLACE VIEW queen._job_page AS
 SELECT
@@ -30,7 +40,9 @@ SELECT
     NULL::timestamptz[] AS run_at,
     NULL::timestamptz[] AS started_at,
     NULL::timestamptz[] AS finished_at,
-    NULL::text[] AS workers
+    NULL::text[] AS workers,
+    NULL::text[] AS parents,
+    NULL::jsonb[] AS progress
 WHERE false;
 
 CREATE OR REPLACE VIEW queen._task_status_row AS

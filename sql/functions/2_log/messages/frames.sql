@@ -88,7 +88,7 @@ LANGUAGE sql STABLE AS $$
       AND (p_key IS NULL OR f.key = p_key)
       AND CASE WHEN p_text IS NULL AND p_match IS NULL THEN true
                WHEN strpos(f.payload, p_text) = 0 THEN false
-               WHEN p_match IS NOT NULL AND (queen._as_jsonb(f.payload) @> p_match) IS NOT TRUE THEN false
+               WHEN p_match IS NOT NULL AND (queen._searchable(f.payload) @> p_match) IS NOT TRUE THEN false
                WHEN strpos(f.payload, '"authTag"') = 0 THEN true
                ELSE NOT queen._are_envelopes(ARRAY[f.payload]) END
 $$;

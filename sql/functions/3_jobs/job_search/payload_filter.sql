@@ -15,7 +15,7 @@ $$;
 CREATE OR REPLACE FUNCTION queen._django_task(p_payload text) RETURNS text
 LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
-    v_call jsonb := CASE WHEN strpos(p_payload, '"task"') > 0 THEN queen._as_jsonb(p_payload) END;
+    v_call jsonb := CASE WHEN strpos(p_payload, '"task"') > 0 THEN queen._searchable(p_payload) END;
 BEGIN
     RETURN CASE WHEN jsonb_typeof(v_call -> 'task') = 'string'
         AND (jsonb_typeof(v_call -> 'args') = 'array' OR jsonb_typeof(v_call -> 'kwargs') = 'object') THEN left(v_call ->> 'task', 255) END;
@@ -47,7 +47,7 @@ LANGUAGE sql IMMUTABLE AS $$
         WHEN f.is_strict AND queen._is_envelope(p_payload) THEN queen._refuse_encrypted(f, 'that of a job from before encryption was turned off')
         WHEN p_payload IS NULL OR strpos(p_payload, f.payload_text) = 0 THEN false
         WHEN f.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM f.django_task THEN false
-        WHEN f.payload_match IS NOT NULL AND CASE WHEN f.parameters IS NULL THEN queen._as_jsonb(p_payload) @> f.payload_match
+        WHEN f.payload_match IS NOT NULL AND CASE WHEN f.parameters IS NULL THEN queen._searchable(p_payload) @> f.payload_match
             ELSE queen._arguments_match(f.parameters, f.payload_match, p_queue, p_payload) END IS NOT TRUE THEN false
         ELSE NOT queen._is_envelope(p_payload) END
 $$;
@@ -94,7 +94,7 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._arguments_match(p_parameters jsonb, p_match jsonb, p_queue text, p_payload text) RETURNS boolean
 LANGUAGE plpgsql IMMUTABLE AS $$
 DECLARE
-    v_given jsonb := queen._as_jsonb(p_payload);
+    v_given jsonb := queen._searchable(p_payload);
     v_task jsonb := coalesce(p_parameters -> p_queue, p_parameters -> queen._django_task(p_payload));
     v_first text := CASE WHEN v_task -> 'bare' = 'true' THEN v_task #>> '{names,0}' END;
     v_defaults jsonb := coalesce(v_task -> 'defaults', '{}');

@@ -33,9 +33,10 @@ BEGIN
             SELECT * FROM (SELECT * FROM queen._last_candidate(f, h, k.cursor, r_from.consumer_group, h.head_offset) OFFSET 0) x
             WHERE f.purpose = 'list' AND queen._may_have_state(p_states, h, k.cursor) OFFSET 0) candidate ON true
         WHERE h.queue_id = r_from.queue_id AND h.name >= greatest(f.partition, r_from.name COLLATE "C")
+          AND h.name <= coalesce(f.partition, f.last_partition,
+              (SELECT p.name FROM queen.log_partitions p WHERE p.queue_id = r_from.queue_id ORDER BY p.name DESC LIMIT 1))
         ORDER BY h.name
     LOOP
-        EXIT WHEN (r_part.head).name <> f.partition;
         f.budget := f.budget - 3 - coalesce(r_part.candidate_cost, 0);
         CONTINUE WHEN f.purpose = 'list' AND r_part.last_candidate IS NULL AND f.budget > 0;
         r.name := (r_part.head).name;

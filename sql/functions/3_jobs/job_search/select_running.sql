@@ -14,7 +14,7 @@ BEGIN
     FOR v_name IN
         SELECT p.name FROM queen._leased_cursors(r_from.queue_id, r_from.consumer_group, f.as_of) c
         CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
-        WHERE p.queue_id = r_from.queue_id AND p.name >= r_from.name COLLATE "C"
+        WHERE p.queue_id = r_from.queue_id AND p.name >= r_from.name COLLATE "C" AND (p.name > f.last_partition COLLATE "C") IS NOT TRUE
         ORDER BY p.name
     LOOP
         f.partition := v_name;

@@ -26,6 +26,28 @@ LANGUAGE sql STABLE AS $$
     ORDER BY u.ordinality, j.at
 $$;
 
+-- Returns the references of the parents of a page in order. It reads each segment once. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._page_parents(p_tenant_id uuid, p_runs queen._job_run[]) RETURNS TABLE (parent text)
+LANGUAGE sql STABLE AS $$
+    SELECT max(CASE WHEN strpos(j.headers, '"regent-parent"') > 0 THEN j.headers::json ->> 'regent-parent' END)
+    FROM unnest(p_runs) WITH ORDINALITY u
+    CROSS JOIN LATERAL (
+        SELECT o.at, NULL AS headers FROM queen._each_offset(u.offsets) o
+        UNION ALL
+        SELECT coalesce(s.offsets[h.place], s.base_offset + h.place - 1), h.headers
+        FROM queen._segments_between(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) s, unnest(s.headers) WITH ORDINALITY h (headers, place)
+        WHERE coalesce(s.offsets[h.place], s.base_offset + h.place - 1) <@ u.offsets
+        UNION ALL
+        SELECT d."offset", d.headers FROM queen.log_dlq d
+        WHERE u.state = 'dead_letter' AND d.partition_id = u.partition_id AND d."offset" >= lower(u.offsets)
+          AND d."offset" < upper(u.offsets) AND d."offset" <@ u.offsets AND d.consumer_group = u.consumer_group
+        UNION ALL
+        SELECT NULL, t.headers FROM queen._run_timer(p_tenant_id, u.state, u.queue, u.name) t
+        OFFSET 0) j
+    GROUP BY u.ordinality, j.at
+    ORDER BY u.ordinality, j.at
+$$;
+
 -- Returns a payload or an output as jsonb, or NULL if it is encrypted, or if converting or printing it could fail a query.
 -- jsonb prints numbers without exponents, so a few kilobytes can become gigabytes.
 CREATE OR REPLACE FUNCTION queen._queryable(p_text text) RETURNS jsonb

@@ -118,14 +118,14 @@ LANGUAGE sql STABLE AS $$
         AND (j.attempts = 0 OR k.canceled_at = k.expires_at)) x (expired)
 $$;
 
--- Returns the outputs of a page of completed jobs.
-CREATE OR REPLACE FUNCTION queen._page_outputs(p_tenant_id uuid, p_runs queen._job_run[], p_now timestamptz) RETURNS jsonb[]
+-- Returns the output or the progress of each job of a page, as p_member says.
+CREATE OR REPLACE FUNCTION queen._page_values(p_tenant_id uuid, p_runs queen._job_run[], p_now timestamptz, p_member text) RETURNS jsonb[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
         SELECT CASE WHEN (v.stored ? 'pending_until' AND (
                 SELECT queen._is_reserved_output(v.stored, u.state, x.started_at) FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at) x)) IS NOT TRUE
-            THEN queen._queryable(v.stored ->> 'output') END
+            THEN queen._queryable(v.stored ->> p_member) END
         FROM unnest(p_runs) WITH ORDINALITY u
         CROSS JOIN LATERAL (
             -- Most tasks return nothing. A zero follows the slash, so each range holds the keys of one partition.
@@ -138,12 +138,14 @@ BEGIN
         CROSS JOIN LATERAL queen._each_offset(u.offsets) o
         LEFT JOIN LATERAL (
             SELECT * FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at)
-            WHERE p.has_outputs AND u.consumer_group <> '__QUEUE_MODE__' OFFSET 0) e ON true -- queue mode replaces no jobs
+            WHERE p.has_outputs AND u.state IN ('completed', 'dead_letter') AND u.consumer_group <> '__QUEUE_MODE__' -- it replaces no jobs
+            OFFSET 0) e ON true
         CROSS JOIN LATERAL (
             -- After a seek back to the job that replaced this one, its output is that of a later run.
             SELECT CASE WHEN p.has_outputs AND (e."offset" < e.replaced_by) IS NOT TRUE THEN (
                 SELECT k.value
-                FROM unnest(queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)) n (key)
+                FROM unnest(CASE p_member WHEN 'output' THEN queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)
+                    ELSE ARRAY[queen._progress_key(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)] END) n (key)
                 CROSS JOIN LATERAL (
                     SELECT x.value, x.expires_at FROM queen.kv x
                     WHERE x.tenant_id = p_tenant_id AND x.namespace = 'regent.jobs' AND x.key = n.key OFFSET 0) k

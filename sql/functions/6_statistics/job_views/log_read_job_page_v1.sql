@@ -1,6 +1,6 @@
 /*
- * Returns one part of the columns of a page from log_find_job_page_v1. The parts are names, payloads, messages, statuses and
- * outputs. The view has a call for each, so that PostgreSQL drops those that a query does not need.
+ * Returns one part of the columns of a page from log_next_job_page_v1. The parts are names, payloads, messages, statuses,
+ * outputs, parents and progress. The view has a call for each, so that PostgreSQL drops those that a query does not need.
  *
  * Isolation: any; it must have the snapshot in which the page was found.
  * Bounds:    a few index lookups for each job; each segment once for each run.
@@ -33,7 +33,11 @@ BEGIN
     WHEN 'statuses' THEN
         r := CASE WHEN p_runs[1].state = 'scheduled' THEN queen._timer_statuses(v_tenant, p_runs) ELSE queen._page_statuses(p_runs, p_as_of) END;
     WHEN 'outputs' THEN
-        r.outputs := CASE WHEN p_runs[1].state = 'completed' THEN queen._page_outputs(v_tenant, p_runs, p_as_of) END;
+        r.outputs := CASE WHEN p_runs[1].state = 'completed' THEN queen._page_values(v_tenant, p_runs, p_as_of, 'output') END;
+    WHEN 'parents' THEN
+        r.parents := ARRAY(SELECT p.parent FROM queen._page_parents(v_tenant, p_runs) p);
+    WHEN 'progress' THEN
+        r.progress := CASE WHEN p_runs[1].state <> 'scheduled' THEN queen._page_values(v_tenant, p_runs, p_as_of, 'progress') END;
     END CASE;
     RETURN r;
 END $$;

@@ -62,7 +62,7 @@ END $$;
 /*
  * Returns how many jobs of a task or function are affected if it is failing, and otherwise 0. A job counts for as long as it
  * waits for its retry, and for five minutes after it has failed for good, unless its dead letter has been dealt with.
- * The rule for the last minute notices an outage of a busy task, whose earlier completions would still outweigh it.
+ * The rules for the last minute and for failures in a row notice an outage that earlier completions would still outweigh.
  *
  * Bounds:    30 steps of task_history, and as _failed_in_a_row.
  */
@@ -87,7 +87,8 @@ BEGIN
             WHERE s.queue_id = p_queue_id AND q.id = p_queue_id AND queen._keeps_dead_letters(q)));
     END IF;
     v_jobs := coalesce(c.failing, 0) + greatest(r.failed, v_in_a_row);
-    RETURN CASE WHEN r.is_outage OR (coalesce(c.failures, 0) + r.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r.completed
+    RETURN CASE WHEN r.is_outage OR v_in_a_row >= c_min_failures
+        OR (coalesce(c.failures, 0) + r.failed >= c_min_failures OR v_in_a_row > 0) AND v_jobs > r.completed
         THEN v_jobs ELSE 0 END;
 END $$;
 

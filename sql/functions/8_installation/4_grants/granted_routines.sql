@@ -7,7 +7,7 @@ LANGUAGE sql STABLE AS $$
         SELECT w.grantee, p.oid::regprocedure AS routine
         FROM (VALUES
             ('queen_reader', ARRAY[
-                'count_jobs_v1', 'count_task_jobs_v1', 'count_timers_v1', 'cron_times_v1', 'describe_job_v1', 'explain_job_v1',
+                'count_jobs_v1', 'count_task_jobs_v1', 'count_timers_v1', 'cron_times_v1', 'describe_job_v1', 'explain_job_v1', 'find_job_v1',
                 'get_consumer_group_v1', 'get_dead_letter_headers_v1', 'get_dead_letter_key_v1', 'get_dead_letter_signatures_v1',
                 'get_dead_letter_stack_v1', 'get_dead_letter_v1', 'get_group_controls_v1', 'get_job_v1', 'get_job_v2', 'get_journal_v1', 'get_kv_page_v1',
                 'get_latest_v1', 'get_message_headers_v1', 'get_message_series_v1', 'get_message_state_v1', 'get_message_v1',
@@ -29,7 +29,7 @@ LANGUAGE sql STABLE AS $$
             ('queen_writer', ARRAY[
                 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_jobs_step_v1', 'cancel_jobs_v1', 'cancel_timer_v1',
                 'check_unencrypted_v1', 'continue_group_reset_v1', 'count_timers_v1', 'cron_times_v1', 'delete_schedule_v1', 'describe_job_v1', 'enqueue_many_v1',
-                'enqueue_many_v2', 'enqueue_v1', 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'finish_step_v1', 'fire_schedule_v1',
+                'enqueue_many_v2', 'enqueue_v1', 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'find_job_v1', 'finish_step_v1', 'fire_schedule_v1',
                 'get_group_controls_v1', 'get_job_v1', 'get_job_v2', 'get_journal_v1', 'get_kv_page_v1', 'get_latest_v1', 'get_message_headers_v1',
                 'get_queue_v1', 'get_schedule_v1', 'get_stream_state_v1', 'get_tenant_v1', 'get_timeline_v1', 'get_timer_headers_v1', 'get_timer_v1',
                 'kv_apply_v1', 'kv_delete_v1', 'kv_get_v1', 'kv_incr_v1', 'kv_list_v1', 'kv_put_if_v1', 'kv_put_v1',
@@ -48,7 +48,7 @@ LANGUAGE sql STABLE AS $$
                 'create_api_key_v1', 'cron_times_v1', 'dead_letter_message_v1', 'define_job_queue_v1', 'delete_consumer_group_v1',
                 'delete_dead_letter_v1', 'delete_dead_letters_step_v1', 'delete_dead_letters_v1', 'delete_message_v1', 'delete_queue_v1',
                 'delete_schedule_v1', 'delete_sink_v1', 'delete_stream_query_v1', 'describe_job_v1', 'detach_task_v1', 'doctor_v1', 'enqueue_many_v1',
-                'enqueue_many_v2', 'enqueue_v1', 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'finish_step_v1', 'fire_schedule_v1',
+                'enqueue_many_v2', 'enqueue_v1', 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'find_job_v1', 'finish_step_v1', 'fire_schedule_v1',
                 'get_cluster_metrics_v1', 'get_consumer_group_v1', 'get_dead_letter_headers_v1', 'get_dead_letter_key_v1',
                 'get_dead_letter_signatures_v1', 'get_dead_letter_stack_v1', 'get_dead_letter_v1', 'get_group_controls_v1', 'get_job_v1',
                 'get_job_v2', 'get_journal_v1', 'get_kv_backlog_v1', 'get_kv_page_v1', 'get_kv_switches_v1', 'get_latest_v1', 'get_maintenance_v1',

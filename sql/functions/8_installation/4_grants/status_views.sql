@@ -9,7 +9,8 @@ LANGUAGE sql STABLE AS $$
         ('partition_status', 'list_partition_status_v1'), ('sink_status', 'list_sink_status_v1'),
         ('retention_status', 'list_retention_status_v1'), ('maintenance_status', 'list_maintenance_status_v1'),
         ('partition_pins', 'list_partition_pins_v1'),
-        ('jobs', 'log_list_task_queues_v1'), ('jobs', 'log_is_shared_queue_v1'), ('jobs', 'log_find_job_page_v1'), ('jobs', 'log_read_job_page_v1'),
+        ('jobs', 'log_list_task_queues_v1'), ('jobs', 'log_is_shared_queue_v1'), ('jobs', 'log_slice_task_v1'),
+        ('jobs', 'log_next_job_page_v1'), ('jobs', 'log_read_job_page_v1'),
         ('task_status', 'log_list_task_status_v1'), ('worker_status', 'log_list_worker_status_v1')) v (view, routine)
 $$;
 

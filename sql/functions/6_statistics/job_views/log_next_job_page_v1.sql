@@ -1,12 +1,13 @@
 /*
- * Returns the next page of a task's jobs in one state of the view jobs. A page can be empty although another follows.
+ * Returns the next page of a task's jobs in one row of log_slice_task_v1. A page can be empty although another follows.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    250 jobs, whose outputs have at most 16 MiB; about 10 MB of payloads, or one larger segment.
  * Raises:    as search_jobs_v1.
  */
-CREATE OR REPLACE FUNCTION queen.log_find_job_page_v1(p_queue text, p_state text, p_as_of timestamptz, p_after text)
-RETURNS SETOF queen._job_page
+CREATE OR REPLACE FUNCTION queen.log_next_job_page_v1(
+    p_queue text, p_state text, p_first_partition text, p_last_partition text, p_as_of timestamptz, p_after text
+) RETURNS SETOF queen._job_page
 LANGUAGE plpgsql STABLE SECURITY DEFINER ROWS 1
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
@@ -15,6 +16,12 @@ DECLARE
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     r_from queen._job_run := (queen._parse_job_cursor('jobs', p_after)).start;
 BEGIN
+    IF p_after IS NULL AND p_first_partition IS NOT NULL THEN
+        r_from := queen._job_position(CASE WHEN p_state IN ('dead_letter', 'canceled', 'completed') THEN 3 ELSE 2 END, p_queue,
+            queen._task_group((SELECT q.id FROM queen._named_queue(f.tenant_id, p_queue) q)));
+        r_from.name := p_first_partition;
+    END IF;
+    f.last_partition := p_last_partition;
     f.as_of := p_as_of;
     f.purpose := 'list';
     f.reads_payloads := true;
@@ -25,4 +32,4 @@ BEGIN
         min(queen._job_cursor('jobs', s, NULL)) FILTER (WHERE s.state IS NULL)
     FROM queen._select_jobs(f, r_from) s;
 END $$;
-COMMENT ON FUNCTION queen.log_find_job_page_v1(text, text, timestamptz, text) IS 'Finds the next jobs for the view jobs.';
+COMMENT ON FUNCTION queen.log_next_job_page_v1(text, text, text, text, timestamptz, text) IS 'Finds the next jobs for the view jobs.';
