@@ -52,7 +52,7 @@ BEGIN
     -- Django's tasks share a queue, and their payloads name them.
     PERFORM queen.define_job_queue_v1('default', '{}');
     PERFORM queen.enqueue_v1('default', p::json, 'p') FROM unnest(ARRAY['{"task": "shop.s\u00e9nd", "kwargs": {"user": 7}}',
-        '{"task": "shop.bill", "args": ["' || repeat('é', 300) || '"]}', '{"task": "shop.bill"}', '{"task": 0, "args": ["\u0000"]}']) p;
+        '{"task": "shop.bill", "args": ["' || repeat('é', 300) || '"]}', '{"task": "shop.bill"}', '{"task": "\u0000", "args": []}']) p;
     PERFORM pg_temp.is(pg_temp.listed('{"queue": "default"}', 'task'), 'shop.sénd shop.bill default default', 'names');
     PERFORM pg_temp.is(pg_temp.listed('{"task": "shop.sénd"}', 'offset'), '0', 'by name');
     PERFORM pg_temp.is(pg_temp.listed('{"match": {"kwargs": {"user": 7}}}', 'task'), 'shop.sénd', 'by argument');

@@ -74,22 +74,24 @@ BEGIN
     PERFORM pg_temp.enqueue('keys', 0, jsonb_agg(jsonb_build_object('partition', 'k' || i))) FROM generate_series(0, 159) i;
     PERFORM pg_temp.take('keys', 150);
     PERFORM pg_temp.end_job('keys', h.n, ('{completed,failed,dlq}'::text[])[h.n % 4]) FROM held h WHERE h.queue = 'keys' AND h.n % 4 > 0;
-    PERFORM pg_temp.is((SELECT (count(*), count(DISTINCT j.key), count(DISTINCT j.state))::text FROM queen.jobs j WHERE j.task = 'keys'), '(160,160,5)', 'slices');
+    PERFORM pg_temp.is((SELECT (count(*), count(DISTINCT j.key), count(DISTINCT j.state))::text FROM queen.jobs j WHERE j.task = 'keys'),
+        '(160,160,5)', 'slices');
     PERFORM pg_temp.check_view('keys');
-    ASSERT (SELECT bool_and((queen.get_job_v2(queen.find_job_v1('keys', j.id))).partition = j.key) AND count(queen.find_job_v1('keys', j.id)) = 5
-        FROM (SELECT DISTINCT ON (x.state) x.id, x.key FROM queen.jobs x WHERE x.task = 'keys') j), 'by id';
+    PERFORM pg_temp.is(count(*) FILTER (WHERE s.partition = j.key), 5, 'by id')
+    FROM (SELECT DISTINCT ON (x.state) x.id, x.key FROM queen.jobs x WHERE x.task = 'keys') j,
+        queen.get_job_v2(queen.find_job_v1('keys', j.id)) s;
     ASSERT queen.find_job_v1('keys', 'first') IS NULL AND queen.find_job_v1('a', 'first') IS NOT NULL, 'only in its task';
 END $$;
 
 -- Children name their parent in every state.
 DO $$
-DECLARE
-    v_parent text := pg_temp.start('parent');
 BEGIN
+    PERFORM pg_temp.start('parent');
     PERFORM pg_temp.spawn('parent', 'child', '{1,2,3}', '{"partition": "p"}', p_last => false), pg_temp.enqueue('child', 4, '[{"partition": "p"}]');
     PERFORM pg_temp.spawn('parent', 'child', '{5}', '{"delayMs": 60000}', 3), pg_temp.take('child');
     PERFORM pg_temp.end_job('child', 1), pg_temp.end_job('child', 2, 'dlq');
-    PERFORM pg_temp.is(pg_temp.viewed('child', '(queen.get_job_v2(coalesce(parent, reference))).queue'), 'parent parent parent child parent', 'parents');
+    PERFORM pg_temp.is(pg_temp.viewed('child', '(SELECT s.queue FROM queen.get_job_v2(coalesce(parent, reference)) s)'),
+        'parent parent parent child parent', 'parents');
     PERFORM pg_temp.check_view('child');
 END $$;
 

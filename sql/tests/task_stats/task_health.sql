@@ -2,6 +2,9 @@
 BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
+\ir ../lib/refusal.sql
+\ir ../lib/enqueue.sql
+\ir ../lib/journal.sql
 -- The steps below apply to this task.
 CREATE FUNCTION pg_temp.q() RETURNS text LANGUAGE sql AS $$ SELECT current_setting('test.task') $$;
 CREATE FUNCTION pg_temp.add(p_jobs integer, p_key text DEFAULT 'k', p_payload json DEFAULT '1') RETURNS void LANGUAGE sql AS $$
@@ -104,7 +107,6 @@ INSERT INTO situation VALUES
     ('slow failures before a backlog', 'failing', 44, '{}', $$add(50); work(6, 'failed'); wait('20 min')$$),
     ('all jobs wait for a retry', 'failing', 300, '{}', $$add(300); work(200, 'failed'); work(100, 'failed'); wait('30 min')$$),
     ('all jobs fail for good', 'failing', 8, '{"retryLimit": 0}', $$add(8); work(8, 'failed')$$),
-    ('all jobs of a second batch fail for good', 'failing', 30, '{}', $$add(70); work(40, 'completed'); work(30, 'dlq')$$),
     ('a nightly job keeps failing', 'failing', 1, '{}', $$add(1); fail_often(); wait('30 min')$$),
     ('every night fails for good', 'failing', 7, '{}', $$nights(1, 'completed'); nights(7, 'dlq')$$),
     ('every night fails for one Django task', 'failing', 3, '{}', $$nights(3, 'dlq', 'n.bad'); nights(1, 'completed', 'n.good')$$),
@@ -163,7 +165,7 @@ BEGIN
     END LOOP;
     ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
-    ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 60, "approximate": false}', v;
+    ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 30, "approximate": false}', v;
 
     -- A retrying job has its cause and its stack trace, and a postponed one says so.
     v := queen.list_task_errors_v1('all jobs wait for a retry');
@@ -186,5 +188,24 @@ BEGIN
     PERFORM queen.log_subscribe_v1('one retry', 'audit', 'all'), queen.log_refresh_all_stats_v1(true);
     ASSERT (SELECT g.group_state FROM queen.group_status g WHERE g.consumer_group = 'audit') = 'lagging';
     ASSERT queen.list_task_health_v1()::jsonb @? '$[*] ? (@.queue == "one retry" && @.otherLagSeconds > 900)';
+END $$;
+
+-- A task is failing if all children of a job fail for good, even if their parent continues and earlier children have completed.
+DO $$
+DECLARE
+    v_completed integer;
+    v_parent text;
+BEGIN
+    FOREACH v_completed IN ARRAY '{0,40}'::integer[] LOOP
+        v_parent := 'parent after ' || v_completed;
+        PERFORM set_config('test.task', 'child after ' || v_completed, true), pg_temp.start(v_parent);
+        PERFORM pg_temp.spawn(v_parent, pg_temp.q(), ARRAY(SELECT generate_series(1, v_completed + 30)), '{"partition": "p"}');
+        PERFORM pg_temp.await(v_parent, 'child_wait', 'parts');
+        PERFORM pg_temp.work(v_completed, 'completed') WHERE v_completed > 0;
+        PERFORM pg_temp.work(30, 'dlq'), pg_temp.run_checks(), pg_temp.is(pg_temp.take(v_parent), '0', 'woken');
+        PERFORM pg_temp.await(v_parent, 'child_wait', 'parts'), pg_temp.end_job(v_parent, 0);
+        PERFORM queen.log_refresh_all_stats_v1(true);
+        PERFORM pg_temp.is((SELECT s.health FROM queen.task_status s WHERE s.task = pg_temp.q()), 'failing', pg_temp.q());
+    END LOOP;
 END $$;
 ROLLBACK;

@@ -17,7 +17,7 @@ LANGUAGE plpgsql IMMUTABLE STRICT AS $$
 DECLARE
     v_call jsonb := CASE WHEN strpos(p_payload, '"task"') > 0 THEN queen._searchable(p_payload) END;
 BEGIN
-    RETURN CASE WHEN jsonb_typeof(v_call -> 'task') = 'string'
+    RETURN CASE WHEN jsonb_typeof(v_call -> 'task') = 'string' AND strpos(v_call ->> 'task', chr(1)) = 0 -- no mark of _searchable
         AND (jsonb_typeof(v_call -> 'args') = 'array' OR jsonb_typeof(v_call -> 'kwargs') = 'object') THEN left(v_call ->> 'task', 255) END;
 END $$;
 
