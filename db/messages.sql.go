@@ -427,8 +427,9 @@ SELECT queen.log_search_messages_v1(
     p_limit => $10::integer,
     p_after => $11::text,
     p_max_bytes => $12::integer,
-    p_tenant_id => $13::uuid,
-    p_match => $14::json)::json AS result
+    p_message_id => $13::uuid,
+    p_tenant_id => $14::uuid,
+    p_match => $15::json)::json AS result
 `
 
 type SearchMessagePreviewsParams struct {
@@ -444,6 +445,7 @@ type SearchMessagePreviewsParams struct {
 	MaxRows       int32
 	After         *string
 	MaxBytes      *int32
+	MessageID     *uuid.UUID
 	TenantID      uuid.UUID
 	Match         []byte
 }
@@ -464,6 +466,7 @@ func (q *Queries) SearchMessagePreviews(ctx context.Context, arg SearchMessagePr
 		arg.MaxRows,
 		arg.After,
 		arg.MaxBytes,
+		arg.MessageID,
 		arg.TenantID,
 		arg.Match,
 	)

@@ -79,11 +79,15 @@ func (r *response) WriteHeader(status int) { r.status = status }
 func (r *response) failure() error {
 	var body struct{ Error, Code, Detail, Reason string } // key-value and timer routes explain in detail
 	_ = json.Unmarshal(r.Bytes(), &body)                  // without a text, the status describes the error
+
+	if items := [1]wire.PushResult{}; json.Unmarshal(r.Bytes(), &items) == nil { // a push explains in its item
+		body.Error = items[0].Error
+	}
 	status := r.status
 	if body.Code == queryCanceled || body.Error == "kv_disabled" {
 		status = http.StatusInternalServerError
 	}
-	failure := wire.NewError(status, body.Code, cmp.Or(body.Detail, body.Error, http.StatusText(status)))
+	failure := wire.NewError(status, body.Code, cmp.Or(body.Detail, body.Error, fmt.Sprint("the request failed with status ", status)))
 	failure.Reason = body.Reason
 	return failure
 }

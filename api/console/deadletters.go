@@ -149,7 +149,13 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
 		ui.Labeled("Failed", ui.Time(letter.FailedAt)),
 		ui.Labeled("Offset", ui.Unless(ofTask, ui.Optional(letter.Offset, original))), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Key", record),
+		ui.Labeled("Job", ui.Unless(!ofTask || letter.Offset == nil, ui.Link(withQuery("job", letterJob(letter)), ui.Text("Show its status and steps")))),
 	), err
+}
+
+// letterJob returns the parameters of the page of a dead letter's job, which can also rewind it.
+func letterJob(l wire.DeadLetter) url.Values {
+	return jobAddress(wire.Reference(l.Queue, l.Partition, l.TransactionID, wire.AtOffset(orZero(l.Offset))), &l.ConsumerGroup)
 }
 
 func deadLetterError(_ *request, letter wire.DeadLetter) (ui.Node, error) {

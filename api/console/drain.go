@@ -8,6 +8,8 @@ import (
 	"regent.local/regent/api/wire"
 )
 
+const onlyFailures = "Only failures"
+
 const drainNote = " Time to drain follows the trend of the last minute."
 
 // A backlog varies from count to count even while consumers keep up. These limits separate that from a trend.
@@ -19,8 +21,20 @@ const (
 
 // loadTimeToDrain returns the estimate for the group or queue in the URL.
 func loadTimeToDrain(r *request) (ui.Node, error) {
+	// A job that fails also leaves the backlog, so the trend alone would look like progress.
+	if t := r.task(); t != nil && (r.group() == "" || r.isTaskGroup()) && t.Recent.Completed == 0 && failures(t.Recent) > 0 {
+		return ui.Colored(ui.Danger, onlyFailures), nil
+	}
 	recent, err := statsHistory(r, 60)
 	return ui.Text(timeToDrain(recent.Points)), err
+}
+
+// consumedBetween returns the number of messages that were finished after the first point.
+func consumedBetween(points []wire.StatsPoint) (messages float64) {
+	for i, p := range points[1:] {
+		messages += p.ConsumedPerSecond * p.At.Sub(points[i].At).Seconds()
+	}
+	return messages
 }
 
 // timeToDrain extrapolates the change of the backlog between the first and the last point.
@@ -32,6 +46,8 @@ func timeToDrain(points []wire.StatsPoint) string {
 	growth, noise := float64(last.Pending-first.Pending), minChange*float64(first.Pending)
 	consumed := slices.ContainsFunc(points[1:], func(p wire.StatsPoint) bool { return p.ConsumedPerSecond > 0 })
 	switch {
+	case consumed && float64(last.DeadLetters-first.DeadLetters) >= math.Round(consumedBetween(points)) && last.DeadLetters > first.DeadLetters:
+		return onlyFailures
 	case last.Pending == 0:
 		return "Drained"
 	case consumed && last.LagSeconds <= keepingUpSeconds:

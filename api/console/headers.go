@@ -44,8 +44,10 @@ func headerTable(headers []wire.RecordHeader) ui.Node {
 	return ui.Join(ui.If(len(headers) > 0, table), ui.If(len(headers) > maxRows, ui.Footer(ui.Plural(len(headers)-maxRows, "more header")+" not shown.")))
 }
 
-// recordParts are the reserved headers without which a copy would have another value, key or headers.
-var recordParts = []string{"regent-encoding", "regent-kafka-key", "regent-kafka-headers"}
+// recordParts are the reserved headers without which a copy would have another value, key or headers, or
+// would call its task differently.
+var recordParts = []string{"regent-encoding", "regent-kafka-key", "regent-kafka-headers",
+	"regent-arguments", "regent-infer-arguments", "regent-positional"}
 
 // headersField proposes the headers of a message that is being copied. It leaves out the others that Regent added,
 // because the copy comes from no redrive or schedule.

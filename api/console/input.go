@@ -1,6 +1,9 @@
 package console
 
 import (
+	"encoding/json"
+	"errors"
+	"fmt"
 	"math"
 	"net/url"
 	"strconv"
@@ -56,6 +59,21 @@ func (us units) parse(field, text string) (int64, error) {
 }
 
 func parseInt(field, text string) (int64, error) { return units{}.parse(field, text) }
+
+const jsonHint = `Any JSON value, such as {"user": 7}. A text needs double quotes.`
+
+// parseJSON returns a value as it was typed, without the space around it.
+func parseJSON(field, text string) (value json.RawMessage, err error) {
+	if strings.TrimSpace(text) == "" {
+		return nil, wire.BadField(field, "is empty. Enter a JSON value, or null for none")
+	}
+	err = json.Unmarshal([]byte(text), &value)
+	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+		line := 1 + strings.Count(text[:max(syntax.Offset-1, 0)], "\n")
+		return nil, wire.BadField(field, fmt.Sprintf("is not valid JSON in line %d. Names and texts need double quotes, and every bracket must be closed", line))
+	}
+	return value, err
+}
 
 // epoch precedes every message.
 const epoch = "1970-01-01T00:00:00Z"

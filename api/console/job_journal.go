@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -38,7 +39,21 @@ func jobJournal(r *request, j wire.Job) (ui.Node, error) {
 			note = "Long values are shortened. The command regent job journal -o json prints them in full."
 		}
 	}
-	return ui.Join(ui.Journal(entries), r.pager(note, page.Next), ui.If(canChange, ui.KeepLive())), nil
+	return ui.Join(ui.Journal(entries), unlistedFailure(r, j, page), r.pager(note, page.Next), ui.If(canChange, ui.KeepLive())), nil
+}
+
+// unlistedFailure says where a job has failed if no entry of the page shows it. A step that crashes or times out records nothing.
+func unlistedFailure(r *request, j wire.Job, page wire.JournalPage) ui.Node {
+	hasError := func(e wire.JournalEntry) bool {
+		return e.Error != nil || e.State == "timed_out" || e.State == "started"
+	}
+	switch {
+	case !hasFailed(j, orZero(j.Details).Postponed) || slices.ContainsFunc(page.Entries, hasError):
+		return nil
+	case page.Next != "" || r.query.Has("after"):
+		return ui.Notice(ui.Warning, "The last attempt has failed, but not in an entry of this page.")
+	}
+	return ui.Notice(ui.Warning, "The last attempt has failed after these entries: outside a step, or in one that crashed or timed out.")
 }
 
 func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
@@ -51,7 +66,7 @@ func journalEntry(j wire.Job, e wire.JournalEntry) ui.Entry {
 	case e.State != "completed" && !isUnfinished(j):
 		entry.Tone, entry.Open, entry.Summary = ui.Neutral, true, ui.Badge(ui.Neutral, "Interrupted")
 	case e.State == "retrying":
-		entry.Tone, entry.Open, entry.Summary = ui.Warning, true, ui.Badge(ui.Warning, "Retrying")
+		entry.Tone, entry.Open, entry.Summary = ui.Warning, true, ui.Join(ui.Badge(ui.Warning, "Retrying"), ui.Muted("failed "+ui.Plural(e.Errors, "time")))
 	case e.State == "started" && e.Kind == "step":
 		entry.Tone, entry.Summary = ui.Danger, ui.Badge(ui.Danger, "Committed without a result")
 	case e.State == "started":
@@ -106,8 +121,21 @@ func awaited(j wire.Job) ui.Node {
 	if wait.Kind == "child_wait" {
 		name = ui.Link(childrenURL(j, wait.Name), name)
 	}
-	kinds := map[string]string{"sleep": "The end of sleep", "signal_wait": "Signal", "child_wait": "The children of spawn"}
-	return ui.Join(ui.Text(cmp.Or(kinds[wait.Kind], wait.Kind)+" “"), name, ui.Text("”"))
+	return ui.Join(ui.Text(capitalize(waitSubject(*wait))+" “"), name, ui.Text("”"))
+}
+
+func waitSubject(wait wire.JobAwaiting) string {
+	kinds := map[string]string{"sleep": "the end of sleep", "signal_wait": "signal", "child_wait": "the children of spawn"}
+	return cmp.Or(kinds[wait.Kind], wait.Kind)
+}
+
+// waitSummary says in a list what a job waits for, and how long.
+func waitSummary(wait wire.JobAwaiting) ui.Node {
+	subject, end := "Waits for "+waitSubject(wait)+" “"+wait.Name+"”", "No timeout"
+	if wait.Until != nil {
+		end = waitEndLabel(wait) + " " + ui.Relative(*wait.Until)
+	}
+	return ui.Join(ui.Line(subject, ui.Text(subject)), ui.Line(end, ui.Note(end)))
 }
 
 // isSuspended reports whether only a wait of its function keeps a job from running.

@@ -1,11 +1,9 @@
 package console
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -21,13 +19,13 @@ func signalJobDialog(r *request) (ui.Dialog, error) {
 	return ui.Dialog{Title: "Send signal “" + name + "”", Submit: "Send",
 		Command: command("job signal", []string{r.query.Get("reference"), name, "VALUE"}),
 		Body: ui.Join(ui.Paragraph("The job continues with this value. It keeps the first signal of each name, so the value cannot be changed afterward."),
-			ui.Field{Name: "value", Label: "Value", Hint: "Any JSON value; a string needs double quotes. An empty field sends null.", Multiline: true})}, nil
+			ui.Field{Name: "value", Label: "Value", Hint: jsonHint + " Enter null if the job needs no value.", Multiline: true, Required: true})}, nil
 }
 
 func signalJob(r *request) (outcome, error) {
-	var value json.RawMessage
-	if err := json.Unmarshal([]byte(cmp.Or(strings.TrimSpace(r.PostForm.Get("value")), "null")), &value); err != nil {
-		return outcome{}, wire.BadField("Value", "is not valid JSON: "+err.Error())
+	value, err := parseJSON("Value", r.PostForm.Get("value"))
+	if err != nil {
+		return outcome{}, err
 	}
 	name := r.query.Get("name")
 	quoted, _ := json.Marshal(name) // strings always encode

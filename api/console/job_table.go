@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -73,19 +72,12 @@ func (c djangoCall) arguments() string {
 	return "(" + strings.Join(parts, ", ") + ")"
 }
 
-// waitsIndefinitely recognizes a wait without a timeout by its postponement of a year, because a list has no waits. The
-// time that is left keeps a shorter sleep of an old job from matching.
-func waitsIndefinitely(j wire.FoundJob) bool {
-	const year = 365 * 24 * time.Hour
-	return j.Postponed && j.RunAt != nil && j.RunAt.Sub(orZero(j.CreatedAt)) >= year && time.Until(*j.RunAt) > year/2
-}
-
 // jobSummary says what matters most about a job in its state. An error that it has overcome does not.
 func jobSummary(j wire.FoundJob) ui.Node {
 	var note string
 	switch {
-	case waitsIndefinitely(j):
-		note = "Waiting indefinitely"
+	case j.Awaiting != nil:
+		return waitSummary(*j.Awaiting)
 	case j.RunAt != nil:
 		note = nextRunLabel(j.Job, j.Postponed) + " " + ui.Relative(*j.RunAt)
 	case j.Limited:

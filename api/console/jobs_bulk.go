@@ -70,7 +70,7 @@ func bulkJobButtons(r *request) ui.Node {
 			buttons = append(buttons, r.button(v.tone, v.button, v.name+"-jobs", r.filters(append(jobFilters.names(), "group")...)))
 		}
 	}
-	if r.jobState() == "completed" && (r.queue() == "" || r.task() != nil) {
+	if r.jobState() == "completed" && (r.queue() == "" || r.task() != nil && (r.group() == "" || r.isTaskGroup())) {
 		buttons = append(buttons, r.button(ui.Neutral, rerunJobs.button, "rerun-jobs", r.filters(append(jobFilters.names(), "group")...)))
 	}
 	return ui.Inline(ui.Inline(selected...), ui.Inline(buttons...))

@@ -72,12 +72,17 @@ func kvEntry(r *request) (wire.KVEntry, error) {
 	return list.Rows[0], nil
 }
 
+// reservedNamespace holds the outputs of jobs, which only their handlers can change.
+const reservedNamespace = "regent.jobs"
+
 func keyPage(r *request) (ui.Heading, []panel) {
 	show, namespace := shared(r, kvEntry), r.query.Get("namespace")
 	heading := ui.Heading{
 		Title:   ui.DisplayName(r.query.Get("key")),
 		Parents: []ui.NavLink{{Label: "Key-value store", URL: "kv"}, {Label: ui.DisplayName(namespace), URL: link("kv", "namespace", namespace)}},
-		Buttons: []ui.Node{r.button(ui.Danger, "Delete key", "delete-key", r.scope("namespace", "key"))},
+	}
+	if scope := r.scope("namespace", "key"); namespace != reservedNamespace {
+		heading.Buttons = []ui.Node{r.button(ui.Danger, "Delete key", "delete-key", scope), r.button(ui.Accent, "Edit value", "edit-key", scope)}
 	}
 	return heading, []panel{{id: "details", load: show(keyDetails), live: true}, {id: "value", title: "Value", load: show(keyValue), live: true}}
 }

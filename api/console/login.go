@@ -81,7 +81,7 @@ func logIn(w http.ResponseWriter, r *request) error {
 		err = wire.BadRequest("the token is too long for a cookie. Use an API key.")
 	}
 	if err != nil {
-		r.render(w, statusOf(err), ui.Login(r.here(), "Login failed: "+err.Error()))
+		r.render(w, statusOf(err), ui.Login(r.here(), "Login failed. "+r.sentence(err)))
 		return nil
 	}
 	r.setCookie(w, tokenCookie, r.token)

@@ -15,7 +15,7 @@ import (
 )
 
 // messageFilters are the search parameters besides the queue. The page and the API use the same names.
-var messageFilters = []string{"partition", "transactionId", "key", "text", "match", "from", "to", "offset", "order"}
+var messageFilters = []string{"partition", "transactionId", "messageId", "key", "text", "match", "from", "to", "offset", "order"}
 
 // searchTime is how long a page continues a search that has found nothing before it asks the user.
 const searchTime = 400 * time.Millisecond
@@ -25,7 +25,7 @@ func messagesPage(r *request) (ui.Heading, []panel) {
 	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
 	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
 		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
-		r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("match", "Payload has field", `"order": 102`),
+		r.field("messageId", "Message id", ""), r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("match", "Payload has field", `"order": 102`),
 		r.field("from", "From", "e.g. 15m ago"),
 		r.field("to", "To", "Now"), r.field("offset", "Start at offset", ""), order)}
 	switch filters := r.filters(messageFilters...); {
@@ -51,12 +51,18 @@ func loadMessages(r *request) (ui.Node, error) {
 	return messageResults(r, query, r.emptyList(nil, messageFilters...))
 }
 
-func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error) {
+// firstMessages continues a search until it finds something, or for searchTime.
+func firstMessages(r *request, query url.Values) (wire.MessageSearchPage, error) {
 	deadline, previews := time.Now().Add(searchTime), with(query, "preview", "true")
 	found, err := get[wire.MessageSearchPage](r, "messages/search", previews)
 	for err == nil && len(found.Messages) == 0 && found.Next != "" && time.Now().Before(deadline) {
 		found, err = get[wire.MessageSearchPage](r, "messages/search", with(previews, "after", found.Next))
 	}
+	return found, err
+}
+
+func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error) {
+	found, err := firstMessages(r, query)
 	switch {
 	case len(found.Messages) > 0:
 		order := "Ordered by queue and partition, because there is more than one page."

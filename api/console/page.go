@@ -48,7 +48,7 @@ func (p page) serve(w http.ResponseWriter, r *request) error {
 	status := statusOf(errs[0])
 	if err := p.missing(r, panels[0], errs[0]); err != nil {
 		status, heading.Buttons, heading.Tabs = http.StatusNotFound, nil, nil
-		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", err.Error())}}
+		loaded = []ui.Panel{{ID: "missing", Body: ui.Empty("Not found", r.sentence(err))}}
 	}
 	if slices.Contains(p.required, "queue") && r.queue() == "" {
 		warning := ui.Notice(ui.Warning, "An empty name cannot be used as a filter, so charts, trends and lists for this queue may cover all queues.")
@@ -132,7 +132,7 @@ func (p panel) initial(r *request) (view ui.Panel, err error) {
 			err = errors.New("internal error")
 		}
 		if err != nil {
-			view.Body, view.Error, view.Unavailable = nil, err.Error(), statusOf(err) == http.StatusServiceUnavailable
+			view.Body, view.Error, view.Unavailable = nil, r.sentence(err), statusOf(err) == http.StatusServiceUnavailable
 		}
 	}()
 	if !p.deferred {

@@ -14,7 +14,7 @@ import (
 
 func pushDialog(r *request) (ui.Dialog, error) {
 	return ui.Dialog{Title: "Push a message to " + ui.DisplayName(r.queue()), Submit: "Push", Body: ui.Join(
-		ui.Field{Name: "payload", Label: "Payload", Hint: "Any JSON value.", Multiline: true, Required: true},
+		ui.Field{Name: "payload", Label: "Payload", Hint: jsonHint, Multiline: true, Required: true},
 		pushFields(r.query.Get("partition"), "", nil),
 	)}, nil
 }
@@ -29,20 +29,13 @@ func pushFields(partition, key string, headers wire.Headers) ui.Node {
 }
 
 func push(r *request) (outcome, error) {
-	var payload json.RawMessage
-	if err := json.Unmarshal([]byte(r.PostForm.Get("payload")), &payload); err != nil {
-		return outcome{}, wire.BadField("Payload", "is not valid JSON: "+err.Error())
+	payload, err := parseJSON("Payload", r.PostForm.Get("payload"))
+	if err != nil {
+		return outcome{}, err
 	}
 	headers, err := readHeadersField(r)
 	if err != nil {
 		return outcome{}, err
-	}
-	task, err := queueTask(r, r.queue())
-	if err != nil {
-		return outcome{}, err
-	}
-	if task != nil {
-		headers = wire.WithInferredArguments(headers, payload)
 	}
 	return pushPayload(r, r.queue(), payload, headers)
 }

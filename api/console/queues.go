@@ -92,20 +92,21 @@ func queueHeading(r *request) ui.Heading {
 	jobTabs := []ui.NavLink{{Label: "Jobs", URL: "jobs"}, {Label: "Dead letters", URL: "dead-letters"}, {Label: "Schedules", URL: "schedules"}}
 	queueTabs := []ui.NavLink{{Label: "Partitions", URL: "partitions"}, {Label: "Messages", URL: "messages"}, {Label: "Timers", URL: "timers"},
 		{Label: "Retention", URL: "retention"}, {Label: "Options", URL: "options"}}
+	add := r.button(ui.Accent, "Push message", "push", r.scope("queue", "partition"))
+	if r.fixedGroup() != "" {
+		add = r.button(ui.Accent, "Enqueue job", "enqueue", r.scope("queue"))
+	}
 	heading := ui.Heading{
 		Title: ui.DisplayName(r.queue()), Parents: []ui.NavLink{{Label: "Queues", URL: "queues"}},
-		Tabs: slices.Concat([]ui.NavLink{{Label: "Summary", URL: "queue"}}, jobTabs, queueTabs),
-		Buttons: []ui.Node{
-			r.button(ui.Danger, "Delete queue", "delete-queue", r.scope("queue")),
-			r.button(ui.Accent, "Push message", "push", r.scope("queue", "partition")),
-		},
+		Tabs:    slices.Concat([]ui.NavLink{{Label: "Summary", URL: "queue"}}, jobTabs, queueTabs),
+		Buttons: []ui.Node{r.button(ui.Danger, "Delete queue", "delete-queue", r.scope("queue")), add},
 	}
 	if r.task() != nil {
 		heading.Tabs = slices.Concat([]ui.NavLink{{Label: "Summary", URL: "task"}}, jobTabs, []ui.NavLink{{Label: "Queue", URL: "queue"}})
 		if r.name == "queue" || slices.ContainsFunc(queueTabs, func(tab ui.NavLink) bool { return tab.URL == r.name }) {
 			heading.Tabs = append(heading.Tabs, queueTabs...)
 		} else {
-			heading.Parents, heading.Buttons = []ui.NavLink{{Label: "Tasks", URL: "tasks"}}, nil
+			heading.Parents, heading.Buttons = []ui.NavLink{{Label: "Tasks", URL: "tasks"}}, []ui.Node{add}
 		}
 	}
 	if _, err := r.findOwnQueue(); statusOf(err) == http.StatusNotFound { // it has only timers or schedules so far
@@ -130,6 +131,7 @@ func queuePage(r *request) (ui.Heading, []panel) {
 		{id: "counts", load: loadQueueCounts, live: true},
 		historyPanel(r),
 		{id: "groups", title: "Consumer groups", load: loadGroups, live: true},
+		{id: "kind", title: "Task or log", load: loadKind, deferred: true},
 	}
 }
 

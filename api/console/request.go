@@ -97,13 +97,13 @@ func (r *request) render(w http.ResponseWriter, status int, node ui.Node) {
 func (r *request) fail(w http.ResponseWriter, err error) {
 	switch status := statusOf(err); {
 	case r.Header.Get("HX-Request") != "":
-		http.Error(w, err.Error(), status)
+		http.Error(w, r.sentence(err), status)
 	case status == http.StatusUnauthorized:
 		redirect(w, link("login", "next", r.here()))
 	case status == http.StatusNotFound:
 		r.render(w, status, ui.ErrorPage("Not found", err.Error()))
 	default:
-		r.render(w, status, ui.ErrorPage(http.StatusText(status), err.Error()))
+		r.render(w, status, ui.ErrorPage(errorTitle(status), r.sentence(err)))
 	}
 }
 

@@ -30,6 +30,8 @@ type FoundJob struct {
 	PayloadTruncated bool    `json:"payloadTruncated" doc:"Whether the payload is longer than its preview."`
 	IsEncrypted      bool    `json:"isEncrypted" doc:"Whether the payload is stored encrypted."`
 	DurationMs       *int64  `json:"durationMs" nullable:"true" doc:"How long it has been running, or how long its last attempt took if it is finished."`
+
+	Awaiting *JobAwaiting `json:"awaiting,omitempty" doc:"What a postponed job with steps waits for."`
 }
 
 // LocatedJobs lists the jobs that have an id.

@@ -18,6 +18,7 @@ type KVOperation struct {
 	Value      json.RawMessage `json:"value,omitempty" doc:"put, putIfAbsent: any JSON value."`
 	TTLSeconds *int64          `json:"ttlSeconds,omitempty" doc:"put, putIfAbsent, incr: time to live. Give either this or forever."`
 	Forever    bool            `json:"forever,omitempty" doc:"The key never expires."`
+	KeepExpiry bool            `json:"keepExpiry,omitempty" doc:"put with expect: the key expires when the expected version would have. Instead of ttlSeconds or forever."`
 	Expect     *int64          `json:"expect,omitempty" doc:"put, delete: the version that the key must have, or 0 if it must be absent."`
 	Required   bool            `json:"required,omitempty" doc:"Roll back the whole call if this write is not applied."`
 	Delta      *float64        `json:"delta,omitempty" doc:"incr: the number to add."`

@@ -3,6 +3,7 @@ package wire
 import (
 	"encoding/base64"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -35,4 +36,13 @@ func AppendReference[ID string | []byte](out []byte, queue, partition string, id
 // Reference returns the reference of a job.
 func Reference(queue, partition, id string, at JobPosition) string {
 	return string(AppendReference(nil, queue, partition, id, at))
+}
+
+// ReferenceFields returns the queue, partition, id and position of a reference, or nil for any other text.
+func ReferenceFields(text string) []string {
+	decoded, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
+	if fields := strings.Split(string(decoded), "\x1f"); err == nil && len(fields) == 4 {
+		return fields
+	}
+	return nil
 }

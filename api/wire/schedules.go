@@ -74,6 +74,11 @@ func (r ScheduleRequest) Verbatim() ([]byte, error) {
 	payload := r.Payload
 	r.Payload = nil
 	text, err := json.Marshal(r)
+	return WithPayload(text, payload), err
+}
+
+// WithPayload replaces the first null payload of an encoded request.
+func WithPayload(request, payload []byte) []byte {
 	// A quotation mark inside a string is escaped, so the first match is the member itself.
-	return bytes.Replace(text, []byte(`"payload":null`), append([]byte(`"payload":`), payload...), 1), err
+	return bytes.Replace(request, []byte(`"payload":null`), append([]byte(`"payload":`), payload...), 1)
 }

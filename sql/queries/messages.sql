@@ -14,6 +14,7 @@ SELECT queen.log_search_messages_v1(
     p_limit => @max_rows::integer,
     p_after => sqlc.narg('after')::text,
     p_max_bytes => sqlc.narg('max_bytes')::integer,
+    p_message_id => sqlc.narg('message_id')::uuid,
     p_tenant_id => @tenant_id::uuid,
     p_match => sqlc.narg('match')::json)::json AS result;
 

@@ -35,6 +35,7 @@ type searchInput struct {
 	To            timeParam `query:"to" doc:"Only messages stored before this time."`
 	Offset        int64     `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
 	Order         string    `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
+	MessageID     string    `query:"messageId" doc:"Only the message with this id. No index has it, so also give a queue or a range of times."`
 	Paging
 	Previewing
 }
@@ -94,6 +95,13 @@ func (in *searchInput) args() (args db.SearchMessagePreviewsParams, invalid *wir
 		if args.Match = []byte(in.Match); !json.Valid(args.Match) || !utf8.Valid(args.Match) {
 			return args, wire.BadField("match", `must be JSON, such as {"order": 102}`)
 		}
+	}
+	if in.MessageID != "" {
+		id, err := uuid.Parse(in.MessageID)
+		if err != nil {
+			return args, wire.BadField("messageId", "must be a UUID")
+		}
+		args.MessageID = &id
 	}
 	if in.Offset >= 0 {
 		args.AtOffset = &in.Offset

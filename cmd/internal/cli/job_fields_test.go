@@ -16,7 +16,7 @@ func TestEveryFieldNarrowsACancellation(t *testing.T) {
 		require.Contains(t, s.run(1, "job cancel --queue Q --yes --text vip --text spring"), "more than once")
 		for filter, note := range map[string]string{
 			"--field to.vip=True": "true, false and null", "--field $.to.user=7": "not a JSON path", "--field args.0=5": "position in an array",
-			"--field account=7": "without its name", "--text Spring": "case-sensitive", "--error refused": "case-sensitive",
+			"--field account=7": "as it is stored", "--text Spring": "case-sensitive", "--error refused": "case-sensitive",
 		} {
 			require.Contains(t, s.run(4, "job cancel --queue Q --yes "+filter), note)
 		}

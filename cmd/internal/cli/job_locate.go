@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"slices"
@@ -53,7 +52,7 @@ func (s *jobSelector) reference(ctx context.Context, c client.Client, argument s
 	switch named := s.flags.Changed("queue") || s.flags.Changed("partition") || s.flags.Changed("id"); {
 	case argument == "" && s.flags.Changed("queue") && s.id != "":
 		return wire.Reference(s.queue, s.partition, s.id, 0), nil
-	case referenceFields(argument) == nil && (argument == "") != (s.id == "") && !s.flags.Changed("partition"):
+	case wire.ReferenceFields(argument) == nil && (argument == "") != (s.id == "") && !s.flags.Changed("partition"):
 		return locateJob(ctx, c, s.access, cmp.Or(argument, s.id), s.queue)
 	case argument == "" || named:
 		return "", errors.New("give either REFERENCE or ID, or --queue and --id")
@@ -85,18 +84,9 @@ func (s *jobSelector) call(ctx context.Context, c client.Client, argument string
 	return err
 }
 
-// referenceFields returns the queue, partition, id and position of a reference, or nil for any other text.
-func referenceFields(text string) []string {
-	decoded, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(text, "="))
-	if fields := strings.Split(string(decoded), "\x1f"); err == nil && len(fields) == 4 {
-		return fields
-	}
-	return nil
-}
-
 // partitionOf returns the queue and the partition of a reference.
 func partitionOf(reference string) (names [2]string) {
-	copy(names[:], referenceFields(reference))
+	copy(names[:], wire.ReferenceFields(reference))
 	return names
 }
 
@@ -109,7 +99,7 @@ func locateJob(ctx context.Context, c client.Client, access jobAccess, id, queue
 	case len(found.References) > 1:
 		lines := []string{"several jobs have this id; give one of these references:"}
 		for _, reference := range found.References {
-			if fields := referenceFields(reference); fields != nil {
+			if fields := wire.ReferenceFields(reference); fields != nil {
 				lines = append(lines, fmt.Sprintf("%s (queue %q, partition %q)", reference, fields[0], fields[1]))
 			}
 		}

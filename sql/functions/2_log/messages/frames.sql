@@ -71,7 +71,8 @@ CREATE OR REPLACE FUNCTION queen._matching_frames(
     p_transaction_id text,
     p_key text,
     p_text text,
-    p_match jsonb
+    p_match jsonb,
+    p_message_id uuid
 ) RETURNS TABLE (at bigint)
 LANGUAGE sql STABLE AS $$
     SELECT o.at
@@ -85,6 +86,7 @@ LANGUAGE sql STABLE AS $$
     CROSS JOIN LATERAL (SELECT coalesce(f.at, r_seg.base_offset + f.pos) AS at) o
     WHERE (p_transaction_id IS NULL OR p_transaction_id
             = coalesce(f.transaction_id, queen._frame_id(r_seg.id_base, o.at - r_seg.base_offset)::text))
+      AND (p_message_id IS NULL OR p_message_id = queen._message_id(r_seg.id_base, r_seg.message_ids, o.at - r_seg.base_offset))
       AND (p_key IS NULL OR f.key = p_key)
       AND CASE WHEN p_text IS NULL AND p_match IS NULL THEN true
                WHEN strpos(f.payload, p_text) = 0 THEN false

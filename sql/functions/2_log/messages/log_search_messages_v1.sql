@@ -20,7 +20,8 @@ CREATE OR REPLACE FUNCTION queen.log_search_messages_v1(
     p_budget integer DEFAULT 5000,
     p_tenant_id uuid DEFAULT NULL,
     p_match json DEFAULT NULL,
-    p_max_bytes integer DEFAULT NULL
+    p_max_bytes integer DEFAULT NULL,
+    p_message_id uuid DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -76,7 +77,7 @@ BEGIN
             v_high := least(CASE WHEN v_newest THEN v_at END, queen._offset_at_time(r_part.id, r_part.log_start,
                 r_part.head_offset, r_part.oldest_live_at, r_part.head_stamp, coalesce(p_to, 'infinity')) - 1);
             r_found := queen._search_partition(r_part.id, v_low, v_high, r_part.txns_start, v_newest,
-                p_transaction_id, p_key, p_text, v_match, p_limit - cardinality(v_messages), v_budget);
+                p_transaction_id, p_key, p_text, v_match, p_message_id, p_limit - cardinality(v_messages), v_budget);
             v_budget := v_budget - greatest(r_found.cost, 1);
             FOREACH v_at IN ARRAY r_found.offsets LOOP
                 IF cardinality(v_messages) = p_limit OR v_bytes > 4194304 THEN
@@ -96,9 +97,9 @@ BEGIN
     RETURN json_build_object('messages', v_messages, 'scannedPartitions', v_partitions, 'next', v_next);
 END $$;
 COMMENT ON FUNCTION queen.log_search_messages_v1(text, text, text, text, text, timestamptz, timestamptz, bigint, text,
-    integer, text, integer, uuid, json, integer) IS
+    integer, text, integer, uuid, json, integer, uuid) IS
 'Works like search_messages_v1. A payload of more than p_max_bytes is null, and payloadPreview has a part of it: the '
-'beginning, or else that around p_text.';
+'beginning, or else that around p_text. p_message_id selects the message with that id.';
 
 -- Returns the first offset of a partition stored at or after p_at, or the head + 1.
 CREATE OR REPLACE FUNCTION queen._offset_at_time(

@@ -16,6 +16,7 @@ CREATE OR REPLACE FUNCTION queen._search_partition(
     p_key text,
     p_text text,
     p_match jsonb,
+    p_message_id uuid,
     p_limit integer,
     p_budget bigint,
     OUT offsets bigint[],
@@ -46,12 +47,12 @@ BEGIN
                     hashtextextended(p_transaction_id COLLATE "C", queen._id_seed(p_partition_id))) m
             ) h
             CROSS JOIN LATERAL queen._segment_at(p_partition_id, h.base_offset) s
-            CROSS JOIN LATERAL queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match) f;
+            CROSS JOIN LATERAL queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match, p_message_id) f;
         ELSE
             SELECT s.base_offset, s.end_offset,
                 1 + s.frames / 50 + CASE WHEN p_match IS NOT NULL THEN s.frames / 10 + s.bytes / 4096
                     WHEN p_text IS NOT NULL THEN s.bytes / 16384 ELSE 0 END,
-                ARRAY(SELECT f.at FROM queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match) f)
+                ARRAY(SELECT f.at FROM queen._matching_frames(s, p_transaction_id, p_key, p_text, p_match, p_message_id) f)
             INTO v_first, v_last, v_cost, v_found
             FROM queen._segment_at(p_partition_id, next_offset) s;
         END IF;

@@ -2,13 +2,15 @@
  * Returns sentences that tell why a filter may have missed jobs. A filter is never interpreted more freely than it is
  * written, because the same one selects the jobs to cancel.
  *
- * Bounds:    as _encrypted_queue.
+ * Bounds:    as _encrypted_queue and _example_payload.
  */
 CREATE OR REPLACE FUNCTION queen._filter_notes(f queen._job_filter, p_found boolean) RETURNS text[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_encrypted text := CASE WHEN queen._filters_payloads(f) OR queen._reads_error_text(f.error) THEN queen._encrypted_queue(f) END;
     v_names jsonb := jsonb_path_query_array(f.payload_match, 'strict $.**{0 to 4} ? (@.type() == "object").keyvalue().key');
+    v_misses boolean := NOT p_found AND f.payload_match IS NOT NULL;
+    v_example text := CASE WHEN v_misses THEN queen._example_payload(f) END;
 BEGIN
     RETURN ARRAY(
         SELECT n.note FROM (VALUES
@@ -21,16 +23,29 @@ BEGIN
             (NOT p_found AND num_nonnulls(f.error, f.payload_text) > 0,
                 'Filters on an error or a text are case-sensitive.'),
             (NOT p_found AND v_names @? '$[*] ? (@ starts with "$")',
-                'A field is not a JSON path. Write user=7 instead of $.user=7.'),
+                'A field is not a JSON path. Write user instead of $.user.'),
             (NOT p_found AND v_names @? '$[*] ? (@ like_regex "^[0-9]+$|[0-9][]]$")',
-                'A field cannot name a position in an array. args=[5] matches the arrays that contain 5.'),
+                'A field cannot name a position in an array. The value [5] matches the arrays that contain 5.'),
             (NOT p_found AND f.payload_match @? 'strict $.** ? (@ like_regex "^(true|false|none|null)$" flag "i")',
                 'True, False and None are compared as strings. In JSON they are true, false and null.'),
-            (NOT p_found AND f.payload_match IS NOT NULL,
-                'The filter is compared with the payload as the list shows it, in which 7 and "7" differ. A single argument is '
-                'the payload itself, without its name, so the match 7 finds it. Several arguments are in args and kwargs.')
+            (v_misses,
+                'The filter is compared with the payload as it is stored, in which 7 and "7" differ.'),
+            (ltrim(v_example, E' \t\r\n') NOT LIKE '{%',
+                'A single argument is the payload itself, without its name, so the match 7 finds it.'),
+            (v_misses AND coalesce(f.django_task, queen._django_task(v_example)) IS NOT NULL,
+                'The arguments of a Django task are in args and kwargs.')
         ) n (applies, note)
         WHERE n.applies);
+END $$;
+
+-- Returns a recent payload of the filter's queue, or NULL. It reads one segment.
+CREATE OR REPLACE FUNCTION queen._example_payload(f queen._job_filter) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT s.payloads[1] FROM queen._named_queue(f.tenant_id, f.queue) q
+        CROSS JOIN LATERAL (SELECT x.id FROM queen.log_partitions x WHERE x.queue_id = q.id ORDER BY x.last_write_at DESC LIMIT 1) p
+        CROSS JOIN LATERAL (SELECT x.payloads FROM queen.log_segments x WHERE x.partition_id = p.id ORDER BY x.base_offset DESC LIMIT 1) s);
 END $$;
 
 -- Returns the states in a list that is separated by commas, in their documented spelling.

@@ -45,6 +45,8 @@ LANGUAGE sql STABLE AS $$
     SELECT j.at, j.job::jsonb - CASE WHEN j.job ->> 'postponed' = 'true' THEN '' ELSE 'postponed' END
         || CASE WHEN f.returns_payloads THEN jsonb_build_object('payload', j.payload,
             'headers', coalesce(j.headers, queen._job_headers(p_partition_id, p_group, p_state, j.at))) ELSE '{}' END
+        || CASE WHEN j.job ->> 'postponed' = 'true'
+            THEN jsonb_strip_nulls(jsonb_build_object('awaiting', queen._wait_document(queen._open_wait(p_partition_id, j.at)))) ELSE '{}' END
         || queen._payload_summary(p_queue, j.payload, (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
     FROM (
         SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t

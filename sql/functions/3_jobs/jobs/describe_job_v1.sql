@@ -17,7 +17,6 @@ DECLARE
     v_runs boolean := j.state IN ('running', 'canceling');
     c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying' THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
     r_journal queen.job_journal := CASE WHEN j.state <> 'unknown' THEN queen._signal_place(v_tenant, j) END;
-    w queen.job_journal := queen._awaiting(j);
     r_message record;
 BEGIN
     SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload, s.headers[queen._frame_position(s, j."offset")] AS headers
@@ -32,8 +31,7 @@ BEGIN
         'hasJournal', (
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset" AND (e."offset" <> -1 OR e.number = r_journal.number) LIMIT 1),
-        'awaiting', CASE WHEN w.kind IS NOT NULL
-            THEN json_build_object('kind', w.kind, 'name', w.name, 'until', CASE WHEN w.until IS NOT NULL THEN queen._utc_ms(w.until) END) END,
+        'awaiting', queen._wait_document(queen._awaiting(j)),
         'parent', coalesce(r_message.headers, t.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
         'maxAttempts', greatest(j.attempts, q.retry_limit::bigint + 1 + greatest(j.attempts - c.batch_retry_count - v_runs::integer, 0))));

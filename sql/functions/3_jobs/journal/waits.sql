@@ -63,12 +63,26 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._awaiting(j queen.job_row_v2) RETURNS queen.job_journal
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
+    RETURN CASE WHEN j.state IN ('pending', 'running', 'retrying') THEN queen._open_wait(j.partition_id, j."offset") END;
+END $$;
+
+-- Returns the last wait in the journal of a message that has not ended, or NULL.
+CREATE OR REPLACE FUNCTION queen._open_wait(p_partition_id uuid, p_offset bigint) RETURNS queen.job_journal
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
     RETURN (
-        SELECT e FROM queen._journal_of(j.partition_id, j."offset") k
+        SELECT e FROM queen._journal_of(p_partition_id, p_offset) k
         CROSS JOIN LATERAL (
             SELECT * FROM queen.job_journal x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.state = 'waiting'
-            ORDER BY x.position DESC LIMIT 1) e
-        WHERE j.state IN ('pending', 'running', 'retrying'));
+            ORDER BY x.position DESC LIMIT 1) e);
+END $$;
+
+-- Returns the member awaiting of a job, or NULL without a wait.
+CREATE OR REPLACE FUNCTION queen._wait_document(w queen.job_journal) RETURNS json
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN CASE WHEN w.kind IS NOT NULL
+        THEN json_build_object('kind', w.kind, 'name', w.name, 'until', CASE WHEN w.until IS NOT NULL THEN queen._utc_ms(w.until) END) END;
 END $$;
 
 -- Explains the wait of a postponed job, or returns NULL fields if it has none.

@@ -80,7 +80,10 @@ BEGIN
         r_out := queen._kv_incr(p_tenant, p_namespace, v_key, (p_op -> 'delta')::numeric,
             nullif(p_op -> 'min', 'null')::numeric, nullif(p_op -> 'max', 'null')::numeric, v_expires_at, p_now);
     ELSE
-        IF v_expires_at IS NULL AND NOT p_op @> '{"forever": true}' THEN
+        IF p_op @> '{"keepExpiry": true}' THEN -- every write changes the version, so the row needs no lock
+            SELECT k.expires_at INTO v_expires_at FROM queen.kv k
+            WHERE k.tenant_id = p_tenant AND k.namespace = p_namespace AND k.key = v_key AND k.version = v_expect;
+        ELSIF v_expires_at IS NULL AND NOT p_op @> '{"forever": true}' THEN
             PERFORM queen._kv_require_permanent(p_tenant, p_namespace, v_key, v_expect, p_now);
         END IF;
         r_out := queen._kv_put(p_tenant, p_namespace, v_key, p_op -> 'value', v_expires_at, v_expect, p_now);

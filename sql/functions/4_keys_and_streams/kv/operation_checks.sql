@@ -60,7 +60,9 @@ BEGIN
             PERFORM queen._kv_reject(p_path || '.expect', 'must be 0 with putIfAbsent', 'kv_bad_expect');
         END IF;
     END IF;
-    IF v_kind = 'delete' THEN
+    IF p_op @> '{"keepExpiry": true}' AND (v_kind <> 'put' OR coalesce(p_op -> 'expect', '0') = '0' OR p_op ?| '{ttlSeconds,forever}') THEN
+        PERFORM queen._kv_reject(p_path || '.keepExpiry', 'needs a put that expects a version, without ttlSeconds or forever', 'kv_bad_ttl');
+    ELSIF v_kind = 'delete' THEN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     ELSIF p_op ? 'ttlSeconds' AND NOT queen._kv_is_integer(p_op -> 'ttlSeconds', 1, 2147483647) THEN
         PERFORM queen._kv_reject(p_path || '.ttlSeconds', 'must be a whole number from 1 to 2147483647', 'kv_bad_ttl');
@@ -94,7 +96,7 @@ CREATE OR REPLACE FUNCTION queen._check_kv_operation(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{op,ns,key,value,ttlSeconds,forever,expect,required,delta,min,max,keys,prefix,after,limit,keysOnly}';
+    c_members CONSTANT text[] := '{op,ns,key,value,ttlSeconds,forever,keepExpiry,expect,required,delta,min,max,keys,prefix,after,limit,keysOnly}';
     v_kind text := CASE WHEN jsonb_typeof(p_op -> 'op') = 'string' THEN p_op ->> 'op' END;
     v_namespace jsonb := coalesce(p_op -> 'ns', p_op -> 'namespace');
     v_name text := CASE WHEN jsonb_typeof(v_namespace) = 'string' THEN v_namespace #>> '{}' END;
@@ -114,8 +116,8 @@ BEGIN
     ELSIF v_kind = 'get' THEN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     END IF;
-    FOREACH v_member SLICE 1 IN ARRAY '{{required,boolean}, {forever,boolean}, {keysOnly,boolean}, {min,number},
-        {max,number}, {limit,number}, {prefix,string}, {after,string}}'::text[]
+    FOREACH v_member SLICE 1 IN ARRAY '{{required,boolean}, {forever,boolean}, {keepExpiry,boolean}, {keysOnly,boolean},
+        {min,number}, {max,number}, {limit,number}, {prefix,string}, {after,string}}'::text[]
     LOOP
         IF jsonb_typeof(p_op -> v_member[1]) NOT IN (v_member[2], 'null') THEN
             PERFORM queen._kv_reject(p_path || '.' || v_member[1], 'must be a ' || v_member[2]);
