@@ -133,19 +133,6 @@ func TestChangedKeyIsNotDeleted(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, s.get("key?namespace=settings&key=col").Code)
 }
 
-func TestAPushToATaskLetsTheWorkerReadAnObjectByName(t *testing.T) {
-	s := newSite(t)
-	s.defineTask("send")
-	s.push(object{"queue": "events", "partition": "other", "payload": 1})
-	for queue, want := range map[string]bool{"send": true, "events": false} {
-		s.submit(s.get("push?queue="+queue), "payload", `{"address": "a"}`)
-		var marked bool
-		require.NoError(t, s.db.Pool.QueryRow(t.Context(), `SELECT headers::jsonb ? 'regent-infer-arguments' IS TRUE
-			FROM queen.pop_v2($1, 10, p_max_partitions => 0) WHERE payload::text <> '1'`, queue).Scan(&marked))
-		require.Equal(t, want, marked, queue)
-	}
-}
-
 func TestNameWithRepeatedSpacesIsShownAndTypedExactly(t *testing.T) {
 	s := newSite(t)
 	s.populate("a  b")

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 )
@@ -14,8 +15,7 @@ type labels map[string]string
 
 var (
 	commonLabels = labels{"transactionId": "transaction id", "messageId": "message id", "consumerGroup": "group", "uniqueKey": "unique key",
-		"messageKey": "message key", "cron": "expression", "timezone": "time zone", "ns": "namespace", "prefix": "the prefix",
-		"after": "the position in the address", "fromStep": "the step", "timestamp": "position"}
+		"messageKey": "message key", "cron": "expression", "timezone": "time zone", "ns": "namespace", "fromStep": "the step"}
 	jobLabels = labels{"partition": "key", "transactionId": "id", "delayMs": "delay", "deliverAt": "delay"}
 )
 
@@ -37,6 +37,10 @@ func (r *request) labels() labels {
 		maps.Copy(all, jobFilters.labels())
 	case r.name == "dead-letters" || r.name == "redrive" || r.name == "purge":
 		maps.Copy(all, deadLetterFilters.labels())
+	case r.name == "seek":
+		all["offset"], all["timestamp"] = "position", "position"
+	case r.name == "create-queue":
+		all["queue"] = "name"
 	case r.name == "messages":
 		maps.Copy(all, filterFields{{name: "match", label: "Payload has field"}, {name: "text", label: "Payload contains"},
 			{name: "from", label: "From"}, {name: "to", label: "To"}, {name: "offset", label: "Start at offset"}}.labels())
@@ -49,26 +53,46 @@ func (r *request) labels() labels {
 	return all
 }
 
-// rewordings replace the texts that are written for programs.
-var rewordings = map[string]string{
-	"Authentication required": "Enter an API key or a token.",
-	"Bad token header":        "This is neither an API key nor a token. Check that you have pasted all of it.",
-	"Unknown API key":         "This API key does not exist, or has been revoked.",
+// rewordings replace, in order, the parts of errors that are written for programs.
+var rewordings = []struct {
+	pattern *regexp.Regexp
+	words   string
+}{
+	{regexp.MustCompile(`^((jobs|items|operations)\[0\]|options)\.`), ""},
+	{regexp.MustCompile(`^(\S+): invalid integer$`), "$1 must be a whole number"},
+	{regexp.MustCompile(`^(\S+): expected number <= `), "$1 must be at most "},
+	{regexp.MustCompile(`^(\S+): expected number >= `), "$1 must be at least "},
+	{regexp.MustCompile(`^(?i)bad body: invalid surrogate.*`), "payload has half of a surrogate pair"},
+	{regexp.MustCompile(`^match must be JSON, such as .*`), `match must be a field and its value, such as "user": 7, or any JSON value`},
+	{regexp.MustCompile(`^match must be JSON that the type jsonb accepts$`), `match has a number that is too large, or a character such as \u0000`},
+	{regexp.MustCompile(`^after is not a cursor .*`), "the link to this page of the list is damaged. Open its first page"},
+	{regexp.MustCompile(`^reference is not one that .*`), "this is not the reference of a job"},
+	{regexp.MustCompile(`^Authentication required$`), "Enter an API key or a token"},
+	{regexp.MustCompile(`^Bad token header$`), "This is neither an API key nor a token. Check that you have pasted all of it"},
+	{regexp.MustCompile(`^Unknown API key$`), "This API key does not exist, or has been revoked"},
 }
 
-// requestPath matches the path to the only item of a request.
-var requestPath = regexp.MustCompile(`^(body\.)?((jobs|items|operations)\[0\]|options)\.`)
+// horizonError matches the refusal of a delay that is too long.
+var horizonError = regexp.MustCompile(`^(delayMs|deliverAt) must be at most (\d+)`)
 
 // sentence returns an error as a sentence that names its field as the page does. The API's errors begin with the field.
 func (r *request) sentence(err error) string {
-	text := requestPath.ReplaceAllString(cmp.Or(rewordings[err.Error()], err.Error()), "")
+	text := err.Error()
+	for _, rewording := range rewordings {
+		text = rewording.pattern.ReplaceAllString(text, rewording.words)
+	}
+	if match := horizonError.FindStringSubmatch(text); match != nil {
+		ms, _ := strconv.ParseInt(match[2], 10, 64) // the API has printed it
+		text = match[1] + " must be at most " + inSeconds.format(ms/1000)
+	}
 	words := r.labels()
 	field, rest, _ := strings.Cut(text, " ")
 	if words["partition"] == "key" {
 		rest = strings.NewReplacer("a partition", "a key", "its partition", "its key").Replace(rest)
 	}
 	subject := cmp.Or(words[field], field)
-	if subject != "" && subject[0] <= unicode.MaxASCII && (subject != field || field == strings.ToLower(field)) { // an option keeps its spelling
+	isOption := subject == field && (field != strings.ToLower(field) || r.query.Has(wasPrefix+field)) // it keeps its spelling
+	if subject != "" && subject[0] <= unicode.MaxASCII && !isOption {
 		subject = capitalize(subject)
 	}
 	return strings.TrimSuffix(strings.TrimSpace(subject+" "+rest), ".") + "."

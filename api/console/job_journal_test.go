@@ -127,6 +127,41 @@ func TestJournalShowsAStepThatIsBeingRetried(t *testing.T) {
 	require.Regexp(t, "Step car Interrupted .*sold out", s.text(address))
 }
 
+func TestJournalOfARetryingJobSaysWhereItHasFailed(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("trips")
+	r.journal("record", object{"name": "hotel"})
+	r.journal("record", object{"name": "car", "error": "sold out", "mayRetry": true})
+	r.ack(object{"status": "failed", "error": "sold out"})
+	require.Regexp(t, "Step car Retrying failed 1 time .*sold out$", s.text(address+"&panel=journal"))
+
+	r, address = s.start("tours")
+	r.journal("record", object{"name": "hotel"})
+	r.ack(object{"status": "failed", "error": "timeout"})
+	require.Contains(t, s.text(address+"&panel=journal"), "failed after these entries")
+}
+
+func TestPostponedTabSaysWhatEachJobWaitsFor(t *testing.T) {
+	s := newSite(t)
+	r, _ := s.start("naps")
+	r.suspend(object{"kind": "sleep", "name": "cool-off", "timeoutMs": 7_260_000})
+	r, _ = s.start("trips")
+	r.spawn("cars", 1, "")
+	r.suspend(object{"kind": "child_wait", "name": "cars"})
+	require.Regexp(t, "Waits for the children of spawn “cars” No timeout .*Waits for the end of sleep “cool-off” Sleep ends in 2h", s.text("jobs?state=postponed&panel=list"))
+}
+
+func TestTaskWithOnlyFailuresIsNotDraining(t *testing.T) {
+	s := newSite(t)
+	r, _ := s.start("mail")
+	s.call("stats/refresh", object{})
+	r.ack(object{"status": "dlq", "error": "refused"})
+	s.call("stats/refresh", object{})
+	for _, page := range []string{"task?queue=mail", "queue?queue=mail", "group?queue=mail&group=__QUEUE_MODE__"} {
+		require.Contains(t, s.text(page), "Time to drain Only failures", page)
+	}
+}
+
 func TestJournalAndChildrenArePaged(t *testing.T) {
 	s := newSite(t)
 	r, address := s.start("crawl")
@@ -151,9 +186,10 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 	page := s.get(address)
 	require.Regexp(t, "Waits for Signal “ approved ” .*Wait for signal approved Waiting without a timeout", page.text())
 	require.NotRegexp(t, "Due in|times out", page.text())
-	require.Contains(t, s.text("jobs?queue=orders&panel=list"), "Waiting indefinitely")
+	require.Contains(t, s.text("jobs?queue=orders&panel=list"), "Waits for signal “approved” No timeout")
 
 	dialog := s.follow(page, "Send signal")
+	require.Contains(t, s.submit(dialog, "value", " ").text(), "Value is empty")
 	invalid := s.submit(dialog, "value", "yes")
 	require.Equal(t, http.StatusBadRequest, invalid.Code)
 	require.Contains(t, invalid.text(), "Value is not valid JSON")
@@ -202,7 +238,8 @@ func TestOperatorRewindsAJob(t *testing.T) {
 	}
 	require.NotContains(t, s.text(address), "Rewind")
 	r.ack(object{"status": "dlq"})
-	require.Regexp(t, "Repeat from quote hotel undo", s.follow(s.get(address), "Rewind").text())
+	job := s.follow(s.follow(s.get(address), "Show dead letter"), "Show its status and steps")
+	require.Regexp(t, "Repeat from quote hotel undo", s.follow(job, "Rewind").text())
 	preview := s.get(strings.Replace(address, "job", "rewind-job", 1) + "&step=hotel")
 	require.Regexp(t, "Step quote Kept Step hotel Forgotten Step undo Forgotten", preview.text())
 	require.Contains(t, s.text(address), "Step undo")

@@ -35,6 +35,9 @@ func (s site) crawl(search string) map[string][]string {
 		if path == "job" && !query.Has("panel") || path == "jobs" && !query.Has("state") { // the buttons depend on the job's state
 			shape += query.Get("reference") + query.Get("queue")
 		}
+		if path == "queue" { // the buttons depend on its kind
+			shape += query.Get("queue")
+		}
 		if seen[shape] {
 			continue
 		}
@@ -83,7 +86,7 @@ func TestEveryPageForEveryRole(t *testing.T) {
 		denied  []string
 	}{
 		"admin":             {s.as("admin", ""), nil},
-		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "delete-dead-letters", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream"}},
+		"read-write":        {s.as("read-write", ""), []string{"delete-queue", "delete-group", "purge", "delete-dead-letters", "pause", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "delete-stream", "adopt-task", "detach-task"}},
 		"read-only":         {s.as("read-only", ""), console.ActionNames()},
 		"read-only server":  {s.server(func(cfg *api.Config) { cfg.ReadOnly = true }), console.ActionNames()},
 		"read-only console": {s.server(func(cfg *api.Config) { cfg.Console = api.ConsoleReadOnly }), console.ActionNames()},

@@ -60,4 +60,8 @@ func TestTimeToDrain(t *testing.T) {
 		last := wire.StatsPoint{At: time.Unix(60, 0), Pending: c.after, LagSeconds: c.lag, PushedPerSecond: c.pushed, ConsumedPerSecond: c.consumed}
 		require.Equal(t, c.want, timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0), Pending: c.before}, last}), "%+v", c)
 	}
+	failing := wire.StatsPoint{At: time.Unix(60, 0), Pending: 1, ConsumedPerSecond: 0.5, DeadLetters: 30}
+	require.Equal(t, "Only failures", timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0)}, failing}))
+	failing.DeadLetters = 29
+	require.Equal(t, "Keeping up", timeToDrain([]wire.StatsPoint{{At: time.Unix(0, 0)}, failing}))
 }

@@ -6,7 +6,7 @@ test('create a schedule and see its next times', async ({ page, server }) => {
   await page.goto('/');
   await link(page, 'Schedules').click();
   await button(page, 'Create schedule').click();
-  await dialog.getByLabel('Queue').fill('reports');
+  await dialog.getByLabel('Task or queue').fill('reports');
   await dialog.getByLabel(/^Name/).fill('new year');
   await dialog.getByLabel('Expression').fill('0 0 30 2 *');
   await dialog.getByLabel('Time zone').fill('Asia/Tokyo');

@@ -1,0 +1,121 @@
+package console_test
+
+import (
+	"net/http"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func (s site) defineRules(queue, rules string) {
+	s.sql(`SELECT queen.define_job_queue_v1($1, jsonb_build_object('jobs', $2::jsonb))`, queue, rules)
+}
+
+// value returns the result of a query as text.
+func (s site) value(query string, args ...any) (text string) {
+	s.t.Helper()
+	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), "SELECT ("+query+")::text", args...).Scan(&text))
+	return text
+}
+
+// after returns the page to which an action leads.
+func (s site) after(result response) response {
+	s.t.Helper()
+	return s.ok(s.get(s.ok(result).Header().Get("HX-Redirect")))
+}
+
+//test:quick
+func TestEnqueueObeysTheRulesOfTheTask(t *testing.T) {
+	s := newSite(t)
+	s.defineRules("sync", `{"needsPartition": true, "needsUniqueKey": true, "expiresMs": 3600000}`)
+	open := func() response { return s.follow(s.get("task?queue=sync"), "Enqueue job") }
+	require.Contains(t, s.submit(open(), "payload", "1").text(), "Key is required")
+	require.Contains(t, s.submit(open(), "payload", "1", "partition", "a").text(), "Unique key is required")
+	require.Equal(t, "Priority cannot be combined with a key.", s.submit(open(), "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text())
+
+	const payload = `{"n":  9007199254740993, "s": "<b>"}`
+	job := s.after(s.submit(open(), "payload", payload, "partition", "a", "uniqueKey", "u", "transactionId", "first"))
+	require.Regexp(t, "Pending .*Must start by .*Id first Partition a", job.text())
+	require.Equal(t, payload, s.follow(job, "Download").Body.String())
+	require.Contains(t, s.after(s.submit(open(), "payload", "2", "partition", "a", "uniqueKey", "u")).text(), "Id first")
+	require.Contains(t, s.log.String(), "has the same unique key")
+	require.Equal(t, "true", s.lease("sync").message.Headers["regent-infer-arguments"], "a Python worker reads the object by name")
+
+	s.defineRules("mail", `{"priority": "low"}`)
+	for given, want := range map[string]string{"": "low", "high": "high"} {
+		s.ok(s.submit(s.get("enqueue?queue=mail"), "payload", "1", "priority", given))
+		require.Equal(t, want, s.lease("mail").message.Headers["regent-priority"])
+	}
+}
+
+func TestRepeatedEnqueueStoresOneJob(t *testing.T) {
+	s := newSite(t)
+	for name, fields := range map[string][]string{
+		"now": nil, "delayed": {"delay", "2h"}, "at": {"delay", "2027-01-01 10:00"}, "key": {"partition", "k"}, "id": {"transactionId", "x", "delay", "90"},
+	} {
+		s.defineTask(name)
+		dialog := s.get("enqueue?queue=" + name)
+		for range 2 {
+			s.after(s.submit(dialog, append(fields, "payload", "1")...))
+		}
+		require.Equal(t, "1", s.value(`SELECT count(*) FROM queen.jobs WHERE task = $1`, name), name)
+	}
+	require.Equal(t, "true", s.value(`SELECT deliver_at - updated_at BETWEEN '119 min' AND '121 min' FROM queen.log_timers WHERE queue = 'delayed'`))
+
+	s.defineTask("quick")
+	dialog := s.get("enqueue?queue=quick")
+	s.ok(s.submit(dialog, "payload", "1"))
+	s.lease("quick").ack(object{"status": "completed"})
+	require.Contains(t, s.after(s.submit(dialog, "payload", "1")).text(), "Completed", "it has run before the form is repeated")
+
+	s.callWith(http.MethodDelete, "resources/queues/quick", object{})
+	require.Equal(t, http.StatusNotFound, s.submit(dialog, "payload", "1", "transactionId", "late").Code)
+	require.Equal(t, http.StatusNotFound, s.get("queue?queue=quick").Code)
+}
+
+func TestScheduleOfATaskObeysItsRulesAndIsCreatedOnce(t *testing.T) {
+	s := newSite(t)
+	s.defineRules("sync", `{"needsPartition": true, "needsUniqueKey": true, "expiresMs": 60000}`)
+	form := s.get("create-schedule?queue=sync&name=nightly&cron=@daily")
+	require.Contains(t, s.submit(form, "payload", "1").text(), "Key is required")
+	require.Contains(t, s.submit(form, "payload", "1", "partition", "a").text(), "Unique key is required")
+	require.Equal(t, "A priority cannot be combined with a key.", s.submit(form, "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text())
+	for range 2 {
+		page := s.after(s.submit(form, "payload", `{"user": 7}`, "partition", "Default-1", "uniqueKey", "u"))
+		require.Contains(t, page.text(), "regent-expires-ms 60000 regent-infer-arguments true regent-unique-key u")
+	}
+	require.Equal(t, http.StatusConflict, s.submit(form, "payload", "2", "partition", "a", "uniqueKey", "u").Code)
+
+	s.defineRules("mail", `{"priority": "low"}`)
+	form = s.get("create-schedule?queue=mail&name=nightly&cron=@daily")
+	require.Contains(t, s.after(s.submit(form, "payload", "1", "priority", "high")).text(), "regent-priority high")
+}
+
+func TestCopyOfAJobKeepsHowItsArgumentsAreRead(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("send")
+	s.enqueue("send", object{"payload": object{"to": "a"}, "headers": object{"regent-arguments": "true"}})
+	require.Contains(t, s.get("push-copy?offset=0&partitionId="+s.lease("send").message.PartitionID).Body.String(), "regent-arguments")
+}
+
+func TestOperatorAdoptsAndDetachesATask(t *testing.T) {
+	s := newSite(t)
+	s.push(object{"queue": "mail", "payload": 1}, object{"queue": "mail", "payload": 2})
+	const kind = "queue?queue=mail&panel=kind"
+	require.NotContains(t, s.text("queue?queue=mail"), "Enqueue job")
+	dialog := s.follow(s.get(kind), "Make it a task")
+	require.Contains(t, dialog.text(), "Unfinished jobs 2")
+	for range 2 {
+		s.ok(s.submit(dialog, "confirm", "mail"))
+	}
+	s.defineTask("mail")
+	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs WHERE task = 'mail'`))
+	require.NotContains(t, s.text("queue?queue=mail"), "Push message")
+	require.NotContains(t, s.text(kind), "Make it a task")
+
+	s.reportWorker("mailer", "mail")
+	require.Contains(t, s.get(kind).Body.String(), "workers first")
+	s.sql(`DELETE FROM queen.workers`)
+	s.ok(s.submit(s.follow(s.get(kind), "Make it a log"), "confirm", "mail"))
+	require.Contains(t, s.text(kind), "is a log")
+}

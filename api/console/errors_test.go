@@ -1,0 +1,58 @@
+package console_test
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestWrongInputIsExplainedInTheWordsOfThePage(t *testing.T) {
+	s := newSite(t).with("HX-Request", "true")
+	s.defineTask("mail")
+	s.push(object{"queue": "orders", "payload": 1})
+	for target, want := range map[string]string{
+		"jobs?panel=list&match=user+7":                                "The filter “Payload has field” must be a field and its value",
+		"cancel-jobs?task=mail&match=user+7":                          "The filter “Payload has field” must be a field and its value",
+		"messages?panel=messages&match=user+7":                        "The filter “Payload has field” must be a field and its value",
+		"jobs?panel=list&from=yesterday":                              "The filter “Since” must be a time",
+		"dead-letters?panel=list&to=yesterday":                        "The filter “Failed before” must be a time",
+		"messages?panel=messages&offset=1":                            "The filter “Start at offset” requires a queue and a partition.",
+		"messages?panel=messages&offset=x":                            "The filter “Start at offset” must be a whole number.",
+		"messages?panel=messages&messageId=7":                         "Message id must be a UUID.",
+		"create-schedule?queue=mail&name=n&cron=x":                    "Expression ",
+		"create-schedule?queue=mail&name=n&cron=@daily&timezone=Mars": "Time zone ",
+	} {
+		require.Contains(t, s.get(target).text(), want, target)
+	}
+	enqueue := s.get("enqueue?queue=mail")
+	for _, c := range [][3]string{
+		{"payload", " ", "Payload is empty."}, {"payload", "{\n\"a\": b}", "Payload is not valid JSON in line 2."},
+		{"delay", "soon", "Delay must be a duration"}, {"delay", "9999d", "Delay must be at most 90d."}, {"payload", `"\ud800"`, "Payload has half"}, {"transactionId", "a\tb", "Id must"},
+		{"partition", strings.Repeat("k", 300), "Key must"},
+	} {
+		require.Contains(t, s.submit(enqueue, "payload", "1", c[0], c[1]).text(), c[2])
+	}
+
+	require.Equal(t, "Concurrency must be at most 1000000.", s.submit(s.get("limit-group?queue=mail&group=__QUEUE_MODE__"), "concurrency", "2000000").text())
+
+	s.ok(s.submit(s.get("pause?traffic=pushes&paused=true")))
+	require.Contains(t, s.submit(enqueue, "payload", "1").text(), "Pushes are paused")
+	require.Contains(t, s.submit(s.get("push?queue=orders"), "payload", "1").text(), "Pushes are paused")
+
+	require.Contains(t, s.server(requireKeys).send(http.MethodPost, "login", "token=").text(), "Enter an API key or a token.")
+	require.Contains(t, s.server(requireKeys).send(http.MethodPost, "login", "token=secret").text(), "neither an API key nor a token")
+}
+
+func TestEmptyFilterGetsOnlyTheHintsThatFitTheTask(t *testing.T) {
+	s := newSite(t)
+	for queue, payload := range map[string]any{"object": object{"user": 7}, "single": 7, "django": object{"task": "shop.mail", "kwargs": object{"user": 7}}} {
+		s.defineTask(queue)
+		s.enqueue(queue, object{"payload": payload})
+		text := s.text("jobs?panel=list&queue=" + queue + "&match=" + url.QueryEscape(`"user": 8`))
+		require.Equal(t, queue == "django", strings.Contains(text, "kwargs"), text)
+		require.Equal(t, queue == "single", strings.Contains(text, "single argument"), text)
+	}
+}
