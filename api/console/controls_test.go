@@ -8,9 +8,9 @@ import (
 )
 
 // value returns the result of a query as text.
-func (s site) value(query string) (text string) {
+func (s site) value(query string, args ...any) (text string) {
 	s.t.Helper()
-	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), "SELECT ("+query+")::text").Scan(&text))
+	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), "SELECT ("+query+")::text", args...).Scan(&text))
 	return text
 }
 

@@ -7,8 +7,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
@@ -53,13 +51,11 @@ func requireTask(r *request) error {
 	return err
 }
 
-// enqueueDialog has an id for a job that the user gives none, so that submitting the form twice stores one job.
 func enqueueDialog(r *request) (ui.Dialog, error) {
 	return ui.Dialog{Title: "Enqueue a job of " + ui.DisplayName(r.queue()), Submit: "Enqueue", Body: ui.Join(
 		jobFields(),
 		ui.Field{Name: "delay", Label: "Delay", Placeholder: "None", Hint: "Such as 90s, 2h or 7d, or a time such as 2026-12-01 14:30 (UTC)."},
 		ui.Field{Name: "transactionId", Label: "Id", Placeholder: "Generated", Hint: "A job with the same id is stored only once."},
-		ui.Hidden("generatedId", uuid.NewString()),
 		headersField(nil),
 	)}, requireTask(r)
 }
@@ -84,7 +80,7 @@ func enqueue(r *request) (outcome, error) {
 	if err = cmp.Or(err, readDelay(&job, r.PostForm.Get("delay"))); err != nil {
 		return outcome{}, err
 	}
-	job.TransactionID = cmp.Or(r.optional("transactionId"), r.optional("generatedId"))
+	job.TransactionID = r.optional("transactionId")
 	payload := job.Payload
 	job.Payload = json.RawMessage("null")
 	body, err := json.Marshal(wire.EnqueueRequest{Queue: r.queue(), Jobs: []wire.NewJob{job}})
@@ -97,7 +93,7 @@ func enqueue(r *request) (outcome, error) {
 	}
 	stored := result.Jobs[0]
 	if stored.Canceling {
-		return outcome{}, wire.NewError(http.StatusConflict, "", "Nothing was enqueued, because the running job with this id is being canceled. Enter another id.")
+		return outcome{}, conflict("Nothing was enqueued, because the running job with this id is being canceled. Enter another id.")
 	}
 	return outcome{summary: enqueueSummary(r, stored), location: link("job", "reference", stored.Reference)}, nil
 }
@@ -106,8 +102,6 @@ func enqueueSummary(r *request, stored wire.EnqueuedJob) string {
 	switch {
 	case !stored.Duplicate:
 		return "Enqueued the job."
-	case stored.TransactionID == r.PostForm.Get("generatedId"):
-		return "The form had already enqueued this job, so no second one was added."
 	case stored.TransactionID == r.PostForm.Get("transactionId"):
 		return "This job already had the id, so no second one was added. If it was still scheduled, it has been replaced."
 	}

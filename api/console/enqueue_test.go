@@ -1,21 +1,14 @@
 package console_test
 
 import (
-	"net/http"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
 
 func (s site) defineRules(queue, rules string) {
 	s.sql(`SELECT queen.define_job_queue_v1($1, jsonb_build_object('jobs', $2::jsonb))`, queue, rules)
-}
-
-// value returns the result of a query as text.
-func (s site) value(query string, args ...any) (text string) {
-	s.t.Helper()
-	require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(), "SELECT ("+query+")::text", args...).Scan(&text))
-	return text
 }
 
 // after returns the page to which an action leads.
@@ -48,43 +41,31 @@ func TestEnqueueObeysTheRulesOfTheTask(t *testing.T) {
 	}
 }
 
-func TestRepeatedEnqueueStoresOneJob(t *testing.T) {
+func TestEnqueueWithADelayOrAnId(t *testing.T) {
 	s := newSite(t)
-	for name, fields := range map[string][]string{
-		"now": nil, "delayed": {"delay", "2h"}, "at": {"delay", "2027-01-01 10:00"}, "key": {"partition", "k"}, "id": {"transactionId", "x", "delay", "90"},
-	} {
-		s.defineTask(name)
-		dialog := s.get("enqueue?queue=" + name)
-		for range 2 {
-			s.after(s.submit(dialog, append(fields, "payload", "1")...))
-		}
-		require.Equal(t, "1", s.value(`SELECT count(*) FROM queen.jobs WHERE task = $1`, name), name)
+	s.defineTask("mail")
+	enqueue := func(fields ...string) response {
+		return s.ok(s.submit(s.get("enqueue?queue=mail"), append(fields, "payload", "1")...))
 	}
-	require.Equal(t, "true", s.value(`SELECT deliver_at - updated_at BETWEEN '119 min' AND '121 min' FROM queen.log_timers WHERE queue = 'delayed'`))
-
-	s.defineTask("quick")
-	dialog := s.get("enqueue?queue=quick")
-	s.ok(s.submit(dialog, "payload", "1"))
-	s.lease("quick").ack(object{"status": "completed"})
-	require.Contains(t, s.after(s.submit(dialog, "payload", "1")).text(), "Completed", "it has run before the form is repeated")
-
-	s.callWith(http.MethodDelete, "resources/queues/quick", object{})
-	require.Equal(t, http.StatusNotFound, s.submit(dialog, "payload", "1", "transactionId", "late").Code)
-	require.Equal(t, http.StatusNotFound, s.get("queue?queue=quick").Code)
+	enqueue("transactionId", "delayed", "delay", "2h")
+	require.Equal(t, "true", s.value(`SELECT deliver_at - updated_at BETWEEN '119 min' AND '121 min' FROM queen.log_timers`))
+	at := time.Now().UTC().Add(48 * time.Hour).Format("2006-01-02 15:04")
+	require.Contains(t, enqueue("transactionId", "delayed", "delay", at).result(), "it has been replaced")
+	require.Equal(t, at, s.value(`SELECT to_char(deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI') FROM queen.log_timers`))
+	require.Equal(t, "Enqueued the job.", enqueue("transactionId", "now").result())
+	require.Contains(t, enqueue("transactionId", "now").result(), "no second one was added")
+	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs`))
 }
 
-func TestScheduleOfATaskObeysItsRulesAndIsCreatedOnce(t *testing.T) {
+func TestScheduleOfATaskObeysItsRules(t *testing.T) {
 	s := newSite(t)
 	s.defineRules("sync", `{"needsPartition": true, "needsUniqueKey": true, "expiresMs": 60000}`)
 	form := s.get("create-schedule?queue=sync&name=nightly&cron=@daily")
 	require.Contains(t, s.submit(form, "payload", "1").text(), "Key is required")
 	require.Contains(t, s.submit(form, "payload", "1", "partition", "a").text(), "Unique key is required")
 	require.Equal(t, "A priority cannot be combined with a key.", s.submit(form, "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text())
-	for range 2 {
-		page := s.after(s.submit(form, "payload", `{"user": 7}`, "partition", "Default-1", "uniqueKey", "u"))
-		require.Contains(t, page.text(), "regent-expires-ms 60000 regent-infer-arguments true regent-unique-key u")
-	}
-	require.Equal(t, http.StatusConflict, s.submit(form, "payload", "2", "partition", "a", "uniqueKey", "u").Code)
+	page := s.after(s.submit(form, "payload", `{"user": 7}`, "partition", "Default-1", "uniqueKey", "u"))
+	require.Contains(t, page.text(), "regent-expires-ms 60000 regent-infer-arguments true regent-unique-key u")
 
 	s.defineRules("mail", `{"priority": "low"}`)
 	form = s.get("create-schedule?queue=mail&name=nightly&cron=@daily")
@@ -105,9 +86,7 @@ func TestOperatorAdoptsAndDetachesATask(t *testing.T) {
 	require.NotContains(t, s.text("queue?queue=mail"), "Enqueue job")
 	dialog := s.follow(s.get(kind), "Make it a task")
 	require.Contains(t, dialog.text(), "Unfinished jobs 2")
-	for range 2 {
-		s.ok(s.submit(dialog, "confirm", "mail"))
-	}
+	s.ok(s.submit(dialog, "confirm", "mail"))
 	s.defineTask("mail")
 	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs WHERE task = 'mail'`))
 	require.NotContains(t, s.text("queue?queue=mail"), "Push message")

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"net/http"
-	"reflect"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -38,19 +36,9 @@ func editKey(r *request) (outcome, error) {
 	case orZero(result.Applied):
 		return outcome{summary: "Saved key " + ui.DisplayName(op.Key) + "."}, nil
 	case result.Reason == "absent":
-		return outcome{}, wire.NewError(http.StatusConflict, "", "Nothing was saved, because the key has been deleted or has expired.")
-	case reflect.DeepEqual(decodeExactly(result.Value), decodeExactly(value)): // as after a lost response
-		return outcome{summary: "Key " + ui.DisplayName(op.Key) + " already has this value."}, nil
+		return outcome{}, conflict("Nothing was saved, because the key has been deleted or has expired.")
 	default:
-		return outcome{}, wire.NewError(http.StatusConflict, "", "Nothing was saved, because the value has changed to "+
-			wire.Clip(string(result.Value), excerptBytes)+" in the meantime. Open the dialog again to edit that.")
+		return outcome{}, conflict("Nothing was saved, because the value has changed to " +
+			wire.Clip(string(result.Value), excerptBytes) + " in the meantime. Open the dialog again to edit that.")
 	}
-}
-
-// decodeExactly decodes valid JSON without rounding its numbers.
-func decodeExactly(text json.RawMessage) (value any) {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	_ = decoder.Decode(&value)
-	return value
 }

@@ -16,10 +16,9 @@ func TestEditChecksTheVersionAndKeepsTheExpiry(t *testing.T) {
 		}
 		expiry, dialog := stored("expires_at"), s.follow(s.get("key?namespace=settings&key="+key), "Edit value")
 		require.Contains(t, dialog.text(), "9007199254740993")
-		for range 2 { // the first response is lost
-			s.ok(s.submit(dialog, "value", `{"n": 9007199254740995, "a": "<b>"}`))
-		}
-		late := s.submit(dialog, "value", `{"n": 9007199254740996, "a": "<b>"}`)
+		other := s.get("edit-key?namespace=settings&key=" + key)
+		s.ok(s.submit(dialog, "value", `{"n": 9007199254740995, "a": "<b>"}`))
+		late := s.submit(other, "value", `{"n": 9007199254740996, "a": "<b>"}`)
 		require.Equal(t, http.StatusConflict, late.Code)
 		require.Contains(t, late.Body.String(), "9007199254740995")
 		require.Equal(t, `{"a": "<b>", "n": 9007199254740995}`, stored("value"))

@@ -77,15 +77,19 @@ func actionCases() map[string]actionCase {
 		s.call("dlq/"+s.deadLetterID()+"/replay", object{})
 		s.lease("orders").ack(object{"status": "dlq"})
 	}}
+	adopted := map[string]func(site){"became a task": api(http.MethodPost, "resources/queues/orders/adopt", object{})}
+	detached := map[string]func(site){"ceased to be one": api(http.MethodPost, "resources/queues/orders/detach", object{})}
 	putKey := api(http.MethodPost, "kv", []object{{"op": "put", "ns": "settings", "key": "orders", "value": 2, "forever": true}})
 	return map[string]actionCase{
 		"create-queue": {prepare: func(site) string { return "create-queue" }, form: []string{"queue", "orders"}, independent: true,
 			changes: map[string]func(site){"already exists": func(s site) { s.populate("orders") }}},
-		"delete-queue": {prepare: log("delete-queue?queue=orders"),
-			changes: map[string]func(site){"became a task": func(s site) { s.sql(`SELECT queen.adopt_task_v1('orders')`) }}},
+		"delete-queue": {prepare: log("delete-queue?queue=orders"), changes: adopted},
 		"configure": {prepare: log("configure?queue=orders&set.retryLimit=7"), changes: map[string]func(site){
 			"retryLimit was set to 9": api(http.MethodPost, "configure", object{"queue": "orders", "options": object{"retryLimit": 9}})}},
-		"push": {prepare: log("push?queue=orders"), form: []string{"payload", "1", "transactionId", ""}},
+		"push":        {prepare: log("push?queue=orders"), form: []string{"payload", "1", "transactionId", ""}},
+		"enqueue":     {prepare: job("enqueue?queue=orders", completed), form: []string{"payload", "1"}, changes: detached},
+		"adopt-task":  {prepare: log("adopt-task?queue=orders"), changes: adopted},
+		"detach-task": {prepare: job("detach-task?queue=orders", completed), changes: detached},
 		"push-copy": {form: []string{"transactionId", ""}, prepare: func(s site) string {
 			s.populate("orders")
 			return "push-copy?offset=0&partitionId=" + s.value(`SELECT partition_id FROM queen.log_dlq ORDER BY failed_at DESC LIMIT 1`)
@@ -129,11 +133,13 @@ func actionCases() map[string]actionCase {
 		}},
 		"create-schedule": {prepare: log("create-schedule?queue=orders&name=new&cron=@daily"), form: []string{"payload", "1"}, changes: map[string]func(site){
 			"already has a schedule": api(http.MethodPut, "schedules/orders/new", object{"cron": "@yearly", "payload": 2})}},
-		"pause-schedule":  {prepare: log("pause-schedule" + schedule + "&paused=true"), changes: scheduleChanges},
-		"fire-schedule":   {prepare: log("fire-schedule" + schedule), changes: scheduleChanges},
-		"delete-schedule": {prepare: log("delete-schedule" + schedule), changes: scheduleChanges},
-		"delete-key":      {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
-		"delete-stream":   {prepare: log("delete-stream?name=orders")},
+		"create-schedule of a task": {prepare: job("create-schedule?queue=orders&name=new&cron=@daily", completed), form: []string{"payload", "1"}},
+		"pause-schedule":            {prepare: log("pause-schedule" + schedule + "&paused=true"), changes: scheduleChanges},
+		"fire-schedule":             {prepare: log("fire-schedule" + schedule), changes: scheduleChanges},
+		"delete-schedule":           {prepare: log("delete-schedule" + schedule), changes: scheduleChanges},
+		"edit-key":                  {prepare: log("edit-key?namespace=settings&key=orders"), form: []string{"value", "3"}, changes: map[string]func(site){"changed to 2": putKey}},
+		"delete-key":                {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
+		"delete-stream":             {prepare: log("delete-stream?name=orders")},
 		"pause": {prepare: log("pause?traffic=pops&paused=true"), independent: true,
 			changes: map[string]func(site){"pops were paused": api(http.MethodPost, "system/maintenance/pop", object{"enabled": true})}},
 	}

@@ -1,16 +1,12 @@
 package console
 
 import (
-	"bytes"
 	"cmp"
 	"net/http"
-	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
-
-var errScheduleExists = wire.NewError(http.StatusConflict, "", "The queue already has a schedule with this name.")
 
 // createScheduleDialog asks for the times first. It then shows them and asks for the message, which keeps the payload
 // out of the URL.
@@ -29,8 +25,8 @@ func createScheduleDialog(r *request) (ui.Dialog, error) {
 func (r *request) timezone() string { return cmp.Or(r.query.Get("timezone"), "UTC") }
 
 func scheduleMessageDialog(r *request) (ui.Dialog, error) {
-	if existing, err := existingSchedule(r); err != nil || existing != nil {
-		return ui.Dialog{}, cmp.Or[error](err, errScheduleExists)
+	if err := requireNewSchedule(r); err != nil {
+		return ui.Dialog{}, err
 	}
 	task, err := queueTask(r, r.queue())
 	if err != nil && statusOf(err) != http.StatusNotFound {
@@ -55,16 +51,16 @@ func scheduleMessageDialog(r *request) (ui.Dialog, error) {
 	)}, err
 }
 
-// existingSchedule returns the schedule in the URL, which the API would replace, or nil.
-func existingSchedule(r *request) (*wire.PeriodicSchedule, error) {
+// requireNewSchedule refuses the name of an existing schedule, which the API would replace.
+func requireNewSchedule(r *request) error {
 	if r.queue() == "" || r.query.Get("name") == "" {
-		return nil, wire.BadRequest("A schedule needs a queue and a name.")
+		return wire.BadRequest("A schedule needs a task or queue, and a name.")
 	}
-	s, err := findSchedule(r)
+	_, err := findSchedule(r)
 	if statusOf(err) == http.StatusNotFound {
-		return nil, nil
+		return nil
 	}
-	return &s, err
+	return cmp.Or(err, conflict("The task or queue already has a schedule with this name."))
 }
 
 func readSchedule(r *request) (d wire.ScheduleRequest, err error) {
@@ -84,24 +80,13 @@ func readSchedule(r *request) (d wire.ScheduleRequest, err error) {
 	return d, err
 }
 
-// isCreatedBy reports whether a schedule has the times, payload and key of a request, as after its response was lost.
-func isCreatedBy(s wire.PeriodicSchedule, d wire.ScheduleRequest) bool {
-	return s.Cron == d.Cron && s.Timezone == *d.Timezone && bytes.Equal(s.Payload, d.Payload) &&
-		strings.TrimPrefix(s.Partition, "regent-key:") == cmp.Or(orZero(d.Partition), "Default")
-}
-
 func createSchedule(r *request) (outcome, error) {
 	d, err := readSchedule(r)
 	if err != nil {
 		return outcome{}, err
 	}
-	switch s, err := existingSchedule(r); {
-	case err != nil:
+	if err := requireNewSchedule(r); err != nil {
 		return outcome{}, err
-	case s != nil && isCreatedBy(*s, d):
-		return outcome{summary: "The schedule already exists with these times and this payload, and was not changed.", location: scheduleLink(*s)}, nil
-	case s != nil:
-		return outcome{}, errScheduleExists
 	}
 	body, err := d.Verbatim()
 	if err != nil {

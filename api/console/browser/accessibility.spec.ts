@@ -36,14 +36,14 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
   { name: 'overview', url: './' },
   { name: 'search', url: 'search?q=payment-1' },
   { name: 'queues', url: 'queues', dialogs: ['Create queue'] },
-  { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Delete queue'] },
+  { name: 'queue', url: 'queue?queue=orders', dialogs: ['Push message', 'Make it a task', 'Delete queue'] },
   { name: 'jobs', url: 'jobs', dialogs: ['Cancel all'] },
   { name: 'job', url: 'jobs?queue=emails&state=pending', follow: [/mail-/], dialogs: ['Cancel job'] },
   { name: 'failed-job', url: 'jobs?queue=emails&state=retrying', follow: [/mail-/] },
   { name: 'job-with-steps', url: 'jobs?queue=fulfill', follow: [/order-4711/], dialogs: ['Send signal'] },
   { name: 'children', url: 'jobs?queue=fulfill', follow: [/order-4711/, 'Show children'] },
   { name: 'tasks', url: 'tasks' },
-  { name: 'task', url: 'task?queue=emails' },
+  { name: 'task', url: 'task?queue=emails', dialogs: ['Enqueue job'] },
   { name: 'workers', url: 'workers' },
   { name: 'partitions', url: 'partitions?queue=orders' },
   { name: 'options', url: 'options?queue=orders' },
@@ -62,7 +62,7 @@ const pages: { name: string; url: string; follow?: (string | RegExp)[]; dialogs?
   { name: 'timer', url: 'timer?queue=orders&key=reminder-17', dialogs: ['Cancel timer'] },
   { name: 'namespaces', url: 'kv' },
   { name: 'keys', url: 'kv?namespace=carts' },
-  { name: 'key', url: 'key?namespace=carts&key=cart-17', dialogs: ['Delete key'] },
+  { name: 'key', url: 'key?namespace=carts&key=cart-17', dialogs: ['Edit value', 'Delete key'] },
   { name: 'streams', url: 'streams' },
   { name: 'stream', url: 'stream?name=revenue', dialogs: ['Delete query'] },
   { name: 'stream-state', url: 'stream?name=revenue', follow: ['customer-3'] },
@@ -121,7 +121,7 @@ test('previews, progress and outages are accessible', async ({ page, server }) =
 
   await page.goto('schedules');
   await button(page, 'Create schedule').click();
-  for (const [label, value] of [['Queue', 'reports'], ['Name', 'daily'], ['Expression', '0 6 * * *'], ['Time zone', 'Europe/Berlin']]) {
+  for (const [label, value] of [['Task or queue', 'reports'], ['Name', 'daily'], ['Expression', '0 6 * * *'], ['Time zone', 'Europe/Berlin']]) {
     await dialog.getByLabel(new RegExp(`^${label}`)).fill(value);
   }
   await button(dialog, 'Preview').click();

@@ -9,6 +9,8 @@ import { Server } from './server.js';
 /** Without REGENT_TEST_LONG=1, only the tests with the tag `@short` run. */
 export const long = Boolean(process.env.REGENT_TEST_LONG);
 
+export const devices = { desktop: { width: 1360, height: 860 }, phone: { width: 390, height: 800 } };
+
 async function withDirectory(use: (dir: string) => Promise<void>): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'regent-browser-'));
   try {

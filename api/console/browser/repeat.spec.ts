@@ -1,6 +1,6 @@
 // Lost responses, dialogs that are out of date, and names that a browser would shorten.
 import { expect, type Page } from '@playwright/test';
-import { button, loaded, screenshot, test } from './fixtures.js';
+import { button, devices, loaded, screenshot, test } from './fixtures.js';
 
 /** Lets the server answer the next POST to an action, and then breaks the connection. */
 async function loseResponse(page: Page, action: string): Promise<void> {
@@ -18,7 +18,7 @@ function collapsedTexts(page: Page): Promise<string[]> {
     .map((element) => element.outerHTML));
 }
 
-for (const [device, viewport] of Object.entries({ desktop: { width: 1360, height: 860 }, phone: { width: 390, height: 800 } })) {
+for (const [device, viewport] of Object.entries(devices)) {
   test(`a lost response, a changed schedule and a deleted queue on a ${device}`, async ({ page, server }) => {
     await page.setViewportSize(viewport);
     await server.push('reports', [{ payload: 0 }]);
