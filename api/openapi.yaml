@@ -2368,6 +2368,9 @@ components:
           type:
             - integer
             - "null"
+        awaiting:
+          $ref: "#/components/schemas/JobAwaiting"
+          description: What a postponed job with steps waits for.
         consumerGroup:
           description: The group whose state this is. __QUEUE_MODE__ means consumers without a group.
           examples:
@@ -3677,6 +3680,9 @@ components:
           type: integer
         forever:
           description: The key never expires.
+          type: boolean
+        keepExpiry:
+          description: "put with expect: the key expires when the expected version would have. Instead of ttlSeconds or forever."
           type: boolean
         key:
           description: Required, except for getMany and getPrefix.
@@ -23110,6 +23116,13 @@ paths:
           schema:
             default: newest
             description: "Which messages of each partition come first: newest or oldest."
+            type: string
+        - description: Only the message with this id. No index has it, so also give a queue or a range of times.
+          explode: false
+          in: query
+          name: messageId
+          schema:
+            description: Only the message with this id. No index has it, so also give a queue or a range of times.
             type: string
         - description: Page size.
           explode: false

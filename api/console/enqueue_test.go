@@ -32,12 +32,12 @@ func TestEnqueueObeysTheRulesOfTheTask(t *testing.T) {
 	require.Equal(t, payload, s.follow(job, "Download").Body.String())
 	require.Contains(t, s.after(s.submit(open(), "payload", "2", "partition", "a", "uniqueKey", "u")).text(), "Id first")
 	require.Contains(t, s.log.String(), "has the same unique key")
-	require.Equal(t, "true", s.lease("sync").message.Headers["regent-infer-arguments"], "a Python worker reads the object by name")
+	require.Equal(t, "true", (*s.lease("sync").message.Headers)["regent-infer-arguments"], "a Python worker reads the object by name")
 
 	s.defineRules("mail", `{"priority": "low"}`)
 	for given, want := range map[string]string{"": "low", "high": "high"} {
 		s.ok(s.submit(s.get("enqueue?queue=mail"), "payload", "1", "priority", given))
-		require.Equal(t, want, s.lease("mail").message.Headers["regent-priority"])
+		require.Equal(t, want, (*s.lease("mail").message.Headers)["regent-priority"])
 	}
 }
 
