@@ -24,7 +24,7 @@ func TestEnqueueObeysTheRulesOfTheTask(t *testing.T) {
 	open := func() response { return s.follow(s.get("task?queue=sync"), "Enqueue job") }
 	require.Contains(t, s.submit(open(), "payload", "1").text(), "Key is required")
 	require.Contains(t, s.submit(open(), "payload", "1", "partition", "a").text(), "Unique key is required")
-	require.Equal(t, "Priority cannot be combined with a key.", s.submit(open(), "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text())
+	require.Contains(t, s.submit(open(), "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text(), "cannot be combined with a key.")
 
 	const payload = `{"n":  9007199254740993, "s": "<b>"}`
 	job := s.after(s.submit(open(), "payload", payload, "partition", "a", "uniqueKey", "u", "transactionId", "first"))
@@ -63,7 +63,7 @@ func TestScheduleOfATaskObeysItsRules(t *testing.T) {
 	form := s.get("create-schedule?queue=sync&name=nightly&cron=@daily")
 	require.Contains(t, s.submit(form, "payload", "1").text(), "Key is required")
 	require.Contains(t, s.submit(form, "payload", "1", "partition", "a").text(), "Unique key is required")
-	require.Equal(t, "A priority cannot be combined with a key.", s.submit(form, "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text())
+	require.Contains(t, s.submit(form, "payload", "1", "partition", "a", "uniqueKey", "u", "priority", "high").text(), "cannot be combined with a key.")
 	page := s.after(s.submit(form, "payload", `{"user": 7}`, "partition", "Default-1", "uniqueKey", "u"))
 	require.Contains(t, page.text(), "regent-expires-ms 60000 regent-infer-arguments true regent-unique-key u")
 

@@ -60,15 +60,18 @@ var rewordings = []struct {
 }{
 	{regexp.MustCompile(`^((jobs|items|operations)\[0\]|options)\.`), ""},
 	{regexp.MustCompile(`^(\S+): invalid integer$`), "$1 must be a whole number"},
+	{regexp.MustCompile(`^(\S+): required .*`), "$1 is required"},
+	{regexp.MustCompile(`must be a whole number of \d+ bits$`), "is out of range"},
 	{regexp.MustCompile(`^(\S+): expected number <= `), "$1 must be at most "},
 	{regexp.MustCompile(`^(\S+): expected number >= `), "$1 must be at least "},
 	{regexp.MustCompile(`^(?i)bad body: invalid surrogate.*`), "payload has half of a surrogate pair"},
 	{regexp.MustCompile(`^match must be JSON, such as .*`), `match must be a field and its value, such as "user": 7, or any JSON value`},
 	{regexp.MustCompile(`^match must be JSON that the type jsonb accepts$`), `match has a number that is too large, or a character such as \u0000`},
-	{regexp.MustCompile(`^after is not a cursor .*`), "the link to this page of the list is damaged. Open its first page"},
+	{regexp.MustCompile(`^after:? .*`), "the link to this page of the list is damaged. Open its first page"},
 	{regexp.MustCompile(`^reference is not one that .*`), "this is not the reference of a job"},
 	{regexp.MustCompile(`^Authentication required$`), "Enter an API key or a token"},
 	{regexp.MustCompile(`^Bad token header$`), "This is neither an API key nor a token. Check that you have pasted all of it"},
+	{regexp.MustCompile(`^(Invalid|Unsupported) token (\w+)$`), "The server does not accept the $2 of this token"},
 	{regexp.MustCompile(`^Unknown API key$`), "This API key does not exist, or has been revoked"},
 }
 

@@ -22,6 +22,9 @@ func TestWrongInputIsExplainedInTheWordsOfThePage(t *testing.T) {
 		"messages?panel=messages&offset=1":                            "The filter “Start at offset” requires a queue and a partition.",
 		"messages?panel=messages&offset=x":                            "The filter “Start at offset” must be a whole number.",
 		"messages?panel=messages&messageId=7":                         "Message id must be a UUID.",
+		"dead-letters?panel=list&after=x+y":                           "The link to this page of the list is damaged.",
+		"job?panel=error&reference=x":                                 "The address is damaged. This is not the reference of a job.",
+		"configure?queue=orders&set.retryLimit=99999999999":           "retryLimit is out of range.",
 		"create-schedule?queue=mail&name=n&cron=x":                    "Expression ",
 		"create-schedule?queue=mail&name=n&cron=@daily&timezone=Mars": "Time zone ",
 	} {
@@ -30,7 +33,7 @@ func TestWrongInputIsExplainedInTheWordsOfThePage(t *testing.T) {
 	enqueue := s.get("enqueue?queue=mail")
 	for _, c := range [][3]string{
 		{"payload", " ", "Payload is empty."}, {"payload", "{\n\"a\": b}", "Payload is not valid JSON in line 2."},
-		{"delay", "soon", "Delay must be a duration"}, {"delay", "9999d", "Delay must be at most 90d."}, {"payload", `"\ud800"`, "Payload has half"}, {"transactionId", "a\tb", "Id must"},
+		{"delay", "soon", "Delay must be a duration"}, {"delay", "9999d", "Delay must be at most 90d."}, {"payload", `"\ud800"`, "Payload has half"}, {"transactionId", "a\tb", "Id holds a control character."},
 		{"partition", strings.Repeat("k", 300), "Key must"},
 	} {
 		require.Contains(t, s.submit(enqueue, "payload", "1", c[0], c[1]).text(), c[2])

@@ -206,7 +206,7 @@ func TestOperatorSendsTheAwaitedSignal(t *testing.T) {
 	resumed := s.lease("orders")
 	resumed.ack(object{"status": "completed"})
 
-	late := s.submit(s.get(strings.Replace(address, "job", "signal-job", 1) + "&name=other"))
+	late := s.submit(s.get(strings.Replace(address, "job", "signal-job", 1)+"&name=other"), "value", "1")
 	require.Equal(t, http.StatusConflict, late.Code)
 	require.Contains(t, late.text(), "completed")
 }

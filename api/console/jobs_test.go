@@ -85,7 +85,7 @@ func TestSearchMatchesAFieldExactly(t *testing.T) {
 		require.Contains(t, found, "wanted")
 		require.NotRegexp(t, "longer|text orders|nul", found)
 	}
-	require.Contains(t, s.get("messages?match=order").text(), "match must be JSON")
+	require.Contains(t, s.get("messages?match=order").text(), "must be a field and its value")
 }
 
 func TestJobsShowProgressExpiryAndAHeldKey(t *testing.T) {

@@ -33,7 +33,7 @@ type loader func(*request) (ui.Node, error)
 
 func (p page) serve(w http.ResponseWriter, r *request) error {
 	if err := r.require(p.required...); err != nil {
-		return damagedAddress(err)
+		return r.damagedAddress(err)
 	}
 	heading, panels := p.layout(r)
 	if r.query.Has("panel") {
@@ -71,14 +71,16 @@ func (p page) missing(r *request, first panel, failure error) error {
 	case status == http.StatusNotFound:
 		return failure
 	case status == http.StatusBadRequest && !isFilteredList:
-		return damagedAddress(failure)
+		return r.damagedAddress(failure)
 	case status == http.StatusServiceUnavailable:
 		return nil
 	}
 	return r.missingQueue()
 }
 
-func damagedAddress(cause error) error { return notFound("The address is damaged: " + cause.Error()) }
+func (r *request) damagedAddress(cause error) error {
+	return notFound("The address is damaged. " + r.sentence(cause))
+}
 
 // missingQueue returns an error if the URL names a queue that does not exist, and for which no timer or schedule waits.
 func (r *request) missingQueue() error {
@@ -87,7 +89,7 @@ func (r *request) missingQueue() error {
 	}
 	_, err := r.findOwnQueue()
 	if status := statusOf(err); status == http.StatusBadRequest {
-		return damagedAddress(err)
+		return r.damagedAddress(err)
 	} else if status != http.StatusNotFound {
 		return nil
 	}

@@ -48,7 +48,7 @@ func (c *console) public(handle handler) http.Handler {
 		r.fixedGroup = sync.OnceValue(func() string { return taskGroupOf(r, r.queue()) })
 		var err error
 		if r.query, err = url.ParseQuery(raw.URL.RawQuery); err != nil {
-			r.fail(w, damagedAddress(err))
+			r.fail(w, r.damagedAddress(err))
 		} else if err = handle(w, r); err != nil {
 			r.fail(w, err)
 		}

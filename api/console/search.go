@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/google/uuid"
 
@@ -14,10 +15,18 @@ import (
 	"regent.local/regent/api/wire"
 )
 
+const maxNameLength = 255
+
 func searchPage(r *request) (ui.Heading, []panel) {
 	term := r.searchTerm()
+	byName := func(load loader) loader {
+		if utf8.RuneCountInString(term) > maxNameLength { // as a reference can be
+			return fixed(ui.Absent())
+		}
+		return load
+	}
 	panels := []panel{
-		{id: "tasks", title: "Tasks", load: searchTasks},
+		{id: "tasks", title: "Tasks", load: byName(searchTasks)},
 		{id: "workers", title: "Workers", load: searchWorkers},
 		{id: "jobs", title: "Jobs with this id or reference", load: searchJobsByID, deferred: true},
 	}
@@ -35,7 +44,7 @@ func searchPage(r *request) (ui.Heading, []panel) {
 	}
 	return ui.Heading{Title: "Results for “" + term + "”"}, append(panels,
 		panel{id: "messages", title: "Messages with this transaction id", load: searchMessages(term), deferred: true},
-		panel{id: "names", title: "Queues and groups", load: searchNames},
+		panel{id: "names", title: "Queues and groups", load: byName(searchNames)},
 		panel{id: "dead-letters", title: "Dead letters with this transaction id", load: searchDeadLetters(term), deferred: true},
 	)
 }

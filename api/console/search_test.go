@@ -26,6 +26,12 @@ func TestSearchFindsWhatThePagesShow(t *testing.T) {
 	require.Contains(t, s.follow(search(" "+reference, "jobs"), "shop.send_receipt").text(), "Id welcome")
 	require.Contains(t, search(wire.Reference("mail", "Default", "gone", 0), "jobs").text(), "retention may have deleted it")
 
+	long := strings.Repeat("é", 200)
+	s.enqueue("mail", object{"transactionId": long, "payload": 1})
+	reference = s.value(`SELECT reference FROM queen.jobs WHERE reference <> $1`, reference)
+	require.NotContains(t, s.text("search?q="+reference), "is longer than", "no name is as long as this reference")
+	require.Contains(t, search(reference, "jobs").text(), "mail Pending")
+
 	s.push(object{"queue": "orders", "transactionId": "first", "payload": 1}, object{"queue": "orders", "transactionId": "second", "payload": 2})
 	s.call("timers", object{"operations": []object{{"op": "schedule", "queue": "orders", "timerKey": "k", "txn": "delayed", "delayMs": 0, "payload": []byte("3")}}})
 	s.sql(`SELECT pg_sleep(0.002), queen.log_fire_timers_step_v1()`) // its message is stored after the time in its id
