@@ -35,7 +35,7 @@ func (s site) crawl(search string) map[string][]string {
 		if path == "job" && !query.Has("panel") || path == "jobs" && !query.Has("state") { // the buttons depend on the job's state
 			shape += query.Get("reference") + query.Get("queue")
 		}
-		if path == "queue" { // the buttons depend on its kind
+		if path == "queue" || path == "task" { // the buttons depend on its kind, and the links on its limits
 			shape += query.Get("queue")
 		}
 		if seen[shape] {
@@ -169,12 +169,12 @@ func TestEmptyStatesAndPaging(t *testing.T) {
 func TestInvalidAddresses(t *testing.T) {
 	s := newSite(t)
 	for target, want := range map[string]string{
-		"queue":                   "queue is missing",
+		"queue":                   "Queue is missing",
 		"queue?queue=none":        "Queue none does not exist",
 		"queues?search=%zz":       "The address is damaged",
-		"queues?sort=color":       "sort",
+		"queues?sort=color":       "Sort must be",
 		"queues?panel=none":       "This panel does not exist",
-		"messages?from=yesterday": "from must be a time",
+		"messages?from=yesterday": "“From” must be a time",
 		"none":                    "This page does not exist",
 	} {
 		page := s.get(target)

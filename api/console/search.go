@@ -12,15 +12,14 @@ import (
 	"github.com/google/uuid"
 
 	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
 )
-
-const maxNameLength = 255
 
 func searchPage(r *request) (ui.Heading, []panel) {
 	term := r.searchTerm()
 	byName := func(load loader) loader {
-		if utf8.RuneCountInString(term) > maxNameLength { // as a reference can be
+		if utf8.RuneCountInString(term) > ident.MaxName { // as a reference can be
 			return fixed(ui.Absent())
 		}
 		return load
