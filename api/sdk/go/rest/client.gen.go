@@ -2420,7 +2420,8 @@ type FetchedRecord struct {
 // FoundJob defines model for FoundJob.
 type FoundJob struct {
 	// Attempts Deliveries so far. Except on the queue of a task, a completed job has attempts and worker only if it has an output.
-	Attempts *int32 `json:"attempts"`
+	Attempts *int32       `json:"attempts"`
+	Awaiting *JobAwaiting `json:"awaiting,omitempty"`
 
 	// ConsumerGroup The group whose state this is. __QUEUE_MODE__ means consumers without a group.
 	//
@@ -3342,6 +3343,9 @@ type KVOperation struct {
 
 	// Forever The key never expires.
 	Forever *bool `json:"forever,omitempty"`
+
+	// KeepExpiry put with expect: the key expires when the expected version would have. Instead of ttlSeconds or forever.
+	KeepExpiry *bool `json:"keepExpiry,omitempty"`
 
 	// Key Required, except for getMany and getPrefix.
 	Key *string `json:"key,omitempty"`
@@ -9563,6 +9567,9 @@ type SearchMessagesParams struct {
 
 	// Order Which messages of each partition come first: newest or oldest.
 	Order *string `form:"order,omitempty" json:"order,omitempty"`
+
+	// MessageID Only the message with this id. No index has it, so also give a queue or a range of times.
+	MessageID *string `form:"messageId,omitempty" json:"messageId,omitempty"`
 
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
@@ -21379,6 +21386,18 @@ func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*htt
 		if params.Order != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "order", *params.Order, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.MessageID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "messageId", *params.MessageID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {

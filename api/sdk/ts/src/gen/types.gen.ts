@@ -1447,6 +1447,10 @@ export type FoundJob = {
      */
     attempts: number | null;
     /**
+     * What a postponed job with steps waits for.
+     */
+    awaiting?: JobAwaiting;
+    /**
      * The group whose state this is. __QUEUE_MODE__ means consumers without a group.
      */
     consumerGroup: string | null;
@@ -2454,6 +2458,10 @@ export type KvOperation = {
      * The key never expires.
      */
     forever?: boolean;
+    /**
+     * put with expect: the key expires when the expected version would have. Instead of ttlSeconds or forever.
+     */
+    keepExpiry?: boolean;
     /**
      * Required, except for getMany and getPrefix.
      */
@@ -12584,6 +12592,10 @@ export type SearchMessagesData = {
          * Which messages of each partition come first: newest or oldest.
          */
         order?: string;
+        /**
+         * Only the message with this id. No index has it, so also give a queue or a range of times.
+         */
+        messageId?: string;
         /**
          * Page size.
          */

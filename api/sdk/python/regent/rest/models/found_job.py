@@ -11,6 +11,7 @@ from ..models.found_job_state import FoundJobState
 from ..types import UNSET, Unset
 
 if TYPE_CHECKING:
+    from ..models.job_awaiting import JobAwaiting
     from ..models.job_details import JobDetails
     from ..models.job_wait import JobWait
 
@@ -61,6 +62,7 @@ class FoundJob:
         postponed (bool | Unset): Whether it is retrying because it waits for a time, a signal or children, and not
             because it has failed.
         parent (str | Unset): The reference of the job that has spawned it.
+        awaiting (JobAwaiting | Unset):
     """
 
     attempts: int | None
@@ -96,6 +98,7 @@ class FoundJob:
     details: JobDetails | Unset = UNSET
     postponed: bool | Unset = UNSET
     parent: str | Unset = UNSET
+    awaiting: JobAwaiting | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -192,6 +195,10 @@ class FoundJob:
 
         parent = self.parent
 
+        awaiting: dict[str, Any] | Unset = UNSET
+        if not isinstance(self.awaiting, Unset):
+            awaiting = self.awaiting.to_dict()
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -244,11 +251,14 @@ class FoundJob:
             field_dict["postponed"] = postponed
         if parent is not UNSET:
             field_dict["parent"] = parent
+        if awaiting is not UNSET:
+            field_dict["awaiting"] = awaiting
 
         return field_dict
 
     @classmethod
     def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+        from ..models.job_awaiting import JobAwaiting  # noqa: PLC0415
         from ..models.job_details import JobDetails  # noqa: PLC0415
         from ..models.job_wait import JobWait  # noqa: PLC0415
 
@@ -416,6 +426,13 @@ class FoundJob:
 
         parent = d.pop("parent", UNSET)
 
+        _awaiting = d.pop("awaiting", UNSET)
+        awaiting: JobAwaiting | Unset
+        if isinstance(_awaiting, Unset):
+            awaiting = UNSET
+        else:
+            awaiting = JobAwaiting.from_dict(_awaiting)
+
         found_job = cls(
             attempts=attempts,
             consumer_group=consumer_group,
@@ -450,6 +467,7 @@ class FoundJob:
             details=details,
             postponed=postponed,
             parent=parent,
+            awaiting=awaiting,
         )
 
         found_job.additional_properties = d

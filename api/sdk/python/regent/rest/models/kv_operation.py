@@ -32,6 +32,8 @@ class KVOperation:
         required (bool | Unset): Roll back the whole call if this write is not applied.
         ttl_seconds (int | Unset): put, putIfAbsent, incr: time to live. Give either this or forever.
         value (Any | Unset): put, putIfAbsent: any JSON value.
+        keep_expiry (bool | Unset): put with expect: the key expires when the expected version would have. Instead of
+            ttlSeconds or forever.
     """
 
     ns: str
@@ -50,6 +52,7 @@ class KVOperation:
     required: bool | Unset = UNSET
     ttl_seconds: int | Unset = UNSET
     value: Any | Unset = UNSET
+    keep_expiry: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -87,6 +90,8 @@ class KVOperation:
 
         value = self.value
 
+        keep_expiry = self.keep_expiry
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -123,6 +128,8 @@ class KVOperation:
             field_dict["ttlSeconds"] = ttl_seconds
         if value is not UNSET:
             field_dict["value"] = value
+        if keep_expiry is not UNSET:
+            field_dict["keepExpiry"] = keep_expiry
 
         return field_dict
 
@@ -161,6 +168,8 @@ class KVOperation:
 
         value = d.pop("value", UNSET)
 
+        keep_expiry = d.pop("keepExpiry", UNSET)
+
         kv_operation = cls(
             ns=ns,
             op=op,
@@ -178,6 +187,7 @@ class KVOperation:
             required=required,
             ttl_seconds=ttl_seconds,
             value=value,
+            keep_expiry=keep_expiry,
         )
 
         kv_operation.additional_properties = d

@@ -22,6 +22,7 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
+    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -47,6 +48,8 @@ def _get_kwargs(
     params["offset"] = offset
 
     params["order"] = order
+
+    params["messageId"] = message_id
 
     params["limit"] = limit
 
@@ -138,6 +141,7 @@ def sync_detailed(
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
+    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -163,6 +167,8 @@ def sync_detailed(
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -187,6 +193,7 @@ def sync_detailed(
         to=to,
         offset=offset,
         order=order,
+        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -212,6 +219,7 @@ def sync(
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
+    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -237,6 +245,8 @@ def sync(
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -262,6 +272,7 @@ def sync(
         to=to,
         offset=offset,
         order=order,
+        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -281,6 +292,7 @@ async def asyncio_detailed(
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
+    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -306,6 +318,8 @@ async def asyncio_detailed(
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -330,6 +344,7 @@ async def asyncio_detailed(
         to=to,
         offset=offset,
         order=order,
+        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -353,6 +368,7 @@ async def asyncio(
     to: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
+    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -378,6 +394,8 @@ async def asyncio(
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -404,6 +422,7 @@ async def asyncio(
             to=to,
             offset=offset,
             order=order,
+            message_id=message_id,
             limit=limit,
             after=after,
             preview=preview,
