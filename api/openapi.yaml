@@ -2099,6 +2099,106 @@ components:
         - "n"
         - share
       type: object
+    ExportPage:
+      properties:
+        next:
+          description: Pass it as after for the next page, even if this one is empty. Absent when the export is complete.
+          type: string
+        records:
+          items:
+            $ref: "#/components/schemas/ExportRecord"
+          type: array
+      required:
+        - records
+      type: object
+    ExportRecord:
+      properties:
+        attempts:
+          description: The deliveries of a job.
+          format: int32
+          type: integer
+        consumerGroup:
+          type: string
+        createdAt:
+          format: date-time
+          type: string
+        deadLetterId:
+          type: string
+        errorMessage:
+          description: The last error. Except for a dead letter, at most its first 1000 characters.
+          type: string
+        failedAt:
+          format: date-time
+          type: string
+        finishedAt:
+          format: date-time
+          type: string
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        id:
+          description: The message id.
+          type: string
+        isEncrypted:
+          description: Whether it is stored encrypted. The export has its plaintext.
+          type: boolean
+        isNumbered:
+          description: Whether the partition is a numbered one, as those of a Kafka topic are.
+          type: boolean
+        key:
+          description: The message key. The key of a task's job is its partition.
+          type: string
+        offset:
+          format: int64
+          type: integer
+        partition:
+          examples:
+            - customer-17
+          type: string
+        partitionId:
+          type: string
+        payload:
+          description: The payload's exact JSON text, as a string. Absent if it is lost.
+          examples:
+            - "{\"total\":12.5}"
+          type: string
+        producerSub:
+          type: string
+        queue:
+          examples:
+            - orders
+          type: string
+        reference:
+          description: Identifies a job.
+          type: string
+        retryCount:
+          description: Failed attempts before the message became a dead letter.
+          format: int32
+          type: integer
+        runAt:
+          description: When the delay, back-off or postponement of a job ends.
+          format: date-time
+          type: string
+        stack:
+          description: The stack trace of a dead letter.
+          type: string
+        state:
+          description: The state of a job, which can also be postponed.
+          type: string
+        task:
+          type: string
+        traceId:
+          type: string
+        transactionId:
+          examples:
+            - order-4711
+          type: string
+      required:
+        - queue
+        - partition
+        - transactionId
+      type: object
     ExtendLeasesRequest:
       properties:
         alive:
@@ -17531,6 +17631,180 @@ paths:
       tags:
         - dead letters
       x-access-level: read-only
+  /api/v1/dlq/export:
+    get:
+      description: Returns the dead letters that failed before the first page, oldest first. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+      operationId: export-dead-letters
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - orders
+            type: string
+        - description: Only this group.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this group.
+            examples:
+              - billing
+            type: string
+        - description: Only this partition.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only this partition.
+            type: string
+        - description: Only this message.
+          explode: false
+          in: query
+          name: transactionId
+          schema:
+            description: Only this message.
+            type: string
+        - description: Only errors that contain this text, case-sensitively.
+          explode: false
+          in: query
+          name: error
+          schema:
+            description: Only errors that contain this text, case-sensitively.
+            type: string
+        - description: Only errors with this signature, as returned by the summary.
+          explode: false
+          in: query
+          name: signature
+          schema:
+            description: Only errors with this signature, as returned by the summary.
+            type: string
+        - description: Only failures at or after this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only failures at or after this time.
+            type: string
+        - description: Only failures before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only failures before this time.
+            type: string
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                records:
+                  - queue: orders
+                    partition: customer-17
+                    transactionId: order-4711
+                    payload: "{\"total\":12.5}"
+              schema:
+                $ref: "#/components/schemas/ExportPage"
+          description: A page of the export.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Export dead letters
+      tags:
+        - dead letters
+      x-access-level: read-only
   /api/v1/dlq/purge:
     post:
       description: Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
@@ -19329,6 +19603,210 @@ paths:
       security:
         - token: []
       summary: Count the jobs of tasks by state
+      tags:
+        - jobs
+      x-access-level: read-only
+  /api/v1/jobs/export:
+    get:
+      description: Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+      operationId: export-jobs
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - emails
+            type: string
+        - description: "Only this task: the name of its queue, or the dotted path of a Django task."
+          explode: false
+          in: query
+          name: task
+          schema:
+            description: "Only this task: the name of its queue, or the dotted path of a Django task."
+            type: string
+        - description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
+          explode: false
+          in: query
+          name: state
+          schema:
+            description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
+            examples:
+              - retrying
+            type: string
+        - description: Only jobs whose last error contains this text, case-sensitively.
+          explode: false
+          in: query
+          name: error
+          schema:
+            description: Only jobs whose last error contains this text, case-sensitively.
+            type: string
+        - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+          explode: false
+          in: query
+          name: match
+          schema:
+            description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+            examples:
+              - "{\"user\":7}"
+            type: string
+        - description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+          explode: false
+          in: query
+          name: text
+          schema:
+            description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+            type: string
+        - description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+            type: string
+        - description: Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+            type: string
+        - description: Only this group. The default is the workers of a task, and on other queues each group that reads them.
+          explode: false
+          in: query
+          name: consumerGroup
+          schema:
+            description: Only this group. The default is the workers of a task, and on other queues each group that reads them.
+            type: string
+        - description: Only partitions with this name.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only partitions with this name.
+            type: string
+        - description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+          explode: false
+          in: query
+          name: kind
+          schema:
+            description: With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+            type: string
+        - description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+          explode: false
+          in: query
+          name: excludePostponed
+          schema:
+            description: Leave out the postponed jobs, so that retrying selects only those that have failed.
+            type: boolean
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                records:
+                  - queue: orders
+                    partition: customer-17
+                    transactionId: order-4711
+                    payload: "{\"total\":12.5}"
+              schema:
+                $ref: "#/components/schemas/ExportPage"
+          description: A page of the export.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Export jobs
       tags:
         - jobs
       x-access-level: read-only
@@ -22885,6 +23363,198 @@ paths:
       security:
         - token: []
       summary: Browse messages, newest first
+      tags:
+        - browse
+      x-access-level: read-only
+  /api/v1/messages/export:
+    get:
+      description: Returns the messages that were stored before the first page, in order of queue, partition and offset. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+      operationId: export-messages
+      parameters:
+        - description: Only this queue.
+          explode: false
+          in: query
+          name: queue
+          schema:
+            description: Only this queue.
+            examples:
+              - orders
+            type: string
+        - description: Only partitions with this name.
+          explode: false
+          in: query
+          name: partition
+          schema:
+            description: Only partitions with this name.
+            type: string
+        - description: Only messages with this transaction id.
+          explode: false
+          in: query
+          name: transactionId
+          schema:
+            description: Only messages with this transaction id.
+            type: string
+        - description: Only messages with this key.
+          explode: false
+          in: query
+          name: key
+          schema:
+            description: Only messages with this key.
+            type: string
+        - description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+          explode: false
+          in: query
+          name: text
+          schema:
+            description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+            type: string
+        - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+          explode: false
+          in: query
+          name: match
+          schema:
+            description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+            type: string
+        - description: Only messages stored at or after this time.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only messages stored at or after this time.
+            type: string
+        - description: Only messages stored before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only messages stored before this time.
+            type: string
+        - description: The lowest offset, or -1 for no limit. Requires queue and partition.
+          explode: false
+          in: query
+          name: firstOffset
+          schema:
+            default: -1
+            description: The lowest offset, or -1 for no limit. Requires queue and partition.
+            format: int64
+            minimum: -1
+            type: integer
+        - description: The highest offset, or -1 for no limit. Requires queue and partition.
+          explode: false
+          in: query
+          name: lastOffset
+          schema:
+            default: -1
+            description: The highest offset, or -1 for no limit. Requires queue and partition.
+            format: int64
+            minimum: -1
+            type: integer
+        - description: The value of next from the previous page.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: The value of next from the previous page.
+            pattern: ^[A-Za-z0-9_-]*$
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              example:
+                records:
+                  - queue: orders
+                    partition: customer-17
+                    transactionId: order-4711
+                    payload: "{\"total\":12.5}"
+              schema:
+                $ref: "#/components/schemas/ExportPage"
+          description: A page of the export.
+        "400":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-400"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Bad Request
+        "401":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-401"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: No token, or none that is accepted.
+        "403":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-403"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: The token's role may not do this, or a page of another origin calls.
+        "404":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-404"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Not Found
+        "409":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-409"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Conflict
+        "429":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-429"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Too many calls of this key, subject or address.
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+        "500":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-500"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Internal Server Error
+        "503":
+          content:
+            application/json:
+              examples:
+                error:
+                  $ref: "#/components/examples/error-503"
+              schema:
+                $ref: "#/components/schemas/Error"
+          description: Service Unavailable
+          headers:
+            Retry-After:
+              description: Seconds to wait.
+              schema:
+                type: integer
+      security:
+        - token: []
+      summary: Export messages
       tags:
         - browse
       x-access-level: read-only

@@ -139,6 +139,8 @@ type Querier interface {
 	ExpireStreamStateStep(ctx context.Context, maxRows int32) (StepRow, error)
 	// ExplainJob tells why a job does not run, or returns no row if it is not waiting.
 	ExplainJob(ctx context.Context, arg ExplainJobParams) ([]JobWaitRow, error)
+	// Export returns a page of the messages, dead letters or jobs that match Filter, a JSON object.
+	Export(ctx context.Context, arg ExportParams) ([]byte, error)
 	// ExtendLease extends all active leases with the given lease id.
 	ExtendLease(ctx context.Context, arg ExtendLeaseParams) (LeaseRow, error)
 	// ExtendLeases extends the given leases without waiting for locks.

@@ -71,7 +71,7 @@ func loadCauses(r *request) (ui.Node, error) {
 	asOf, live := liveIfSmall(summary.Total)
 	return ui.Join(table, ui.Footer(note+asOf,
 		ui.If(query.Has("signature"), ui.LinkButton(r.here("signature", ""), "Show all causes")),
-		r.button(ui.Danger, "Purge all matches", "purge", query), r.button(ui.Neutral, "Redrive all matches", "redrive", query),
+		exportButton("export-dead-letters", query), r.button(ui.Danger, "Purge all matches", "purge", query), r.button(ui.Neutral, "Redrive all matches", "redrive", query),
 	), ui.If(len(r.filters(deadLetterFilters.names()...)) == 0, ui.Join(live))), nil
 }
 

@@ -18,7 +18,9 @@ func redriveDialog(r *request) (ui.Dialog, error) {
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
-	dialog, err := deadLetterDialog(r, "Purge", "dlq delete", func(wire.DeadLetterSummary) ui.Node { return ui.Notice(ui.Danger, deletionWarning) })
+	dialog, err := deadLetterDialog(r, "Purge", "dlq delete", func(wire.DeadLetterSummary) ui.Node {
+		return ui.Join(ui.Notice(ui.Danger, deletionWarning), exportFirst(r.filters(append(deadLetterFilters.names(), "queue")...)))
+	})
 	dialog.Danger = true
 	return dialog, err
 }

@@ -63,7 +63,8 @@ const (
 
 // bulkJobButtons offers the actions that apply to the state in the URL, for the selection and for all matches.
 func bulkJobButtons(r *request) ui.Node {
-	var selected, buttons []ui.Node
+	var selected []ui.Node
+	buttons := []ui.Node{exportButton("export-jobs", r.filters(append(jobFilters.names(), "group")...))}
 	for _, v := range []jobVerb{cancelJobs, redriveJobs, retryJobs} {
 		if r.jobState() == "" || !slices.ContainsFunc(strings.Split(r.jobState(), ","), func(state string) bool { return !slices.Contains(v.states, state) }) {
 			selected = append(selected, v.selectionButton(r))

@@ -75,7 +75,10 @@ func logIn(w http.ResponseWriter, r *request) error {
 	if err := r.readForm(w, 64<<10); err != nil {
 		return err
 	}
-	r.token = strings.TrimPrefix(strings.TrimSpace(r.PostForm.Get("token")), "Bearer ")
+	r.token = strings.TrimSpace(r.PostForm.Get("token"))
+	if scheme, token, _ := strings.Cut(r.token, " "); strings.EqualFold(scheme, "Bearer") {
+		r.token = strings.TrimSpace(token)
+	}
 	err := r.identify()
 	if err == nil && len(r.token) > maxTokenBytes {
 		err = wire.BadRequest("the token is too long for a cookie. Use an API key.")

@@ -2,9 +2,7 @@ package console
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -69,7 +67,7 @@ func messageResults(r *request, query url.Values, empty ui.Node) (ui.Node, error
 		if found.Next == "" && !query.Has("after") || query.Has("queue") && query.Has("partition") {
 			order = sortByTime(found.Messages, query.Get("order"))
 		}
-		return ui.Join(messageTable(found.Messages, query.Get("text")), r.pager(order, found.Next, exportButton(query))), err
+		return ui.Join(messageTable(found.Messages, query.Get("text")), r.pager(order, found.Next, exportButton("export", query))), err
 	case found.Next != "":
 		return ui.Empty("No match so far", "The search has not covered all messages yet. A queue, partition or time range makes it faster.",
 			ui.LinkButton(r.here("after", found.Next), "Continue searching")), err
@@ -103,7 +101,7 @@ func loadNewestMessages(r *request) (ui.Node, error) {
 		})
 	}
 	return ui.Join(messageTable(messages, ""), ui.Footer("The newest messages of the 10,000 partitions written last. A search covers all partitions.",
-		exportButton(r.filters("queue")), ui.LinkButton(r.here("order", "oldest"), "Browse all"))), nil
+		exportButton("export", r.filters("queue")), ui.LinkButton(r.here("order", "oldest"), "Browse all"))), nil
 }
 
 func pushCommand(queue string) ui.Node {
@@ -125,42 +123,3 @@ func messageURL(partitionID string, offset int64) string {
 }
 
 func offsetText(offset int64) ui.Node { return ui.Text(fmt.Sprint(offset)) }
-
-func exportButton(query url.Values) ui.Node {
-	query = with(query)
-	query.Del("after")
-	query.Del("limit")
-	return ui.LinkButton(withQuery("export", query), "Export")
-}
-
-// exportMessages streams all matches as NDJSON, up to the time of the request.
-func exportMessages(w http.ResponseWriter, r *request) error {
-	query, err := messageQuery(r)
-	if err != nil {
-		return err
-	}
-	query = with(query, "limit", "500", "to", cmp.Or(query.Get("to"), timestamp(time.Now())))
-	if !query.Has("offset") {
-		query.Set("order", "oldest")
-	}
-	found, err := get[wire.MessageSearchPage](r, "messages/search", query)
-	if err != nil {
-		return err
-	}
-	setAttachment(w, "application/x-ndjson", "messages.ndjson")
-	encoder := json.NewEncoder(w)
-	encoder.SetEscapeHTML(false)
-	for {
-		for _, m := range found.Messages {
-			err = cmp.Or(err, encoder.Encode(m))
-		}
-		if err != nil {
-			r.console.Log.WarnContext(r.Context(), "console export failed", "error", err)
-			panic(http.ErrAbortHandler) // the browser must not take a partial file for a complete one
-		}
-		if found.Next == "" {
-			return nil
-		}
-		found, err = get[wire.MessageSearchPage](r, "messages/search", with(query, "after", found.Next))
-	}
-}

@@ -51,7 +51,8 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 			ui.If(q.Unarchived > 0, ui.Notice(ui.Danger, "The archive lacks "+ui.Plural(q.Unarchived, "message")+" of this queue.")),
 			ui.If(q.StreamStateKeys > 0, ui.Notice(ui.Danger, "The stream queries that read it lose "+ui.Plural(q.StreamStateKeys, "key")+" of state.")),
 			ui.If(!q.IsTask && q.Timers+q.Schedules > 0, ui.Notice(ui.Warning,
-				ui.Plural(q.Timers, "timer")+" and "+ui.Plural(q.Schedules, "schedule")+" stay, and will create the queue again."))),
+				ui.Plural(q.Timers, "timer")+" and "+ui.Plural(q.Schedules, "schedule")+" stay, and will create the queue again.")),
+			exportQueueFirst(r.queue(), q.IsTask)),
 	}, err
 }
 

@@ -68,6 +68,8 @@ func pages() map[string]page {
 func downloads() map[string]handler {
 	return map[string]handler{
 		"export":              exportMessages,
+		"export-dead-letters": exportDeadLetters,
+		"export-jobs":         exportJobs,
 		"job-payload":         downloadJob,
 		"message-payload":     downloadMessage,
 		"dead-letter-payload": downloadDeadLetter,

@@ -24,6 +24,8 @@ func sinkDetail(s wire.SinkStatus) string {
 		return wire.Clip(orZero(s.LastError), 500)
 	case s.State == "stopped":
 		return "No server runs this sink."
+	case s.State == "missing":
+		return "The queue does not exist, so nothing is archived."
 	case s.RecordsLost > 0:
 		return ui.Plural(s.RecordsLost, "message") + " deleted before being archived."
 	case s.SafeTimeHeldBy != nil:
@@ -68,6 +70,10 @@ func loadSinks(r *request) (ui.Node, error) {
 			ui.Described(ui.Badge(sinkTone(s), s.State), sinkDetail(s)), ui.Text(hold),
 			ui.Count(s.Records), ui.Bytes(s.Bytes), ui.Count(s.RecordsLost), ui.Optional(s.ArchivedUntil, ui.Time))
 	}
-	return ui.Join(table.Or(ui.Paragraph("No sink is configured.")),
+	empty := "No sink is configured."
+	if r.query.Has("queue") {
+		empty = "No sink archives this queue."
+	}
+	return ui.Join(table.Or(ui.Paragraph(empty)),
 		ui.If(len(sinks) > pageRows, ui.Footer("Run regent sink status to see all "+ui.Plural(len(sinks), "row")+"."))), err
 }

@@ -124,6 +124,7 @@ func resources(b *base, d Deps) []resource {
 		&letterBulkHandler{replays},
 		&messageHandler{replays},
 		&searchHandler{b, d.Keyring},
+		&exportHandler{b, d.Keyring},
 		&latestHandler{b, d.Keyring},
 		&fetchHandler{b, d.Keyring, d.Stopping},
 		&changedHandler{b},

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -115,12 +114,7 @@ func readJobFilter(f wire.JobFilter, all bool) ([]byte, error) {
 	if f.Match != "" && (!json.Valid([]byte(f.Match)) || !utf8.ValidString(f.Match)) {
 		return nil, wire.BadField("match", `must be JSON, such as {"user": 7}`)
 	}
-	if since != nil {
-		f.From = since.UTC().Format(time.RFC3339Nano)
-	}
-	if until != nil {
-		f.To = until.UTC().Format(time.RFC3339Nano)
-	}
+	f.From, f.To = exactTime(since), exactTime(until)
 	return f.Document(all)
 }
 

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -22,25 +23,38 @@ func newDLQCmd() *cobra.Command {
 func newDLQListCmd() *cobra.Command {
 	var remote target.Flags
 	var format term.Format
-	var f client.DeadLetterFilter
+	var f letterFlags
 	var limit, offset int
+	var export *bool
 	cmd := &cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List dead letters, newest first",
-		Args:  cobra.MaximumNArgs(1),
+		Example: `  regent dlq list orders --group billing
+  regent dlq list orders --error timeout --export > failed.ndjson`,
+		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if limit < 1 || limit > client.MaxPage || offset < 0 {
 				return fmt.Errorf("--limit must be 1 to %d, and --offset must not be negative", client.MaxPage)
 			}
-			f.Queue = firstOf(args)
+			if err := f.parseFilter(args, time.Now()); err != nil {
+				return err
+			}
+			if !*export && f.filter != (client.DeadLetterFilter{Queue: f.filter.Queue, Group: f.filter.Group}) {
+				return errors.New("filters other than --group need --export")
+			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
 			if err != nil {
 				return err
 			}
 			defer c.Close()
-			letters, err := c.DeadLetters(cmd.Context(), f, limit, offset, format.Resolve(cmd.OutOrStdout(), "json") == "table")
+			if *export {
+				return printExport(cmd, format, func(after string) (wire.ExportPage, error) {
+					return c.ExportDeadLetters(cmd.Context(), f.filter, after)
+				})
+			}
+			letters, err := c.DeadLetters(cmd.Context(), f.filter, limit, offset, format.Resolve(cmd.OutOrStdout(), "json") == "table")
 			if err == nil && len(letters) == 0 {
-				err = client.MissingQueue(cmd.Context(), c, f.Queue)
+				err = client.MissingQueue(cmd.Context(), c, f.filter.Queue)
 			}
 			if err != nil {
 				return err
@@ -51,9 +65,10 @@ func newDLQListCmd() *cobra.Command {
 	}
 	remote.AddFlags(cmd, queryRetryFor)
 	format.AddFlag(cmd)
-	cmd.Flags().StringVar(&f.Group, "group", "", "filter by consumer group")
+	f.addFilterFlags(cmd)
 	cmd.Flags().IntVar(&limit, "limit", 100, "maximum number of dead letters")
 	cmd.Flags().IntVar(&offset, "offset", 0, "number of dead letters to skip")
+	export = addExportFlag(cmd, "limit", "offset")
 	return cmd
 }
 

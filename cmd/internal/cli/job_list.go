@@ -91,10 +91,14 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 	limit := cmd.Flags().Int("limit", 100, "maximum number of jobs")
 	sort := cmd.Flags().String("sort", "", "newest or queue (default: newest for a table)")
 	after := cmd.Flags().String("after", "", "continue an earlier list")
+	export := addExportFlag(cmd, "limit", "sort", "after")
 	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
 		filter, err := flags.filter(time.Now())
 		if err != nil {
 			return err
+		}
+		if *export {
+			return printExport(cmd, format, func(after string) (wire.ExportPage, error) { return c.ExportJobs(cmd.Context(), filter, after) })
 		}
 		if *limit < 1 {
 			return errors.New("--limit must be at least 1")

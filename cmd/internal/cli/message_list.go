@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
@@ -19,6 +20,7 @@ func newMessageListCmd() *cobra.Command {
 	var format term.Format
 	var r client.BrowseRequest
 	var from, to string
+	var export *bool
 	cmd := &cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List messages with their state, newest first",
@@ -26,7 +28,8 @@ func newMessageListCmd() *cobra.Command {
 them. A message is pending or processing until the slowest group has completed
 it, as in "regent queue show". With --group, the state is that of one group. Use
 "regent tail" to see messages in log order. Without --partition, it reads only
-the 10,000 partitions that were written last.
+the 10,000 partitions that were written last. --export has neither limit: it
+prints all messages between exactly --from and --to, oldest first.
 
 With --dsn, encrypted payloads are shown as stored, because only a server has
 the key.`,
@@ -52,6 +55,11 @@ the key.`,
 				return err
 			}
 			defer c.Close()
+			if *export {
+				return printExport(cmd, format, func(after string) (wire.ExportPage, error) {
+					return c.ExportMessages(cmd.Context(), r.Queue, r.Partition, r.From, r.To, after)
+				})
+			}
 			return listMessages(cmd, c, format, r)
 		},
 	}
@@ -66,6 +74,7 @@ the key.`,
 	fl.StringVar(&to, "to", "", "end time, rounded up to the end of its minute (default: now)")
 	fl.IntVar(&r.Limit, "limit", 100, "maximum number of messages")
 	fl.IntVar(&r.Offset, "offset", 0, "number of messages to skip")
+	export = addExportFlag(cmd, "limit", "offset", "group", "state", "status")
 	return cmd
 }
 

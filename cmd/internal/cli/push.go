@@ -32,6 +32,10 @@ record number. Pushing the same content twice within the queue's dedup window
 therefore stores it once. A changed file and standard input get new IDs. JSON
 paths follow RFC 9535; a.b is short for $.a.b.
 
+An export of the console, or of a list with --export, is loaded with its
+payloads, partitions, ids, keys and headers. It must be complete. Flags replace
+single parts, and with --payload-key its lines are ordinary records.
+
 The report of a single message has its reference, for regent job.
 
 With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
@@ -65,7 +69,9 @@ With --dsn, an encrypted queue rejects plaintext: only a server has the key.`,
 	fl.IntVar(&f.Concurrency, "concurrency", 4, "concurrent requests; at most one per partition")
 	fl.BoolVar(&f.Restart, "restart", false, "ignore the progress file and start from the beginning")
 	fl.BoolVar(&f.SkipBad, "skip-bad", false, "report and skip invalid records instead of stopping")
-	fl.BoolVar(&f.Yes, "yes", false, "continue even if messages may be stored twice")
+	fl.BoolVar(&f.Yes, "yes", false, "continue even if messages may be stored twice, or exported jobs lose their delay")
+	fl.StringVar(&f.FromQueue, "from-queue", "", "of an export of several queues, load only this one")
+	fl.BoolVar(&f.Partial, "partial", false, "load an export that is cut off, or from which lines were removed")
 	cmd.MarkFlagsMutuallyExclusive("partition", "partition-key")
 	return cmd
 }

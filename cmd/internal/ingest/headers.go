@@ -3,7 +3,6 @@ package ingest
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"strings"
 
 	"regent.local/regent/api/wire"
@@ -24,9 +23,7 @@ func (m *itemMaker) headersOf(doc any) (wire.Headers, error) {
 	if !ok {
 		return nil, fmt.Errorf("the value at %s is not an object of strings", m.headersKey)
 	}
-	// An exported message may have been redriven to one group, but every group receives this one.
-	delete(headers, "regent-only-group")
-	maps.Copy(headers, m.headers)
+	headers = m.withOwnHeaders(headers)
 	return headers, client.CheckHeaders(headers)
 }
 

@@ -37,6 +37,8 @@ type Options struct {
 	Batch, Concurrency             int
 	BatchBytes                     term.SizeFlag
 	Restart, SkipBad, Yes          bool
+	FromQueue                      string
+	Partial                        bool
 }
 
 // pushRun is one run of the command.
@@ -84,6 +86,9 @@ func Run(cmd *cobra.Command, f *Options, queue, file string) error {
 		return err
 	}
 	defer source.Close()
+	if err := r.checkExport(options); err != nil {
+		return err
+	}
 	whole, err := r.findKeyField(source, options)
 	if err != nil {
 		return err
@@ -124,11 +129,12 @@ func (r *pushRun) makePusher() error {
 		return fmt.Errorf("--partition: %w", err)
 	}
 	r.state = progress{Queue: r.queue, Partition: f.Partition, PartitionKey: f.PartitionKey, IDKey: f.IDKey, Key: f.Key, Skipping: f.SkipBad,
-		HeadersKey: f.HeadersKey, PayloadKey: f.PayloadKey, Headers: digestOf(f.Headers)}
+		HeadersKey: f.HeadersKey, PayloadKey: f.PayloadKey, Headers: digestOf(f.Headers), FromQueue: f.FromQueue}
 	r.push = pusher{
 		batch: f.Batch, batchBytes: int64(f.BatchBytes), concurrency: f.Concurrency, skipBad: f.SkipBad,
 		maker: itemMaker{queue: r.queue, partition: cmp.Or(f.Partition, DefaultPartName), partitionKey: partitionKey, idKey: idKey, key: key,
-			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey, needsKey: f.SkipBad},
+			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey, needsKey: f.SkipBad, hasPartition: f.Partition != "",
+			export: exportReader{fromQueue: f.FromQueue, partial: f.Partial, runsDelayed: f.Yes}},
 		onBad: func(err error) { r.notify("%s: %v; skipped", r.name, err) },
 	}
 	return nil
@@ -174,6 +180,9 @@ func (r *pushRun) conclude(err, saveErr error) error {
 			return nil
 		}
 		r.noteSingleArray()
+		if n := r.push.counts.duplicates.Load(); n > 0 && r.push.maker.export.found {
+			r.notify("%s not stored, because the queue already has their ids or unique keys", term.Count(n, "exported record"))
+		}
 		if n := r.push.maker.withoutKey; n > 0 {
 			r.notify("%s had no value at --key %s", term.Count(n, "record"), r.flags.Key)
 		}

@@ -45,6 +45,8 @@ type itemMaker struct {
 	needsKey               bool         // a record without a key is invalid, so that --skip-bad skips it
 	foundKey               bool         // a record has the field at key
 	withoutKey             int64        // records without a value there
+	hasPartition           bool         // partition was given, so it replaces that of an exported record
+	export                 exportReader
 }
 
 // parsePath reads a JSONPath; a.b is short for $.a.b. Empty means none.
@@ -68,17 +70,25 @@ func parsePath(flag, path string) (*jsonpath.Path, error) {
 	return p, nil
 }
 
-// item returns the message of a record, or a *records.Error.
+// item returns the message of a record, or errOmitted or a *records.Error.
 func (m *itemMaker) item(l records.Record) (client.PushItem, error) {
 	if !utf8.Valid(l.Data) || bytes.IndexByte(l.Data, 0) >= 0 {
 		return client.PushItem{}, &records.Error{Line: l.Line, Reason: records.NotUTF8}
 	}
-	it := client.PushItem{Queue: m.queue, Partition: m.partition, Payload: l.Data, Headers: m.headers}
+	it := client.PushItem{Queue: m.queue, Partition: m.partition, TransactionID: m.lineID(l), Payload: l.Data, Headers: m.headers}
+	exported, err := m.export.read(l)
+	if err != nil {
+		return client.PushItem{}, err
+	}
+	if exported != nil && m.payloadKey == nil { // with --payload-key, it is a record like any other
+		if err := m.restore(*exported, &it); err != nil {
+			return client.PushItem{}, &records.Error{Line: l.Line, Reason: err.Error()}
+		}
+	}
 	if cmp.Or(m.partitionKey, m.idKey, m.key, m.headersKey, m.payloadKey) == nil {
 		if !json.Valid(l.Data) {
 			return client.PushItem{}, &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
 		}
-		it.TransactionID = m.lineID(l)
 	} else if err := m.keys(l, &it); err != nil {
 		return client.PushItem{}, err
 	}
@@ -112,7 +122,6 @@ func (m *itemMaker) keys(l records.Record, it *client.PushItem) (err error) {
 	if err != nil {
 		return &records.Error{Line: l.Line, Reason: whyInvalid(l.Data)}
 	}
-	it.TransactionID = m.lineID(l)
 	if m.partitionKey != nil {
 		it.Partition, err = scalarAt(m.partitionKey, doc)
 		if err == nil {

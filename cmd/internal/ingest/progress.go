@@ -54,6 +54,7 @@ type progress struct {
 	HeadersKey   string       `json:"headersKey,omitempty"`
 	PayloadKey   string       `json:"payloadKey,omitempty"`
 	Headers      string       `json:"headers,omitempty"` // the digest of --header
+	FromQueue    string       `json:"fromQueue,omitempty"`
 	Input        fileIdentity `json:"input"`
 	Line         int64        `json:"line"`   // every line up to this one is acknowledged
 	Offset       int64        `json:"offset"` // of the byte after that line
@@ -92,6 +93,8 @@ func (p *progress) mismatch(want progress) string {
 		return "belongs to a push with another --partition, --partition-key, --id-key or --key"
 	case p.Headers != want.Headers, p.HeadersKey != want.HeadersKey, p.PayloadKey != want.PayloadKey:
 		return "belongs to a push with another --header, --headers-key or --payload-key"
+	case p.FromQueue != want.FromQueue:
+		return "belongs to a push with another --from-queue"
 	case p.Input.SHA256 == "":
 		return "was written by an earlier version, which did not hash the input"
 	case p.Input != want.Input && p.Prefix == "":

@@ -97,7 +97,7 @@ func (p *pusher) read(ctx context.Context, lines *records.Reader, queues []chan 
 	for {
 		l, err := lines.Next()
 		if errors.Is(err, io.EOF) {
-			return nil
+			return p.maker.export.end()
 		}
 		length := l.End - before
 		before = l.End
@@ -120,22 +120,26 @@ func (p *pusher) read(ctx context.Context, lines *records.Reader, queues []chan 
 	}
 }
 
-// prepare returns nil for a blank or skipped line. err is the error from reading it.
+// prepare returns nil for a blank, omitted or skipped line. err is the error from reading it.
 func (p *pusher) prepare(l records.Record, length int64, err error) (*job, error) {
 	var bad *records.Error
 	if err != nil && !errors.As(err, &bad) {
 		return nil, fmt.Errorf("read input: %w", err)
 	}
 	j := &job{no: l.No, line: l.Line, bytes: length, weight: min(int64(len(l.Data))+512, memoryBytes)}
-	if err == nil && len(l.Data) > 0 {
+	hasItem := err == nil && len(l.Data) > 0
+	if hasItem {
 		j.item, err = p.maker.item(l)
 	}
-	if err != nil && (!p.skipBad || bad != nil && bad.Fatal) {
+	if errors.Is(err, errOmitted) {
+		hasItem, err = false, nil
+	}
+	if err != nil && (!p.skipBad || errors.As(err, &bad) && bad.Fatal) {
 		return nil, err
 	}
 	p.track.begin(l.End)
 	p.seen.add(l)
-	if err == nil && len(l.Data) > 0 {
+	if err == nil && hasItem {
 		return j, nil
 	}
 	if err != nil {

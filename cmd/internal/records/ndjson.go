@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+
+	"regent.local/regent/api/export"
 )
 
 // lineReader returns each line as a record.
@@ -26,9 +28,9 @@ func (l *lineReader) next() (Record, error) {
 	l.line, l.end = l.line+1, l.end+length
 	rec, data := Record{Line: l.line, End: l.end}, trimLine(text)
 	switch {
-	case length > MaxSize+1 && bytes.HasPrefix(data, []byte("[")):
+	case length > limitOf(text) && bytes.HasPrefix(data, []byte("[")):
 		return rec, &Error{Line: l.line, Reason: tooLong + "; --format array reads its elements"}
-	case length > MaxSize+1:
+	case length > limitOf(text):
 		return rec, &Error{Line: l.line, Reason: tooLong}
 	case len(data) > 0 && l.isFragment(data, text[0] == ' ' || text[0] == '\t'):
 		return rec, &Error{Line: l.line, Reason: "part of a multi-line value; use --format json"}
@@ -53,12 +55,21 @@ func (l *lineReader) isFragment(data []byte, indented bool) bool {
 
 func trimLine(text []byte) []byte { return bytes.TrimSpace(bytes.TrimPrefix(text, bom)) }
 
-// read consumes one line and buffers at most MaxSize bytes of it.
+// limitOf returns the size limit of a line with this beginning, including its newline. An export must load whatever
+// payloads a server has accepted.
+func limitOf(line []byte) int64 {
+	if bytes.HasPrefix(bytes.TrimPrefix(line, bom), []byte(export.Prefix)) {
+		return maxExportSize
+	}
+	return MaxSize + 1
+}
+
+// read consumes one line and buffers it up to its limit.
 func (l *lineReader) read() (data []byte, length int64, err error) {
 	for {
 		part, err := l.r.ReadSlice('\n')
 		length += int64(len(part))
-		if length <= MaxSize+1 {
+		if length <= limitOf(data) {
 			data = append(data, part...)
 		}
 		if !errors.Is(err, bufio.ErrBufferFull) {

@@ -12,6 +12,9 @@ import (
 // MaxSize is the size limit of one record, in bytes.
 const MaxSize = 16 << 20
 
+// maxExportSize is that limit for a line of an export. PostgreSQL stores no larger value.
+const maxExportSize = 1 << 30
+
 const tooLong = "longer than 16MiB"
 
 // Input formats.

@@ -208,6 +208,18 @@ func Escape(text string) string {
 	return out.String()
 }
 
+// DataWriter returns a writer of whole lines of encoded data, which escapes them on a terminal.
+func DataWriter(out io.Writer) io.Writer { return dataWriter{out} }
+
+type dataWriter struct{ out io.Writer }
+
+func (w dataWriter) Write(lines []byte) (int, error) {
+	if err := writeData(w.out, lines); err != nil {
+		return 0, err
+	}
+	return len(lines), nil
+}
+
 // writeData writes encoded data, escaped on a terminal and unchanged elsewhere.
 func writeData(out io.Writer, text []byte) error {
 	if IsTerminal(out) {

@@ -14,6 +14,7 @@ var maintenanceHistory = []historyTopic{{
 		{name: "dead letters: search in a large queue", sql: `SELECT queen.search_dead_letters_v1('failing', p_max_rows => 10)`},
 		{name: "dead letters: search in a small queue", sql: `SELECT queen.search_dead_letters_v1('expiring')`},
 		{name: "dead letters: search in a queue without any", sql: `SELECT queen.search_dead_letters_v1('orders')`},
+		{name: "dead letters: export of a small queue", sql: `SELECT queen.log_export_v1('dlq', '{"queue": "expiring"}')`},
 		{name: "dead letters: summary of a small queue", sql: `SELECT queen.summarize_dead_letters_v1('expiring')`},
 		{name: "dead letters: redrive", sql: `SELECT queen.redrive_dead_letters_step_v1('failing', p_max_rows => 10)`},
 		{name: "dead letters: redrive in a small queue", sql: `SELECT queen.redrive_dead_letters_step_v1('expiring')`},

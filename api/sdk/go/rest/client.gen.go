@@ -2256,6 +2256,71 @@ type ErrorSignature struct {
 	Text string `json:"text"`
 }
 
+// ExportPage defines model for ExportPage.
+type ExportPage struct {
+	// Next Pass it as after for the next page, even if this one is empty. Absent when the export is complete.
+	Next    *string        `json:"next,omitempty"`
+	Records []ExportRecord `json:"records"`
+}
+
+// ExportRecord defines model for ExportRecord.
+type ExportRecord struct {
+	// Attempts The deliveries of a job.
+	Attempts      *int32     `json:"attempts,omitempty"`
+	ConsumerGroup *string    `json:"consumerGroup,omitempty"`
+	CreatedAt     *time.Time `json:"createdAt,omitempty"`
+	DeadLetterID  *string    `json:"deadLetterId,omitempty"`
+
+	// ErrorMessage The last error. Except for a dead letter, at most its first 1000 characters.
+	ErrorMessage *string            `json:"errorMessage,omitempty"`
+	FailedAt     *time.Time         `json:"failedAt,omitempty"`
+	FinishedAt   *time.Time         `json:"finishedAt,omitempty"`
+	Headers      *map[string]string `json:"headers,omitempty"`
+
+	// ID The message id.
+	ID *string `json:"id,omitempty"`
+
+	// IsEncrypted Whether it is stored encrypted. The export has its plaintext.
+	IsEncrypted *bool `json:"isEncrypted,omitempty"`
+
+	// Key The message key. The key of a task's job is its partition.
+	Key    *string `json:"key,omitempty"`
+	Offset *int64  `json:"offset,omitempty"`
+
+	// Partition Example: customer-17
+	Partition   string  `json:"partition"`
+	PartitionID *string `json:"partitionId,omitempty"`
+
+	// Payload The payload's exact JSON text, as a string. Absent if it is lost.
+	//
+	// Example: {"total":12.5}
+	Payload     *json.RawMessage `json:"payload,omitempty"`
+	ProducerSub *string          `json:"producerSub,omitempty"`
+
+	// Queue Example: orders
+	Queue string `json:"queue"`
+
+	// Reference Identifies a job.
+	Reference *string `json:"reference,omitempty"`
+
+	// RetryCount Failed attempts before the message became a dead letter.
+	RetryCount *int32 `json:"retryCount,omitempty"`
+
+	// RunAt When the delay, back-off or postponement of a job ends.
+	RunAt *time.Time `json:"runAt,omitempty"`
+
+	// Stack The stack trace of a dead letter.
+	Stack *string `json:"stack,omitempty"`
+
+	// State The state of a job, which can also be postponed.
+	State   *string `json:"state,omitempty"`
+	Task    *string `json:"task,omitempty"`
+	TraceID *string `json:"traceId,omitempty"`
+
+	// TransactionID Example: order-4711
+	TransactionID string `json:"transactionId"`
+}
+
 // ExtendLeasesRequest defines model for ExtendLeasesRequest.
 type ExtendLeasesRequest struct {
 	// Alive For a message that is to run alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
@@ -9271,6 +9336,36 @@ type ListDeadLettersParams struct {
 	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
 }
 
+// ExportDeadLettersParams defines parameters for ExportDeadLetters.
+type ExportDeadLettersParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// ConsumerGroup Only this group.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Partition Only this partition.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// TransactionID Only this message.
+	TransactionID *string `form:"transactionId,omitempty" json:"transactionId,omitempty"`
+
+	// Error Only errors that contain this text, case-sensitively.
+	Error *string `form:"error,omitempty" json:"error,omitempty"`
+
+	// Signature Only errors with this signature, as returned by the summary.
+	Signature *string `form:"signature,omitempty" json:"signature,omitempty"`
+
+	// From Only failures at or after this time.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only failures before this time.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
+}
+
 // SearchDeadLettersParams defines parameters for SearchDeadLetters.
 type SearchDeadLettersParams struct {
 	// Queue Only this queue.
@@ -9369,6 +9464,48 @@ type FindJobParams struct {
 
 	// Explain Also return its details, and why it does not run.
 	Explain *bool `form:"explain,omitempty" json:"explain,omitempty"`
+}
+
+// ExportJobsParams defines parameters for ExportJobs.
+type ExportJobsParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// Task Only this task: the name of its queue, or the dotted path of a Django task.
+	Task *string `form:"task,omitempty" json:"task,omitempty"`
+
+	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+	State *string `form:"state,omitempty" json:"state,omitempty"`
+
+	// Error Only jobs whose last error contains this text, case-sensitively.
+	Error *string `form:"error,omitempty" json:"error,omitempty"`
+
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+	Match *string `form:"match,omitempty" json:"match,omitempty"`
+
+	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+	Text *string `form:"text,omitempty" json:"text,omitempty"`
+
+	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// ConsumerGroup Only this group. The default is the workers of a task, and on other queues each group that reads them.
+	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Partition Only partitions with this name.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// Kind With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+	Kind *string `form:"kind,omitempty" json:"kind,omitempty"`
+
+	// ExcludePostponed Leave out the postponed jobs, so that retrying selects only those that have failed.
+	ExcludePostponed *bool `form:"excludePostponed,omitempty" json:"excludePostponed,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
 }
 
 // LocateJobsParams defines parameters for LocateJobs.
@@ -9522,6 +9659,42 @@ type ListMessagesParams struct {
 
 	// Preview With true, a payload of more than 16 KiB is null, and payloadPreview has its beginning.
 	Preview *string `form:"preview,omitempty" json:"preview,omitempty"`
+}
+
+// ExportMessagesParams defines parameters for ExportMessages.
+type ExportMessagesParams struct {
+	// Queue Only this queue.
+	Queue *string `form:"queue,omitempty" json:"queue,omitempty"`
+
+	// Partition Only partitions with this name.
+	Partition *string `form:"partition,omitempty" json:"partition,omitempty"`
+
+	// TransactionID Only messages with this transaction id.
+	TransactionID *string `form:"transactionId,omitempty" json:"transactionId,omitempty"`
+
+	// Key Only messages with this key.
+	Key *string `form:"key,omitempty" json:"key,omitempty"`
+
+	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+	Text *string `form:"text,omitempty" json:"text,omitempty"`
+
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+	Match *string `form:"match,omitempty" json:"match,omitempty"`
+
+	// From Only messages stored at or after this time.
+	From *string `form:"from,omitempty" json:"from,omitempty"`
+
+	// To Only messages stored before this time.
+	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// FirstOffset The lowest offset, or -1 for no limit. Requires queue and partition.
+	FirstOffset *int64 `form:"firstOffset,omitempty" json:"firstOffset,omitempty"`
+
+	// LastOffset The highest offset, or -1 for no limit. Requires queue and partition.
+	LastOffset *int64 `form:"lastOffset,omitempty" json:"lastOffset,omitempty"`
+
+	// After The value of next from the previous page.
+	After *string `form:"after,omitempty" json:"after,omitempty"`
 }
 
 // GetLatestParams defines parameters for GetLatest.
@@ -10932,6 +11105,13 @@ type ClientInterface interface {
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLetters(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
+	// ExportDeadLetters Export dead letters
+	//
+	// Returns the dead letters that failed before the first page, oldest first. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Corresponds with GET /api/v1/dlq/export (the `ExportDeadLetters` operationId).
+	ExportDeadLetters(ctx context.Context, params *ExportDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
 	// PurgeDeadLettersWithBody Delete matching dead letters
 	//
 	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
@@ -11117,6 +11297,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
 	CountMatchingJobs(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExportJobs Export jobs
+	//
+	// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
+	ExportJobs(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// LocateJobs Find jobs by their id alone
 	//
@@ -11475,6 +11662,13 @@ type ClientInterface interface {
 	//
 	// Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 	ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
+
+	// ExportMessages Export messages
+	//
+	// Returns the messages that were stored before the first page, in order of queue, partition and offset. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Corresponds with GET /api/v1/messages/export (the `ExportMessages` operationId).
+	ExportMessages(ctx context.Context, params *ExportMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error)
 
 	// GetLatest Get the newest message of a key
 	//
@@ -13195,6 +13389,23 @@ func (c *Client) ListDeadLetters(ctx context.Context, params *ListDeadLettersPar
 	return c.Client.Do(req)
 }
 
+// ExportDeadLetters Export dead letters
+//
+// Returns the dead letters that failed before the first page, oldest first. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Corresponds with GET /api/v1/dlq/export (the `ExportDeadLetters` operationId).
+func (c *Client) ExportDeadLetters(ctx context.Context, params *ExportDeadLettersParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExportDeadLettersRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
 // PurgeDeadLettersWithBody Delete matching dead letters
 //
 // Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
@@ -13591,6 +13802,23 @@ func (c *Client) CountMatchingJobsWithBody(ctx context.Context, contentType stri
 // Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
 func (c *Client) CountMatchingJobs(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewCountMatchingJobsRequest(c.Server, body)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExportJobs Export jobs
+//
+// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
+func (c *Client) ExportJobs(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExportJobsRequest(c.Server, params)
 	if err != nil {
 		return nil, err
 	}
@@ -14369,6 +14597,23 @@ func (c *Client) ExtendLeases(ctx context.Context, body ExtendLeasesJSONRequestB
 // Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 func (c *Client) ListMessages(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
 	req, err := NewListMessagesRequest(c.Server, params)
+	if err != nil {
+		return nil, err
+	}
+	req = req.WithContext(ctx)
+	if err := c.applyEditors(ctx, req, reqEditors); err != nil {
+		return nil, err
+	}
+	return c.Client.Do(req)
+}
+
+// ExportMessages Export messages
+//
+// Returns the messages that were stored before the first page, in order of queue, partition and offset. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Corresponds with GET /api/v1/messages/export (the `ExportMessages` operationId).
+func (c *Client) ExportMessages(ctx context.Context, params *ExportMessagesParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
+	req, err := NewExportMessagesRequest(c.Server, params)
 	if err != nil {
 		return nil, err
 	}
@@ -18664,6 +18909,156 @@ func NewListDeadLettersRequest(server string, params *ListDeadLettersParams) (*h
 	return req, nil
 }
 
+// NewExportDeadLettersRequest constructs an http.Request for the ExportDeadLetters method
+func NewExportDeadLettersRequest(server string, params *ExportDeadLettersParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/dlq/export")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.TransactionID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", *params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Error != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "error", *params.Error, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Signature != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "signature", *params.Signature, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
 // NewPurgeDeadLettersRequest calls the generic PurgeDeadLetters builder with application/json body
 func NewPurgeDeadLettersRequest(server string, body PurgeDeadLettersJSONRequestBody) (*http.Request, error) {
 	var bodyReader io.Reader
@@ -19527,6 +19922,204 @@ func NewCountMatchingJobsRequestWithBody(server string, contentType string, body
 	}
 
 	req.Header.Add("Content-Type", contentType)
+
+	return req, nil
+}
+
+// NewExportJobsRequest constructs an http.Request for the ExportJobs method
+func NewExportJobsRequest(server string, params *ExportJobsParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/jobs/export")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Task != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "task", *params.Task, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.State != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "state", *params.State, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Error != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "error", *params.Error, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Match != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "match", *params.Match, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Text != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "text", *params.Text, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ConsumerGroup != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Kind != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "kind", *params.Kind, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.ExcludePostponed != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "excludePostponed", *params.ExcludePostponed, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
 
 	return req, nil
 }
@@ -21154,6 +21747,180 @@ func NewListMessagesRequest(server string, params *ListMessagesParams) (*http.Re
 		if params.Preview != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "preview", *params.Preview, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if encoded := queryValues.Encode(); encoded != "" {
+			rawQueryFragments = append(rawQueryFragments, encoded)
+		}
+		queryURL.RawQuery = strings.Join(rawQueryFragments, "&")
+	}
+
+	req, err := http.NewRequest(http.MethodGet, queryURL.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+
+	return req, nil
+}
+
+// NewExportMessagesRequest constructs an http.Request for the ExportMessages method
+func NewExportMessagesRequest(server string, params *ExportMessagesParams) (*http.Request, error) {
+	var err error
+
+	serverURL, err := url.Parse(server)
+	if err != nil {
+		return nil, err
+	}
+
+	operationPath := fmt.Sprintf("/api/v1/messages/export")
+	if operationPath[0] == '/' {
+		operationPath = "." + operationPath
+	}
+
+	queryURL, err := serverURL.Parse(operationPath)
+	if err != nil {
+		return nil, err
+	}
+
+	if params != nil {
+		// queryValues collects non-styled parameters (passthrough, JSON)
+		// that are safe to round-trip through url.Values.Encode().
+		queryValues := queryURL.Query()
+		// rawQueryFragments collects pre-encoded query fragments from
+		// styled parameters, preserving literal commas as delimiters
+		// per the OpenAPI spec (e.g. "color=blue,black,brown").
+		var rawQueryFragments []string
+
+		if params.Queue != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "queue", *params.Queue, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Partition != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "partition", *params.Partition, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.TransactionID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "transactionId", *params.TransactionID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Key != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "key", *params.Key, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Text != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "text", *params.Text, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Match != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "match", *params.Match, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.From != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "from", *params.From, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.To != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "to", *params.To, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.FirstOffset != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "firstOffset", *params.FirstOffset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.LastOffset != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "lastOffset", *params.LastOffset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.After != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "after", *params.After, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -27057,6 +27824,15 @@ type ClientWithResponsesInterface interface {
 	// Corresponds with GET /api/v1/dlq (the `ListDeadLetters` operationId).
 	ListDeadLettersWithResponse(ctx context.Context, params *ListDeadLettersParams, reqEditors ...RequestEditorFn) (*ListDeadLettersReply, error)
 
+	// ExportDeadLettersWithResponse Export dead letters
+	//
+	// Returns the dead letters that failed before the first page, oldest first. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/dlq/export (the `ExportDeadLetters` operationId).
+	ExportDeadLettersWithResponse(ctx context.Context, params *ExportDeadLettersParams, reqEditors ...RequestEditorFn) (*ExportDeadLettersReply, error)
+
 	// PurgeDeadLettersWithBodyWithResponse Delete matching dead letters
 	//
 	// Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
@@ -27254,6 +28030,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with POST /api/v1/jobs/count (the `CountMatchingJobs` operationId).
 	CountMatchingJobsWithResponse(ctx context.Context, body CountMatchingJobsJSONRequestBody, reqEditors ...RequestEditorFn) (*CountMatchingJobsReply, error)
+
+	// ExportJobsWithResponse Export jobs
+	//
+	// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
+	ExportJobsWithResponse(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*ExportJobsReply, error)
 
 	// LocateJobsWithResponse Find jobs by their id alone
 	//
@@ -27632,6 +28417,15 @@ type ClientWithResponsesInterface interface {
 	//
 	// Corresponds with GET /api/v1/messages (the `ListMessages` operationId).
 	ListMessagesWithResponse(ctx context.Context, params *ListMessagesParams, reqEditors ...RequestEditorFn) (*ListMessagesReply, error)
+
+	// ExportMessagesWithResponse Export messages
+	//
+	// Returns the messages that were stored before the first page, in order of queue, partition and offset. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	//
+	// Returns a wrapper object for the known response body format(s).
+	//
+	// Corresponds with GET /api/v1/messages/export (the `ExportMessages` operationId).
+	ExportMessagesWithResponse(ctx context.Context, params *ExportMessagesParams, reqEditors ...RequestEditorFn) (*ExportMessagesReply, error)
 
 	// GetLatestWithResponse Get the newest message of a key
 	//
@@ -32092,6 +32886,117 @@ func (r ListDeadLettersReply) ContentType() string {
 	return ""
 }
 
+// ExportDeadLettersReply429Headers the declared response headers of an HTTP 429 response for ExportDeadLetters
+type ExportDeadLettersReply429Headers struct {
+	RetryAfter *int
+}
+
+// ExportDeadLettersReply503Headers the declared response headers of an HTTP 503 response for ExportDeadLetters
+type ExportDeadLettersReply503Headers struct {
+	RetryAfter *int
+}
+
+type ExportDeadLettersReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ExportPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ExportDeadLettersReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ExportDeadLettersReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExportDeadLettersReply) GetJSON200() *ExportPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ExportDeadLettersReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ExportDeadLettersReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ExportDeadLettersReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ExportDeadLettersReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r ExportDeadLettersReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ExportDeadLettersReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ExportDeadLettersReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ExportDeadLettersReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ExportDeadLettersReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExportDeadLettersReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExportDeadLettersReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExportDeadLettersReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
 // PurgeDeadLettersReply429Headers the declared response headers of an HTTP 429 response for PurgeDeadLetters
 type PurgeDeadLettersReply429Headers struct {
 	RetryAfter *int
@@ -33598,6 +34503,117 @@ func (r CountMatchingJobsReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r CountMatchingJobsReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ExportJobsReply429Headers the declared response headers of an HTTP 429 response for ExportJobs
+type ExportJobsReply429Headers struct {
+	RetryAfter *int
+}
+
+// ExportJobsReply503Headers the declared response headers of an HTTP 503 response for ExportJobs
+type ExportJobsReply503Headers struct {
+	RetryAfter *int
+}
+
+type ExportJobsReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ExportPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ExportJobsReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ExportJobsReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExportJobsReply) GetJSON200() *ExportPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ExportJobsReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ExportJobsReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ExportJobsReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ExportJobsReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r ExportJobsReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ExportJobsReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ExportJobsReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ExportJobsReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ExportJobsReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExportJobsReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExportJobsReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExportJobsReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -36526,6 +37542,117 @@ func (r ListMessagesReply) StatusCode() int {
 
 // ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
 func (r ListMessagesReply) ContentType() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Header.Get("Content-Type")
+	}
+	return ""
+}
+
+// ExportMessagesReply429Headers the declared response headers of an HTTP 429 response for ExportMessages
+type ExportMessagesReply429Headers struct {
+	RetryAfter *int
+}
+
+// ExportMessagesReply503Headers the declared response headers of an HTTP 503 response for ExportMessages
+type ExportMessagesReply503Headers struct {
+	RetryAfter *int
+}
+
+type ExportMessagesReply struct {
+	Body         []byte
+	HTTPResponse *http.Response
+	// JSON200 the response for an HTTP 200 `application/json` response
+	JSON200 *ExportPage
+	// JSON400 the response for an HTTP 400 `application/json` response
+	JSON400 *Error
+	// JSON401 the response for an HTTP 401 `application/json` response
+	JSON401 *Error
+	// JSON403 the response for an HTTP 403 `application/json` response
+	JSON403 *Error
+	// JSON404 the response for an HTTP 404 `application/json` response
+	JSON404 *Error
+	// JSON409 the response for an HTTP 409 `application/json` response
+	JSON409 *Error
+	// JSON429 the response for an HTTP 429 `application/json` response
+	JSON429 *Error
+	// JSON500 the response for an HTTP 500 `application/json` response
+	JSON500 *Error
+	// JSON503 the response for an HTTP 503 `application/json` response
+	JSON503 *Error
+	// Headers429 the parsed response headers for an HTTP 429 response
+	Headers429 *ExportMessagesReply429Headers
+	// Headers503 the parsed response headers for an HTTP 503 response
+	Headers503 *ExportMessagesReply503Headers
+}
+
+// GetJSON200 returns the response for an HTTP 200 `application/json` response
+func (r ExportMessagesReply) GetJSON200() *ExportPage {
+	return r.JSON200
+}
+
+// GetJSON400 returns the response for an HTTP 400 `application/json` response
+func (r ExportMessagesReply) GetJSON400() *Error {
+	return r.JSON400
+}
+
+// GetJSON401 returns the response for an HTTP 401 `application/json` response
+func (r ExportMessagesReply) GetJSON401() *Error {
+	return r.JSON401
+}
+
+// GetJSON403 returns the response for an HTTP 403 `application/json` response
+func (r ExportMessagesReply) GetJSON403() *Error {
+	return r.JSON403
+}
+
+// GetJSON404 returns the response for an HTTP 404 `application/json` response
+func (r ExportMessagesReply) GetJSON404() *Error {
+	return r.JSON404
+}
+
+// GetJSON409 returns the response for an HTTP 409 `application/json` response
+func (r ExportMessagesReply) GetJSON409() *Error {
+	return r.JSON409
+}
+
+// GetJSON429 returns the response for an HTTP 429 `application/json` response
+func (r ExportMessagesReply) GetJSON429() *Error {
+	return r.JSON429
+}
+
+// GetJSON500 returns the response for an HTTP 500 `application/json` response
+func (r ExportMessagesReply) GetJSON500() *Error {
+	return r.JSON500
+}
+
+// GetJSON503 returns the response for an HTTP 503 `application/json` response
+func (r ExportMessagesReply) GetJSON503() *Error {
+	return r.JSON503
+}
+
+// GetBody returns the raw response body bytes
+func (r ExportMessagesReply) GetBody() []byte {
+	return r.Body
+}
+
+// Status returns HTTPResponse.Status
+func (r ExportMessagesReply) Status() string {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.Status
+	}
+	return http.StatusText(0)
+}
+
+// StatusCode returns HTTPResponse.StatusCode
+func (r ExportMessagesReply) StatusCode() int {
+	if r.HTTPResponse != nil {
+		return r.HTTPResponse.StatusCode
+	}
+	return 0
+}
+
+// ContentType is a convenience method to retrieve the Content-Type value from the HTTP response headers
+func (r ExportMessagesReply) ContentType() string {
 	if r.HTTPResponse != nil {
 		return r.HTTPResponse.Header.Get("Content-Type")
 	}
@@ -47212,6 +48339,21 @@ func (c *ClientWithResponses) ListDeadLettersWithResponse(ctx context.Context, p
 	return ParseListDeadLettersReply(rsp)
 }
 
+// ExportDeadLettersWithResponse Export dead letters
+//
+// Returns the dead letters that failed before the first page, oldest first. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/dlq/export (the `ExportDeadLetters` operationId).
+func (c *ClientWithResponses) ExportDeadLettersWithResponse(ctx context.Context, params *ExportDeadLettersParams, reqEditors ...RequestEditorFn) (*ExportDeadLettersReply, error) {
+	rsp, err := c.ExportDeadLetters(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExportDeadLettersReply(rsp)
+}
+
 // PurgeDeadLettersWithBodyWithResponse Delete matching dead letters
 //
 // Deletes one batch, oldest first. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
@@ -47540,6 +48682,21 @@ func (c *ClientWithResponses) CountMatchingJobsWithResponse(ctx context.Context,
 		return nil, err
 	}
 	return ParseCountMatchingJobsReply(rsp)
+}
+
+// ExportJobsWithResponse Export jobs
+//
+// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
+func (c *ClientWithResponses) ExportJobsWithResponse(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*ExportJobsReply, error) {
+	rsp, err := c.ExportJobs(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExportJobsReply(rsp)
 }
 
 // LocateJobsWithResponse Find jobs by their id alone
@@ -48170,6 +49327,21 @@ func (c *ClientWithResponses) ListMessagesWithResponse(ctx context.Context, para
 		return nil, err
 	}
 	return ParseListMessagesReply(rsp)
+}
+
+// ExportMessagesWithResponse Export messages
+//
+// Returns the messages that were stored before the first page, in order of queue, partition and offset. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+//
+// Returns a wrapper object for the known response body format(s).
+//
+// Corresponds with GET /api/v1/messages/export (the `ExportMessages` operationId).
+func (c *ClientWithResponses) ExportMessagesWithResponse(ctx context.Context, params *ExportMessagesParams, reqEditors ...RequestEditorFn) (*ExportMessagesReply, error) {
+	rsp, err := c.ExportMessages(ctx, params, reqEditors...)
+	if err != nil {
+		return nil, err
+	}
+	return ParseExportMessagesReply(rsp)
 }
 
 // GetLatestWithResponse Get the newest message of a key
@@ -53182,6 +54354,111 @@ func ParseListDeadLettersReply(rsp *http.Response) (*ListDeadLettersReply, error
 	return response, nil
 }
 
+// ParseExportDeadLettersReply parses an HTTP response from a ExportDeadLettersWithResponse call
+func ParseExportDeadLettersReply(rsp *http.Response) (*ExportDeadLettersReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExportDeadLettersReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ExportPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ExportDeadLettersReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ExportDeadLettersReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
 // ParsePurgeDeadLettersReply parses an HTTP response from a PurgeDeadLettersWithResponse call
 func ParsePurgeDeadLettersReply(rsp *http.Response) (*PurgeDeadLettersReply, error) {
 	bodyBytes, err := io.ReadAll(rsp.Body)
@@ -54597,6 +55874,111 @@ func ParseCountMatchingJobsReply(rsp *http.Response) (*CountMatchingJobsReply, e
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers CountMatchingJobsReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseExportJobsReply parses an HTTP response from a ExportJobsWithResponse call
+func ParseExportJobsReply(rsp *http.Response) (*ExportJobsReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExportJobsReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ExportPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ExportJobsReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ExportJobsReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
@@ -57375,6 +58757,111 @@ func ParseListMessagesReply(rsp *http.Response) (*ListMessagesReply, error) {
 		response.Headers429 = &headers
 	case rsp.StatusCode == 503:
 		var headers ListMessagesReply503Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers503 = &headers
+	}
+
+	return response, nil
+}
+
+// ParseExportMessagesReply parses an HTTP response from a ExportMessagesWithResponse call
+func ParseExportMessagesReply(rsp *http.Response) (*ExportMessagesReply, error) {
+	bodyBytes, err := io.ReadAll(rsp.Body)
+	defer func() { _ = rsp.Body.Close() }()
+	if err != nil {
+		return nil, err
+	}
+
+	response := &ExportMessagesReply{
+		Body:         bodyBytes,
+		HTTPResponse: rsp,
+	}
+
+	switch {
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 200:
+		var dest ExportPage
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON200 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 400:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON400 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 401:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON401 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 403:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON403 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 404:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON404 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 409:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON409 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 429:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON429 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 500:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON500 = &dest
+
+	case strings.Contains(rsp.Header.Get("Content-Type"), "json") && rsp.StatusCode == 503:
+		var dest Error
+		if err := json.Unmarshal(bodyBytes, &dest); err != nil {
+			return nil, err
+		}
+		response.JSON503 = &dest
+
+	}
+
+	switch {
+	case rsp.StatusCode == 429:
+		var headers ExportMessagesReply429Headers
+		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
+			var value int
+			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {
+				return nil, err
+			}
+			headers.RetryAfter = &value
+		}
+		response.Headers429 = &headers
+	case rsp.StatusCode == 503:
+		var headers ExportMessagesReply503Headers
 		if values := rsp.Header.Values("Retry-After"); len(values) > 0 {
 			var value int
 			if err := runtime.BindStyledParameterWithOptions("simple", "Retry-After", values[0], &value, runtime.BindStyledParameterOptions{ParamLocation: runtime.ParamLocationHeader, Explode: false, Required: false, Type: "integer", Format: ""}); err != nil {

@@ -72,12 +72,21 @@ BEGIN
     END IF;
     f.django_task := nullif(p_filter ->> 'task', f.queue);
     f.reads_payloads := queen._filters_payloads(f);
-    IF f.is_strict AND f.reads_payloads AND queen._encrypted_queue(f) IS NOT NULL THEN
-        PERFORM queen._refuse_encrypted(f, 'those of ' || to_json(queen._encrypted_queue(f)));
-    ELSIF f.is_strict AND queen._reads_error_text(f.error) THEN
-        PERFORM queen._refuse_error_filter(queen._encrypted_queue(f));
+    IF f.is_strict THEN
+        PERFORM queen._refuse_encrypted_filter(f);
     END IF;
     RETURN f;
+END $$;
+
+-- Raises QN400 if a filter would have to read encrypted payloads or errors.
+CREATE OR REPLACE FUNCTION queen._refuse_encrypted_filter(f queen._job_filter) RETURNS void
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF queen._filters_payloads(f) AND queen._encrypted_queue(f) IS NOT NULL THEN
+        PERFORM queen._refuse_encrypted(f, 'those of ' || to_json(queen._encrypted_queue(f)));
+    ELSIF queen._reads_error_text(f.error) THEN
+        PERFORM queen._refuse_error_filter(queen._encrypted_queue(f));
+    END IF;
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._filter_time(p_filter jsonb, p_member text) RETURNS timestamptz

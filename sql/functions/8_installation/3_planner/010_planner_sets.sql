@@ -22,7 +22,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_ack_upto_v1', 'log_ack_v2', 'log_apply_timers_v1',
             'log_await_entry_v1', 'log_check_controls_v2', 'log_check_jobs_step_v1', 'log_check_partitions_v1', 'log_claim_receipt_v1', 'log_claim_v1',
             'log_compact_step_v1', 'log_complete_v1', 'log_complete_with_outputs_v1', 'log_count_matching_jobs_v1', 'log_enqueue_v2',
-            'log_expire_stream_state_step_v1', 'log_extend_lease_v1', 'log_extend_leases_v1', 'log_feed_step_v1',
+            'log_expire_stream_state_step_v1', 'log_export_v1', 'log_extend_lease_v1', 'log_extend_leases_v1', 'log_feed_step_v1',
             'log_fetch_v2', 'log_fetch_v3', 'log_find_jobs_v1', 'log_find_push_v1', 'log_fire_timers_step_v1',
             'log_get_group_deletion_v1', 'log_index_times_step_v1', 'log_is_shared_queue_v1', 'log_kafka_end_transaction_v1', 'log_list_changes_v2',
             'log_list_child_outputs_v1', 'log_list_job_rules_v1', 'log_list_pending_v2', 'log_list_task_status_v1',
@@ -58,7 +58,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
         ('custom_plans', '{plan_cache_mode=force_custom_plan}', ARRAY[
-            '_busy_cursors', '_count_groups', '_failing_cursors', '_repair_message_times',
+            '_busy_cursors', '_count_groups', '_export_dead_letters', '_failing_cursors', '_repair_message_times',
             '_state_with_prefix', '_task_states', 'count_timers_v1', 'delete_dead_letters_step_v1',
             'delete_dead_letters_v1', 'get_message_series_v1', 'list_dead_letters_v1', 'list_group_stats_v1',
             'list_messages_v1', 'list_partitions_v1', 'list_queue_stats_v1', 'list_schedules_v1', 'list_timers_v1',

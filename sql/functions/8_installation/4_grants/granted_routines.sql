@@ -23,7 +23,7 @@ LANGUAGE sql STABLE AS $$
                 'list_stored_queues_v1', 'list_stream_partitions_v1', 'list_stream_queries_v1', 'list_stream_state_v1',
                 'list_task_errors_v1', 'list_task_stats_v1', 'list_tasks_v1', 'list_timer_queues_v1', 'list_timers_v1',
                 'list_trace_names_v1', 'list_traces_by_name_v1', 'list_traces_v1', 'list_workers_v1', 'locate_jobs_v1', 'locate_jobs_v2',
-                'log_count_matching_jobs_v1', 'log_find_jobs_v1', 'log_query_jobs_v1', 'log_queue_depth_v1', 'log_queue_stats_all_v1',
+                'log_count_matching_jobs_v1', 'log_export_v1', 'log_find_jobs_v1', 'log_query_jobs_v1', 'log_queue_depth_v1', 'log_queue_stats_all_v1',
                 'message_mode_v1', 'partitions_changed_v1', 'read_v1', 'read_v2', 'reference_v1', 'search_dead_letters_v1',
                 'search_jobs_v1', 'search_messages_v1', 'summarize_dead_letters_v1']),
             ('queen_writer', ARRAY[
@@ -70,7 +70,7 @@ LANGUAGE sql STABLE AS $$
                 'list_traces_by_name_v1', 'list_traces_v1', 'list_verify_ranges_v1', 'list_workers_v1', 'locate_jobs_v1', 'locate_jobs_v2',
                 'log_advance_compaction_step_v1', 'log_change_jobs_v1', 'log_check_jobs_step_v1', 'log_claim_task_v1', 'log_cleanup_partitions_step_v1',
                 'log_compact_due_v1', 'log_compact_step_v1', 'log_count_matching_jobs_v1',
-                'log_expire_kv_step_v1', 'log_expire_stream_state_step_v1', 'log_feed_step_v1', 'log_find_jobs_v1',
+                'log_expire_kv_step_v1', 'log_expire_stream_state_step_v1', 'log_export_v1', 'log_feed_step_v1', 'log_find_jobs_v1',
                 'log_fire_timers_step_v1', 'log_fold_partition_events_step_v1', 'log_forget_groups_step_v1', 'log_index_times_step_v1',
                 'log_list_canceled_v1', 'log_list_feeds_v1', 'log_mark_clock_v1',
                 'log_purge_dead_letters_step_v1', 'log_purge_hashes_step_v1', 'log_purge_metrics_step_v1',

@@ -1,0 +1,158 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/require"
+
+	"regent.local/regent/cmd/internal/clitest"
+	"regent.local/regent/cmd/internal/records"
+)
+
+// storedMessages returns the id, key, headers and payload of each message of a queue, in the order of its partitions.
+func storedMessages(t *testing.T, conn *pgx.Conn, queue string) (messages []string) {
+	require.NoError(t, conn.QueryRow(t.Context(), `
+		SELECT array_agg(concat_ws(' | ', p.name, m.id, m.key, m.headers::jsonb, CASE WHEN length(m.payload) > 1000 THEN md5(m.payload) ELSE m.payload END)
+			ORDER BY p.name, s.base_offset, m.n)
+		FROM queen.queues q JOIN queen.log_partitions p ON p.queue_id = q.id JOIN queen.log_segments s ON s.partition_id = p.id,
+			unnest(s.transaction_ids, s.keys, s.headers, s.payloads) WITH ORDINALITY m (id, key, headers, payload, n)
+		WHERE q.name = $1`, queue).Scan(&messages))
+	return messages
+}
+
+func exportDatabase(t *testing.T, name string) (backend []string, conn *pgx.Conn) {
+	dsn, conn := ownDatabase(t, name)
+	succeed(t, nil, "", "migrate", "up", "--dsn", dsn)
+	return []string{"--dsn", dsn}, conn
+}
+
+func TestExportsLoadExactly(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_exact")
+	payloads := []string{`{"n":  9007199254740993, "price": 1.50, "n": 1e400}`, "{\r\n\t\"a\": [1,\n 2]\n}", `null`, `"<\u00e9\u0000é` + "\u2028" + `>"`,
+		`{"regentExport":{"line":1,"last":true}}`, strings.Repeat("[", 9990) + strings.Repeat("]", 9990), `"` + strings.Repeat("x", records.MaxSize) + `"`}
+	for i, payload := range payloads {
+		_, err := conn.Exec(t.Context(), `SELECT queen.push_v2('source', $1::text::json, p_partition => $2, p_transaction_id => $3, p_key => $4,
+			p_headers => jsonb_build_object('trace "id"', $3::text))`, payload, fmt.Sprint("p ", i%2), fmt.Sprint(`<id "`, i), map[bool]*string{true: new("ké y")}[i%3 == 0])
+		require.NoError(t, err)
+	}
+	execAll(t, conn, `SELECT queen._file_dead_letter(p.id, 'g', s.base_offset, NULL, 'failed', 1)
+		FROM (SELECT * FROM queen.log_segments ORDER BY base_offset) s JOIN queen.log_partitions p ON p.id = s.partition_id`)
+	want := storedMessages(t, conn, "source")
+	require.Len(t, want, len(payloads))
+	for name, backend := range map[string][]string{"http": serveOn(t, direct[1]), "sql": direct} {
+		for _, list := range []string{"message list source", "dlq list source", "job list --queue source"} {
+			file := clitest.WriteFile(t, succeed(t, backend, "", append(strings.Fields(list), "--export")...).Out)
+			copied := name + " " + list
+			succeed(t, backend, "", "push", copied, file)
+			require.Equal(t, want, storedMessages(t, conn, copied), copied)
+		}
+	}
+}
+
+func TestIncompleteExportsAreRefused(t *testing.T) {
+	t.Parallel()
+	backend, conn := exportDatabase(t, "export_cut")
+	succeed(t, backend, "1\n2\n3\n", "push", "source")
+	whole := succeed(t, backend, "", "message", "list", "source", "--export").Out
+	lines := slices.Collect(strings.Lines(whole))
+	for reason, text := range map[string]string{
+		"cut off after record 2":               lines[0] + lines[1],
+		"line 3: the export is damaged":        whole[:len(whole)-5],
+		"line 1: the export is damaged":        whole[:30],
+		"record 3 is in the place of record 2": lines[0] + lines[2],
+		"record 2 is in the place of record 1": lines[1] + lines[2],
+		"record 1 is in the place of record 2": lines[0] + whole,
+		"it has failed: database is down":      lines[0] + `{"regentExport":{"line":2,"error":"database is down"}}` + "\n",
+	} {
+		for _, flags := range [][]string{nil, {"--skip-bad"}, {"--payload-key", "data"}} {
+			refused := clitest.Call(t, "", slices.Concat([]string{"push", "copy", clitest.WriteFile(t, text)}, flags, backend)...)
+			require.NotZero(t, refused.Code, reason)
+			require.Contains(t, refused.Err, reason)
+			require.Empty(t, storedMessages(t, conn, "copy"), reason)
+		}
+		piped := clitest.Call(t, text, clitest.With(backend, "push", "piped")...)
+		require.NotZero(t, piped.Code, reason)
+		require.Contains(t, piped.Err, reason)
+	}
+	succeed(t, backend, "", "push", "copy", clitest.WriteFile(t, lines[0]+lines[2]), "--partial")
+	require.Len(t, storedMessages(t, conn, "copy"), 2)
+	again := succeed(t, backend, whole+whole, "push", "copy")
+	require.Len(t, storedMessages(t, conn, "copy"), 3)
+	require.Contains(t, again.Err, "5 exported records not stored")
+}
+
+func TestExportedJobsKeepTheirTaskKeyAndPriority(t *testing.T) {
+	t.Parallel()
+	backend, conn := exportDatabase(t, "export_jobs")
+	execAll(t, conn, `SELECT queen.define_job_queue_v1(q, '{"jobs": {"expiresMs": 86400000}}') FROM unnest('{emails,copy,other}'::text[]) q`,
+		`SELECT queen.enqueue_v2('other', '0')`,
+		`SELECT queen.enqueue_v2('emails', '1', '{"transactionId": "a"}'), queen.enqueue_v2('emails', '2', '{"transactionId": "b", "priority": "high"}'),
+			queen.enqueue_v2('emails', '3', '{"transactionId": "c", "partition": "user-7"}'),
+			queen.enqueue_v2('emails', '4', '{"transactionId": "d", "partition": "Default-2"}'),
+			queen.enqueue_v2('emails', '5', '{"transactionId": "e", "partition": "Default"}'),
+			queen.enqueue_v2('emails', '6', '{"transactionId": "f", "priority": "low", "delayMs": 3600000}')`)
+	jobs := func(task string) (list []string) {
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT array_agg(concat_ws(' ', id, key, priority, payload) ORDER BY id) FROM queen.jobs WHERE task = $1`, task).Scan(&list))
+		return list
+	}
+	file := clitest.WriteFile(t, succeed(t, backend, "", "job", "list", "--export", "-o", "ndjson").Out)
+	for reason, flags := range map[string][]string{
+		"choose one with --from-queue": {"--yes"}, `job "f" is scheduled for`: {"--from-queue", "emails"}, `no exported record of queue "email"`: {"--from-queue", "email"},
+	} {
+		require.Contains(t, clitest.Call(t, "", slices.Concat([]string{"push", "copy", file}, flags, backend)...).Err, reason)
+		require.Empty(t, jobs("copy"))
+	}
+	succeed(t, backend, "", "push", "copy", file, "--from-queue", "emails", "--yes")
+	require.Len(t, jobs("emails"), 6)
+	require.Equal(t, jobs("emails"), jobs("copy"))
+}
+
+func TestFlagsReplacePartsOfAnExport(t *testing.T) {
+	t.Parallel()
+	backend, conn := exportDatabase(t, "export_flags")
+	clitest.DeadLetterAll(t, backend, "source", "p", 1)
+	text := succeed(t, backend, "", "dlq", "list", "source", "--export", "--error", "no source").Out
+	var letter struct{ DeadLetterID string }
+	require.NoError(t, json.Unmarshal([]byte(text), &letter))
+	succeed(t, backend, text, "push", "copy", "--id-key", "deadLetterId", "--partition", "repair", "--header", "by=support")
+	require.Equal(t, []string{"repair | " + letter.DeadLetterID + ` | {"by": "support"} | {"n": 0}`}, storedMessages(t, conn, "copy"))
+
+	execAll(t, conn, `UPDATE queen.log_dlq SET payload = NULL`)
+	lost := clitest.Call(t, succeed(t, backend, "", "dlq", "list", "--export").Out, clitest.With(backend, "push", "lost")...)
+	require.Contains(t, lost.Err, "its payload was already lost")
+	require.Empty(t, storedMessages(t, conn, "lost"))
+}
+
+func TestOnlyAServerWithTheKeyExportsEncryptedMessages(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_encrypted")
+	server := serveOn(t, direct[1], "QUEEN_ENCRYPTION_KEY="+strings.Repeat("ab", 32))
+	execAll(t, conn, `SELECT queen.configure_queue_v1('secrets', '{"encryptionEnabled": true}')`)
+	succeed(t, server, `{"card":  4711}`, "push", "secrets")
+	refused := clitest.Call(t, "", clitest.With(direct, "message", "list", "secrets", "--export")...)
+	require.NotZero(t, refused.Code)
+	require.Empty(t, refused.Out)
+	require.Contains(t, refused.Err, "only a server with its key")
+
+	text := succeed(t, server, "", "message", "list", "secrets", "--export").Out
+	succeed(t, server, "", "queue", "delete", "secrets", "--yes")
+	succeed(t, server, text, "push", "secrets")
+	require.NotContains(t, storedMessages(t, conn, "secrets")[0], `"card"`)
+	require.Contains(t, succeed(t, server, "", "pop", "secrets").Out, `{"card":  4711}`)
+}
+
+func TestExportOfATopicKeepsItsPartitions(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_topic")
+	server := serveOn(t, direct[1])
+	execAll(t, conn, `SELECT queen.configure_queue_v1(q, '{"numberedPartitions": 4}') FROM unnest('{topic,copy}'::text[]) q`,
+		`SELECT queen.push_v2('topic', to_json(i), 'Default-' || i % 4, i::text, 'one key') FROM generate_series(1, 8) i`)
+	succeed(t, server, succeed(t, server, "", "message", "list", "topic", "--export").Out, "push", "copy")
+	require.Equal(t, storedMessages(t, conn, "topic"), storedMessages(t, conn, "copy"))
+}
