@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -38,9 +37,6 @@ func newDLQListCmd() *cobra.Command {
 			}
 			if err := f.parseFilter(args, time.Now()); err != nil {
 				return err
-			}
-			if !*export && f.filter != (client.DeadLetterFilter{Queue: f.filter.Queue, Group: f.filter.Group}) {
-				return errors.New("filters other than --group need --export")
 			}
 			c, err := client.Open(cmd.Context(), cmd, &remote)
 			if err != nil {

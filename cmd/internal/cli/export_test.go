@@ -129,6 +129,37 @@ func TestFlagsReplacePartsOfAnExport(t *testing.T) {
 	require.Empty(t, storedMessages(t, conn, "lost"))
 }
 
+func TestDeadLettersAreListedWithTheFiltersOfTheirExport(t *testing.T) {
+	t.Parallel()
+	backend, conn := exportDatabase(t, "export_filters")
+	succeed(t, backend, "0\n1\n2\n3\n4\n5\n", "push", "source")
+	for i := range 6 {
+		execAll(t, conn, fmt.Sprintf(`SELECT queen._file_dead_letter(id, 'g', %d, NULL, '%s', 1) FROM queen.log_partitions`, i, []string{"even", "odd"}[i%2]))
+	}
+	for flags, want := range map[string]string{"--export": "135", "": "531", "--offset 1 --limit 1": "3", "--offset 3": "", "--offset 2000": ""} {
+		got := ""
+		for line := range strings.Lines(succeed(t, backend, "", strings.Fields("dlq list source --error odd -o ndjson "+flags)...).Out) {
+			var letter struct{ Data json.RawMessage }
+			require.NoError(t, json.Unmarshal([]byte(line), &letter))
+			got += string(letter.Data)
+		}
+		require.Equal(t, want, got, flags)
+	}
+}
+
+func TestAnEditOfAnExportedPayloadIsNeverIgnored(t *testing.T) {
+	t.Parallel()
+	backend, conn := exportDatabase(t, "export_edited")
+	execAll(t, conn, `SELECT queen.push_v2('source', E'[1,\n2]', p_transaction_id => 'a')`)
+	text := succeed(t, backend, "", "message", "list", "source", "--export").Out
+	edited := strings.Replace(text, `"data":[1, 2]`, `"data":[1, 3]`, 1)
+	require.Contains(t, clitest.Call(t, edited, clitest.With(backend, "push", "copy")...).Err, "line 1: its members data and payload differ")
+	succeed(t, backend, strings.Replace(edited, `"payload":"[1,\n2]",`, "", 1), "push", "copy")
+	require.Equal(t, []string{"Default | a | [1, 3]"}, storedMessages(t, conn, "copy"))
+	succeed(t, backend, strings.Replace(text, `"data":[1, 2]`, `"data":[1,2]`, 1), "push", "compacted")
+	require.Equal(t, []string{"Default | a | [1,\n2]"}, storedMessages(t, conn, "compacted"))
+}
+
 func TestOnlyAServerWithTheKeyExportsEncryptedMessages(t *testing.T) {
 	t.Parallel()
 	direct, conn := exportDatabase(t, "export_encrypted")

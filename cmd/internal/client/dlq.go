@@ -2,8 +2,6 @@ package client
 
 import (
 	"encoding/json"
-	"fmt"
-	"slices"
 	"time"
 
 	"regent.local/regent/api/wire"
@@ -88,25 +86,4 @@ func (l DeadLetter) movable() ReplayResult {
 		o.Error = "the payload is null or lost; if lost, the dead letter will be kept"
 	}
 	return o
-}
-
-// collectLetters calls next for pages of dead letters, newest first, until it reports the last. It returns them oldest
-// first and drops headers and non-null payloads to limit memory.
-func collectLetters(next func() (page []DeadLetter, last bool, err error)) (all []DeadLetter, err error) {
-	for {
-		page, last, err := next()
-		if err != nil {
-			return nil, fmt.Errorf("list dead letters: %w", err)
-		}
-		for _, l := range page {
-			if l.Headers = nil; string(l.Data) != "null" || l.PayloadPreview != nil {
-				l.Data, l.PayloadPreview = nil, nil
-			}
-			all = append(all, l)
-		}
-		if last {
-			slices.Reverse(all)
-			return all, nil
-		}
-	}
 }

@@ -5,43 +5,68 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"regent.local/regent/api/sdk/go/rest"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/term"
 )
 
-// DeadLetters returns a page of dead letters, newest first, filtered by queue and group.
-func (c *Routes) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
-	rows, skip := int32(limit), int32(offset)
-	params := &rest.ListDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Limit: &rows, Offset: &skip, Preview: optionalTrue(preview)}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListDeadLetters(ctx, params) })
-	if err != nil {
-		return nil, fmt.Errorf("list dead letters: %w", err)
-	}
-	var list struct {
-		Messages []DeadLetter `json:"messages"`
-	}
-	return list.Messages, Decode(body, &list)
-}
-
-// MatchingDeadLetters returns all matching dead letters, oldest first, without non-null payloads.
-func (c *Routes) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) ([]DeadLetter, error) {
+// letterPages returns a function that reads the next matching dead letters, newest first, and none after the last.
+func (c *Routes) letterPages(ctx context.Context, f DeadLetterFilter) func(limit int, preview bool) ([]DeadLetter, error) {
 	params := &rest.SearchDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
-		From: formatTime(f.Since), To: formatTime(f.Until), Limit: new(int32(MaxPage)), Preview: optionalTrue(true)}
-	return collectLetters(func() ([]DeadLetter, bool, error) {
+		From: formatTime(f.Since), To: formatTime(f.Until)}
+	ended := false
+	return func(limit int, preview bool) ([]DeadLetter, error) {
+		if ended {
+			return []DeadLetter{}, nil
+		}
 		var page struct {
 			Messages []DeadLetter `json:"messages"`
 			Next     *string      `json:"next"`
 		}
+		params.Limit, params.Preview = new(int32(limit)), optionalTrue(preview)
 		body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.SearchDeadLetters(ctx, params) })
 		if err == nil {
 			err = Decode(body, &page)
 		}
-		params.After = page.Next
-		return page.Messages, page.Next == nil, err
-	})
+		if err != nil {
+			return nil, fmt.Errorf("list dead letters: %w", err)
+		}
+		params.After, ended = page.Next, page.Next == nil
+		return page.Messages, nil
+	}
+}
+
+// DeadLetters returns a page of the matching dead letters, newest first.
+func (c *Routes) DeadLetters(ctx context.Context, f DeadLetterFilter, limit, offset int, preview bool) ([]DeadLetter, error) {
+	next := c.letterPages(ctx, f)
+	for offset > 0 {
+		skipped, err := next(min(offset, MaxPage), true)
+		if len(skipped) == 0 {
+			return skipped, err
+		}
+		offset -= len(skipped)
+	}
+	return next(limit, preview)
+}
+
+// MatchingDeadLetters returns all matching dead letters, oldest first. To limit memory, it drops headers and non-null payloads.
+func (c *Routes) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) (all []DeadLetter, err error) {
+	for next := c.letterPages(ctx, f); ; {
+		page, err := next(MaxPage, true)
+		if len(page) == 0 {
+			slices.Reverse(all)
+			return all, err
+		}
+		for _, l := range page {
+			if l.Headers = nil; string(l.Data) != "null" || l.PayloadPreview != nil {
+				l.Data, l.PayloadPreview = nil, nil
+			}
+			all = append(all, l)
+		}
+	}
 }
 
 // DeadLetterSummary counts the matching dead letters by cause.

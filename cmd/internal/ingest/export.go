@@ -135,8 +135,17 @@ func (m *itemMaker) restore(line export.Line, it *client.PushItem) error {
 		return errors.New("its payload was already lost when it was exported")
 	case !json.Valid(it.Payload):
 		return errors.New("its payload is " + whyInvalid(append(it.Payload, ' ')))
+	case line.Payload != nil && line.Data != nil && !bytes.Equal(compact(it.Payload), compact(line.Data)):
+		return errors.New("its members data and payload differ; remove the one that is outdated")
 	}
 	return cmp.Or(checkPartition(it.Partition), checkID(it.TransactionID), client.CheckHeaders(it.Headers))
+}
+
+// compact removes the white space of valid JSON.
+func compact(text []byte) []byte {
+	var out bytes.Buffer
+	_ = json.Compact(&out, text)
+	return out.Bytes()
 }
 
 // withOwnHeaders returns the headers of a record, overridden by those of every message.
