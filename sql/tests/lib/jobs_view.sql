@@ -12,16 +12,19 @@ BEGIN
             'started_at', j.started_at, 'finished_at', j.finished_at, 'worker', j.worker,
             'parent', queen.describe_job_v1(j.reference) ->> 'parent', 'progress', j.progress,
             'output', CASE WHEN j.state = 'completed' THEN j.output END) AS want,
-            (v.payload, queen._utc_ms(v.enqueued_at)) IS NOT DISTINCT FROM ((l ->> 'payloadPreview')::jsonb, l ->> 'createdAt') AS same_message
+            (v.payload, queen._utc_ms(v.enqueued_at))
+                IS NOT DISTINCT FROM ((l ->> 'payloadPreview')::jsonb, l ->> 'createdAt') AS same_message
         FROM (SELECT * FROM queen.jobs x WHERE x.queue = p_task) v
-        FULL JOIN jsonb_array_elements(queen.search_jobs_v1(jsonb_build_object('queue', p_task), 1000)::jsonb -> 'jobs') l ON l ->> 'reference' = v.reference
+        FULL JOIN jsonb_array_elements(queen.search_jobs_v1(jsonb_build_object('queue', p_task), 1000)::jsonb -> 'jobs') l
+            ON l ->> 'reference' = v.reference
         LEFT JOIN LATERAL queen.get_job_v2(coalesce(l ->> 'reference', v.reference)) j ON true
     LOOP
         ASSERT r.got = r.want AND r.same_message, format(E'%s:\n%s\n%s', p_task, r.got, r.want);
     END LOOP;
     ASSERT (SELECT jsonb_object_agg(c.key, c.value) FROM jsonb_each(v_counts) c WHERE c.value <> '0') IS NOT DISTINCT FROM (
         SELECT jsonb_object_agg(c.state, c.jobs)
-        FROM (SELECT replace(x.state, 'postponed', 'retrying') AS state, count(*) AS jobs FROM queen.jobs x WHERE x.queue = p_task GROUP BY 1) c),
+        FROM (SELECT replace(x.state, 'postponed', 'retrying') AS state, count(*) AS jobs FROM queen.jobs x
+            WHERE x.queue = p_task GROUP BY 1) c),
         format('%s is counted as %s', p_task, v_counts);
 END $$;
 -- Returns an expression for each job of a task, in order of payload.

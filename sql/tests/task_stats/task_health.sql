@@ -19,18 +19,21 @@ DECLARE
     r record;
 BEGIN
     FOR r IN
-        SELECT p.partition_id, p.lease_id, array_agg(p.transaction_id) AS ids FROM queen.pop_v2(pg_temp.q(), p_jobs, p_lease_seconds => 18000) p GROUP BY 1, 2
+        SELECT p.partition_id, p.lease_id, array_agg(p.transaction_id) AS ids
+        FROM queen.pop_v2(pg_temp.q(), p_jobs, p_lease_seconds => 18000) p GROUP BY 1, 2
     LOOP
         p_jobs := p_jobs - cardinality(r.ids);
         IF p_end IN ('run', 'hang') THEN
             PERFORM queen.log_extend_leases_v1(ARRAY[r.lease_id], p_timed_out => nullif(p_end = 'hang', false));
         ELSIF p_end = 'postpone' THEN
-            PERFORM queen.log_ack_v2(ARRAY[r.partition_id], '{__QUEUE_MODE__}', ARRAY[r.lease_id], '{1}', ARRAY[id], '{unstarted}', p_retry_after_ms => '{14400000}')
+            PERFORM queen.log_ack_v2(ARRAY[r.partition_id], '{__QUEUE_MODE__}', ARRAY[r.lease_id], '{1}', ARRAY[id], '{unstarted}',
+                p_retry_after_ms => '{14400000}')
             FROM unnest(r.ids) id;
         ELSIF p_end = 'completed' THEN
             PERFORM queen.ack_v1(r.partition_id, r.ids, r.lease_id);
         ELSE
-            PERFORM queen.nack_v1(r.partition_id, r.ids, r.lease_id, NULL, p_end, p_error => 'refused on port ' || cardinality(r.ids), p_stack => 'in send');
+            PERFORM queen.nack_v1(r.partition_id, r.ids, r.lease_id, NULL, p_end, p_error => 'refused on port ' || cardinality(r.ids),
+                p_stack => 'in send');
         END IF;
     END LOOP;
     ASSERT p_jobs = 0, pg_temp.q() || ': too few jobs were ready';
@@ -43,7 +46,8 @@ BEGIN
     UPDATE queen.log_partitions SET oldest_live_at = oldest_live_at - p WHERE id = ANY (v_ids);
     UPDATE queen.ended_attempts SET ended_at = ended_at - p WHERE outcomes[1].partition_id = ANY (v_ids);
     UPDATE queen.log_dlq SET failed_at = failed_at - p WHERE partition_id = ANY (v_ids);
-    UPDATE queen.log_open_messages SET due_at = due_at - p, leased_at = leased_at - p, last_error_at = last_error_at - p, stalled_since = stalled_since - p
+    UPDATE queen.log_open_messages SET due_at = due_at - p, leased_at = leased_at - p, last_error_at = last_error_at - p,
+        stalled_since = stalled_since - p
     WHERE partition_id = ANY (v_ids);
     UPDATE queen.log_consumers SET next_due = next_due - p, retry_at = retry_at - p, lease_acquired_at = lease_acquired_at - p,
         last_error_at = last_error_at - p, stalled_since = stalled_since - p
@@ -57,24 +61,29 @@ CREATE FUNCTION pg_temp.poll() RETURNS void LANGUAGE sql AS $$
 $$;
 CREATE FUNCTION pg_temp.stop() RETURNS void LANGUAGE sql AS $$
     DELETE FROM queen.workers WHERE name = pg_temp.q();
-    UPDATE queen.group_activity SET last_active_at = now() - interval '3 min' WHERE queue_id = (SELECT id FROM queen.queues WHERE name = pg_temp.q())
+    UPDATE queen.group_activity SET last_active_at = now() - interval '3 min'
+    WHERE queue_id = (SELECT id FROM queen.queues WHERE name = pg_temp.q())
 $$;
 CREATE FUNCTION pg_temp.retry() RETURNS void LANGUAGE sql AS $$
     SELECT FROM queen.retry_job_v1(queen.list_newest_jobs_v1(jsonb_build_object('task', pg_temp.q()), 1) #>> '{jobs,0,reference}')
 $$;
-CREATE FUNCTION pg_temp.retry_all() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.retry_jobs_step_v1(jsonb_build_object('queue', pg_temp.q())) $$;
+CREATE FUNCTION pg_temp.retry_all() RETURNS void LANGUAGE sql AS $$
+    SELECT FROM queen.retry_jobs_step_v1(jsonb_build_object('queue', pg_temp.q()))
+$$;
 -- Runs a job each night, as a schedule would.
 CREATE FUNCTION pg_temp.nights(p_nights integer, p_end text, p_name text DEFAULT NULL) RETURNS void LANGUAGE plpgsql AS $$
 BEGIN
     FOR i IN 1 .. p_nights LOOP
-        PERFORM CASE WHEN p_name IS NULL THEN pg_temp.add(1) ELSE pg_temp.call(1, p_name) END, pg_temp.work(1, p_end), pg_temp.wait('1 day');
+        PERFORM CASE WHEN p_name IS NULL THEN pg_temp.add(1) ELSE pg_temp.call(1, p_name) END,
+            pg_temp.work(1, p_end), pg_temp.wait('1 day');
     END LOOP;
 END $$;
 CREATE FUNCTION pg_temp.delete_letters(p_last_days integer) RETURNS void LANGUAGE sql AS $$
     SELECT FROM queen.delete_dead_letters_step_v1(pg_temp.q(), p_from => now() - p_last_days * interval '1 day 1 min')
 $$;
 CREATE FUNCTION pg_temp.expire(p_jobs integer) RETURNS void LANGUAGE sql AS $$
-    SELECT FROM queen.enqueue_many_v1(pg_temp.q(), array_fill('1'::json, ARRAY[p_jobs]), '{"partition": "late", "expiresAt": "2020-01-01T00:00:00Z"}')
+    SELECT FROM queen.enqueue_many_v1(pg_temp.q(), array_fill('1'::json, ARRAY[p_jobs]),
+        '{"partition": "late", "expiresAt": "2020-01-01T00:00:00Z"}')
 $$;
 CREATE FUNCTION pg_temp.pause() RETURNS void LANGUAGE sql AS $$ SELECT FROM queen.pause_queue_v1(pg_temp.q()) $$;
 
@@ -102,7 +111,8 @@ INSERT INTO situation VALUES
     ('a few jobs expire', 'idle', 0, '{}', $$add(200); work(200, 'completed'); expire(9)$$),
     ('an outage that is over', 'idle', 0, '{}', $$add(20); work(20, 'failed'); wait('61 min'); work(20, 'completed')$$),
     ('a pause', 'paused', 0, '{}', $$add(20); work(1, 'completed'); pause(); wait('1 h'); stop()$$),
-    ('a backlog under a rate limit', 'limited', 0, '{"rateLimit": {"messages": 2, "perSeconds": 3600}}', $$add(50); work(2, 'completed'); wait('1 h')$$),
+    ('a backlog under a rate limit', 'limited', 0, '{"rateLimit": {"messages": 2, "perSeconds": 3600}}',
+        $$add(50); work(2, 'completed'); wait('1 h')$$),
     ('a long job at the limit', 'limited', 0, '{"maxConcurrency": 1}', $$add(5); work(1, 'run'); wait('30 min')$$),
     ('slow failures before a backlog', 'failing', 44, '{}', $$add(50); work(6, 'failed'); wait('20 min')$$),
     ('all jobs wait for a retry', 'failing', 300, '{}', $$add(300); work(200, 'failed'); work(100, 'failed'); wait('30 min')$$),
@@ -112,7 +122,8 @@ INSERT INTO situation VALUES
     ('every night fails for one Django task', 'failing', 3, '{}', $$nights(3, 'dlq', 'n.bad'); nights(1, 'completed', 'n.good')$$),
     ('a nightly job has used up its retries', 'failing', 1, '{"retryLimit": 4}', $$add(1); fail_often(); wait('12 h')$$),
     ('a busy task begins to fail', 'failing', 12, '{}', $$add(112); work(100, 'completed'); wait('2 min'); work(12, 'failed')$$),
-    ('one of two Django tasks fails', 'failing', 6, '{}', $$call(30, 'a.good'); call(6, 'a.bad'); work(30, 'completed'); work(6, 'failed')$$),
+    ('one of two Django tasks fails', 'failing', 6, '{}',
+        $$call(30, 'a.good'); call(6, 'a.bad'); work(30, 'completed'); work(6, 'failed')$$),
     ('a handler outlives its timeout', 'stuck', 1, '{}', $$add(1); work(1, 'hang')$$),
     ('a bad job blocks its key', 'stuck', 4, '{"ordered": true}', $$add(4); fail_often(); add(20, 'other'); work(20, 'completed')$$),
     ('an endless job blocks its key', 'stuck', 3, '{"ordered": true}', $$add(3); work(1, 'run'); wait('2 h')$$),
@@ -143,7 +154,8 @@ BEGIN
     END LOOP;
     PERFORM queen.log_refresh_all_stats_v1(true);
     CREATE TEMP TABLE finding AS SELECT * FROM queen.doctor_v1(p_stuck_seconds => 60) d WHERE d.check_name NOT IN ('paused', 'old job');
-    CREATE TEMP TABLE task AS SELECT * FROM jsonb_array_elements(queen.list_task_stats_v1(p_sort => 'health')::jsonb -> 'tasks') WITH ORDINALITY u (t, place);
+    CREATE TEMP TABLE task AS
+    SELECT * FROM jsonb_array_elements(queen.list_task_stats_v1(p_sort => 'health')::jsonb -> 'tasks') WITH ORDINALITY u (t, place);
     CREATE TEMP TABLE metric AS SELECT * FROM jsonb_array_elements(queen.list_task_health_v1()::jsonb) u (m);
     CREATE TEMP TABLE groups AS SELECT * FROM queen.group_status;
     FOR s IN SELECT * FROM situation LOOP
@@ -155,15 +167,18 @@ BEGIN
             PERFORM pg_temp.is(ARRAY(SELECT f.finding FROM finding f WHERE f.object LIKE '%queue ' || s.name), '{}', s.name);
             ASSERT NOT EXISTS (SELECT FROM groups g WHERE g.queue = s.name AND g.group_state IN ('stuck', 'lagging')), s.name;
         ELSE
-            PERFORM pg_temp.is(ARRAY(SELECT f.check_name FROM finding f WHERE f.severity = 'warning' AND f.object LIKE '%queue ' || s.name), '{task health}', s.name);
+            PERFORM pg_temp.is(ARRAY(SELECT f.check_name FROM finding f WHERE f.severity = 'warning' AND f.object LIKE '%queue ' || s.name),
+                '{task health}', s.name);
             ASSERT (SELECT f.finding LIKE s.state || ': ' || s.affected || ' job%' FROM finding f
                 WHERE f.check_name = 'task health' AND f.object = 'queue ' || s.name), s.name;
         END IF;
-        PERFORM pg_temp.is(jsonb_build_object('pending', c.pending, 'running', c.running, 'retrying', c.retrying + c.postponed, 'canceled', c.canceled,
-            'completed', c.completed), queen.count_jobs_v1(s.name)::jsonb - '{scheduled,dead_letter}'::text[], s.name)
+        PERFORM pg_temp.is(jsonb_build_object('pending', c.pending, 'running', c.running, 'retrying', c.retrying + c.postponed,
+            'canceled', c.canceled, 'completed', c.completed),
+            queen.count_jobs_v1(s.name)::jsonb - '{scheduled,dead_letter}'::text[], s.name)
         FROM queen.task_counts c JOIN queen.queues q ON q.id = c.queue_id WHERE q.name = s.name;
     END LOOP;
-    ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place) = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
+    ASSERT ARRAY(SELECT (t #> '{health,affectedJobs}')::integer FROM task ORDER BY place)
+        = ARRAY(SELECT affected FROM situation ORDER BY 1 DESC);
     v := queen.count_task_jobs_v1();
     ASSERT v @> '{"postponed": 31, "retrying": 333, "running": 10, "deadLetters": 30, "approximate": false}', v;
 

@@ -44,7 +44,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._payload_matches(f queen._job_filter, p_queue text, p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN NOT queen._filters_payloads(f) THEN true
-        WHEN f.is_strict AND queen._is_envelope(p_payload) THEN queen._refuse_encrypted(f, 'that of a job from before encryption was turned off')
+        WHEN f.is_strict AND queen._is_envelope(p_payload)
+            THEN queen._refuse_encrypted(f, 'that of a job from before encryption was turned off')
         WHEN p_payload IS NULL OR strpos(p_payload, f.payload_text) = 0 THEN false
         WHEN f.django_task IS NOT NULL AND queen._django_task(p_payload) IS DISTINCT FROM f.django_task THEN false
         WHEN f.payload_match IS NOT NULL AND CASE WHEN f.parameters IS NULL THEN queen._searchable(p_payload) @> f.payload_match
@@ -84,7 +85,8 @@ BEGIN
         WHERE jsonb_typeof(e.value -> 'names') IS DISTINCT FROM 'array' OR e.value @? 'strict $.names[*] ? (@.type() != "string")'
            OR jsonb_typeof(e.value -> 'defaults') <> 'object'
     ) ELSE true END) THEN
-        PERFORM queen._raise('QN400', 'parameters must have an object for each task, with an array of names and an object of defaults', 'parameters');
+        PERFORM queen._raise('QN400', 'parameters must have an object for each task, with an array of names and an object of defaults',
+            'parameters');
     END IF;
     RETURN p_parameters || coalesce((
         SELECT jsonb_object_agg(q.id, e.value) FROM jsonb_each(p_parameters) e, queen._named_queue(p_tenant_id, e.key) q), '{}');
@@ -110,7 +112,8 @@ BEGIN
     ELSIF v_first IS NOT NULL AND NOT queen._is_call_by_name(v_given, v_task) THEN
         v_given := jsonb_build_object(v_first, v_given);
     ELSIF jsonb_typeof(v_given) <> 'object' THEN -- from SQL, or from before the function had a second parameter
-        v_given := CASE WHEN v_given <> 'null' AND v_task -> 'names' <> '[]' THEN jsonb_build_object(v_task #>> '{names,0}', v_given) ELSE '{}' END;
+        v_given := CASE WHEN v_given <> 'null' AND v_task -> 'names' <> '[]' THEN jsonb_build_object(v_task #>> '{names,0}', v_given)
+            ELSE '{}' END;
     END IF;
     v_given := v_defaults || v_given;
     RETURN v_given @> p_match OR CASE WHEN jsonb_typeof(v_given -> v_first) = 'object' THEN (v_given -> v_first) || (v_given - v_first)

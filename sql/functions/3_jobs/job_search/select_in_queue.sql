@@ -9,7 +9,8 @@ DECLARE
     -- A redrive or rerun must keep the order of a partition, so only a list begins with the newest.
     v_step integer := CASE WHEN r_from.phase = 3 AND f.purpose = 'list' THEN -1 ELSE 1 END;
     r queen._job_run := r_from;
-    r_subscription queen.consumer_groups_metadata := CASE WHEN f.purpose <> 'list' THEN queen._stored_subscription(r.queue_id, r.consumer_group) END;
+    r_subscription queen.consumer_groups_metadata :=
+        CASE WHEN f.purpose <> 'list' THEN queen._stored_subscription(r.queue_id, r.consumer_group) END;
     r_part record;
     r_window record;
     r_found record;
@@ -24,7 +25,8 @@ BEGIN
         SELECT h AS head, k.cursor, few.*, candidate.at AS last_candidate, candidate.cost AS candidate_cost
         FROM queen.partition_head h
         CROSS JOIN LATERAL (
-            SELECT (SELECT c FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = r_from.consumer_group) OFFSET 0) k (cursor)
+            SELECT (SELECT c FROM queen.log_consumers c
+                WHERE c.partition_id = h.id AND c.consumer_group = r_from.consumer_group) OFFSET 0) k (cursor)
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._few_jobs(f, p_states, h, k.cursor, r_from.consumer_group, r_subscription) OFFSET 0) x
             WHERE f.purpose <> 'list' AND p_states <> '{completed}' AND h.removed_frames = 0
@@ -57,13 +59,15 @@ BEGIN
             END LOOP;
         ELSE
             v_late := CASE WHEN f.follows_timers THEN queen._offsets_since(r_part.head, f.arrived_before) ELSE '{}' END;
-            v_left := CASE WHEN p_states = '{}' THEN v_late ELSE queen._possible_offsets(f, p_states, r_part.head, r_part.cursor) + v_late END;
+            v_left := CASE WHEN p_states = '{}' THEN v_late
+                ELSE queen._possible_offsets(f, p_states, r_part.head, r_part.cursor) + v_late END;
         END IF;
         IF f.purpose = 'list' THEN
             v_left := v_left * queen._offsets(0, r_part.last_candidate);
         END IF;
         IF r.at IS NOT NULL AND NOT isempty(v_left) THEN
-            v_left := v_left * CASE WHEN v_step = 1 THEN queen._offsets(r.at, upper(v_left)) ELSE queen._offsets(0, least(r.at, upper(v_left))) END;
+            v_left := v_left * CASE WHEN v_step = 1 THEN queen._offsets(r.at, upper(v_left))
+                ELSE queen._offsets(0, least(r.at, upper(v_left))) END;
         END IF;
         WHILE f.budget > 0 AND NOT isempty(v_left) AND v_next IS NULL LOOP
             v_is_late := v_left <@ v_late;
@@ -74,7 +78,8 @@ BEGIN
             v_left := v_left - v_range + r_window.rest;
             CONTINUE WHEN r_window.low IS NULL;
             r.at := CASE WHEN v_step = 1 THEN r_window.low ELSE r_window.high END;
-            r_found := queen._window_jobs(f, v_states, r_part.head, r_part.cursor, r.consumer_group, r_window.low, r_window.high, v_step, v_is_late);
+            r_found := queen._window_jobs(f, v_states, r_part.head, r_part.cursor, r.consumer_group, r_window.low, r_window.high, v_step,
+                v_is_late);
             r.budget := f.budget;
             FOR i IN 1..cardinality(r_found.states) LOOP
                 r.state := r_found.states[i];

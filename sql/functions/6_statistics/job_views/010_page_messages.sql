@@ -35,7 +35,8 @@ LANGUAGE sql STABLE AS $$
         SELECT o.at, NULL AS headers FROM queen._each_offset(u.offsets) o
         UNION ALL
         SELECT coalesce(s.offsets[h.place], s.base_offset + h.place - 1), h.headers
-        FROM queen._segments_between(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) s, unnest(s.headers) WITH ORDINALITY h (headers, place)
+        FROM queen._segments_between(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) s,
+            unnest(s.headers) WITH ORDINALITY h (headers, place)
         WHERE coalesce(s.offsets[h.place], s.base_offset + h.place - 1) <@ u.offsets
         UNION ALL
         SELECT d."offset", d.headers FROM queen.log_dlq d
@@ -101,9 +102,11 @@ BEGIN
 END $$;
 
 -- Returns the ids and times of those offsets whose messages are stored. It reads each segment once. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._stored_ids(p_partition_id uuid, p_offsets int8multirange) RETURNS TABLE (at bigint, id text, created_at timestamptz)
+CREATE OR REPLACE FUNCTION queen._stored_ids(p_partition_id uuid, p_offsets int8multirange)
+RETURNS TABLE (at bigint, id text, created_at timestamptz)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(m.kept, m.counted), coalesce(m.id, queen._frame_id(m.id_base, coalesce(m.kept, m.counted) - m.base_offset)::text), m.created_at
+    SELECT coalesce(m.kept, m.counted), coalesce(m.id, queen._frame_id(m.id_base, coalesce(m.kept, m.counted) - m.base_offset)::text),
+        m.created_at
     FROM (SELECT greatest(x.log_start, lower(p_offsets)) FROM queen.log_partitions x WHERE x.id = p_partition_id OFFSET 0) p (first)
     CROSS JOIN LATERAL (
         SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,

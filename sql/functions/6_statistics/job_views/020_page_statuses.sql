@@ -7,7 +7,8 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_columns;
 BEGIN
-    SELECT array_agg(j.attempts), array_agg(j.last_error), array_agg(j.run_at), array_agg(j.started_at), array_agg(j.finished_at), array_agg(j.worker)
+    SELECT array_agg(j.attempts), array_agg(j.last_error), array_agg(j.run_at), array_agg(j.started_at), array_agg(j.finished_at),
+        array_agg(j.worker)
     INTO r.attempts, r.last_errors, r.run_at, r.started_at, r.finished_at, r.workers
     FROM (
         SELECT s.*
@@ -15,7 +16,8 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state = 'dead_letter') AS log_start, (
                 SELECT x FROM queen.log_consumers x
-                WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group AND u.state NOT IN ('completed', 'dead_letter')) AS cursor
+                WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group
+                    AND u.state NOT IN ('completed', 'dead_letter')) AS cursor
             OFFSET 0) p
         CROSS JOIN LATERAL queen._each_offset(u.offsets) o
         CROSS JOIN LATERAL (
@@ -66,7 +68,8 @@ LANGUAGE sql STABLE AS $$
         UNION ALL
         SELECT CASE WHEN p_offset <= c.committed THEN 0 WHEN c.lease_conflated AND p_state <> 'canceled' THEN c.attempt_count
                 ELSE queen._deliveries(c, p_offset) END,
-            c.lease_conflated AND p_state <> 'canceled', c.lease_acquired_at, c.worker_name, c.last_error, c.last_error_offset, c.lease_expires_at, c.retry_at
+            c.lease_conflated AND p_state <> 'canceled', c.lease_acquired_at, c.worker_name, c.last_error, c.last_error_offset,
+            c.lease_expires_at, c.retry_at
         LIMIT 1
     ) d, LATERAL (SELECT CASE WHEN p_state = 'pending' THEN 0 ELSE d.attempts END) a (attempts)
 $$;
@@ -86,7 +89,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._failed_job(p_partition_id uuid, p_group text, p_offset bigint, p_log_start bigint)
 RETURNS TABLE (attempts integer, last_error text, started_at timestamptz, finished_at timestamptz, worker text)
 LANGUAGE sql STABLE AS $$
-    SELECT coalesce(e.attempts, d.retry_count + 1), CASE WHEN d.failed_at < e.started_at AND p_offset >= p_log_start THEN e.last_error ELSE d.error END,
+    SELECT coalesce(e.attempts, d.retry_count + 1),
+        CASE WHEN d.failed_at < e.started_at AND p_offset >= p_log_start THEN e.last_error ELSE d.error END,
         e.started_at, coalesce(e.finished_at, d.failed_at), e.worker
     FROM (SELECT) one
     LEFT JOIN queen._job_outcome_at(p_partition_id, p_group, p_offset) e ON true
@@ -124,7 +128,8 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
         SELECT CASE WHEN (v.stored ? 'pending_until' AND (
-                SELECT queen._is_reserved_output(v.stored, u.state, x.started_at) FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at) x)) IS NOT TRUE
+                SELECT queen._is_reserved_output(v.stored, u.state, x.started_at)
+                FROM queen._outcome_at(u.partition_id, u.consumer_group, o.at) x)) IS NOT TRUE
             THEN queen._queryable(v.stored ->> p_member) END
         FROM unnest(p_runs) WITH ORDINALITY u
         CROSS JOIN LATERAL (
@@ -144,7 +149,8 @@ BEGIN
             -- After a seek back to the job that replaced this one, its output is that of a later run.
             SELECT CASE WHEN p.has_outputs AND (e."offset" < e.replaced_by) IS NOT TRUE THEN (
                 SELECT k.value
-                FROM unnest(CASE p_member WHEN 'output' THEN queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)
+                FROM unnest(CASE p_member
+                    WHEN 'output' THEN queen._output_keys(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)
                     ELSE ARRAY[queen._progress_key(u.partition_id, coalesce(e.replaced_by, o.at), u.consumer_group)] END) n (key)
                 CROSS JOIN LATERAL (
                     SELECT x.value, x.expires_at FROM queen.kv x

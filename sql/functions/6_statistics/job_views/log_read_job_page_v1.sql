@@ -19,7 +19,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_runs');
     ELSIF EXISTS (
         SELECT FROM unnest(p_runs) u
-        WHERE u.partition_id IS NOT NULL AND ((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) = v_queue_id) IS NOT TRUE
+        WHERE u.partition_id IS NOT NULL
+            AND ((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) = v_queue_id) IS NOT TRUE
     ) THEN
         PERFORM queen._raise('QN403', 'the jobs are not those of a queue of this tenant', 'p_runs');
     END IF;
@@ -31,7 +32,8 @@ BEGIN
     WHEN 'messages' THEN
         r := queen._page_messages(v_tenant, p_runs);
     WHEN 'statuses' THEN
-        r := CASE WHEN p_runs[1].state = 'scheduled' THEN queen._timer_statuses(v_tenant, p_runs) ELSE queen._page_statuses(p_runs, p_as_of) END;
+        r := CASE WHEN p_runs[1].state = 'scheduled' THEN queen._timer_statuses(v_tenant, p_runs)
+            ELSE queen._page_statuses(p_runs, p_as_of) END;
     WHEN 'outputs' THEN
         r.outputs := CASE WHEN p_runs[1].state = 'completed' THEN queen._page_values(v_tenant, p_runs, p_as_of, 'output') END;
     WHEN 'parents' THEN

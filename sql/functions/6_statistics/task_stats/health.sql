@@ -138,7 +138,8 @@ BEGIN
             (900, greatest(v_completed_at, statement_timestamp() - interval '1 day'), 3)
         ) w (step, since, min_jobs)
         CROSS JOIN LATERAL (
-            SELECT * FROM queen.task_history x WHERE x.subject_id = p_queue_id AND x.step_seconds = w.step AND x.step_at > w.since OFFSET 0) h
+            SELECT * FROM queen.task_history x
+            WHERE x.subject_id = p_queue_id AND x.step_seconds = w.step AND x.step_at > w.since OFFSET 0) h
         GROUP BY w.step, w.min_jobs
         HAVING sum(h.expired + h.deleted) >= greatest(w.min_jobs, sum(h.completed) / 10)
         ORDER BY sum(h.expired + h.deleted) DESC LIMIT 1;

@@ -26,7 +26,8 @@ CROSS JOIN LATERAL (
 ) s
 CROSS JOIN LATERAL (
     WITH RECURSIVE page AS (
-        SELECT f.runs, f.jobs, f.next FROM queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, NULL) f
+        SELECT f.runs, f.jobs, f.next
+        FROM queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, NULL) f
         UNION ALL
         SELECT f.runs, f.jobs, f.next
         FROM page p, queen.log_next_job_page_v1(q.queue, s.state, s.first_partition, s.last_partition, q.as_of, p.next) f
@@ -58,13 +59,14 @@ SELECT j.queue AS task, j.state, j.payload, j.id, j.key, j.priority, j.attempts,
     j.finished_at, j.worker, j.output, j.reference, j.queue, j.parent, j.progress
 FROM queen._queue_jobs j WHERE NOT queen.log_is_shared_queue_v1(j.queue)
 UNION ALL
-SELECT coalesce(j.name, j.queue), j.state, j.payload, j.id, j.key, j.priority, j.attempts, j.last_error, j.enqueued_at, j.run_at, j.started_at,
-    j.finished_at, j.worker, j.output, j.reference, j.queue, j.parent, j.progress
+SELECT coalesce(j.name, j.queue), j.state, j.payload, j.id, j.key, j.priority, j.attempts, j.last_error, j.enqueued_at, j.run_at,
+    j.started_at, j.finished_at, j.worker, j.output, j.reference, j.queue, j.parent, j.progress
 FROM queen._queue_jobs j WHERE queen.log_is_shared_queue_v1(j.queue);
 COMMENT ON VIEW queen.jobs IS
 'One row for each stored job of a task. A condition on task, queue or state limits the work, and other conditions read all '
-'of those jobs. This view may gain columns.';
-COMMENT ON COLUMN queen.jobs.task IS 'Name of the task. In a queue that Django tasks share, it is the dotted path, unless the payload is encrypted.';
+'of those jobs; find_job_v1 looks up an id. This view may gain columns.';
+COMMENT ON COLUMN queen.jobs.task IS
+'Name of the task. In a queue that Django tasks share, it is the dotted path, unless the payload is encrypted.';
 COMMENT ON COLUMN queen.jobs.state IS
 'scheduled, pending, running (also while it is being canceled), retrying (after a failure), postponed, dead_letter, '
 'canceled (also if it has expired) or completed.';
@@ -76,7 +78,8 @@ COMMENT ON COLUMN queen.jobs.attempts IS
 'The number of attempts. A run that ends with a postponement or a wait does not count. A redrive begins again at 0.';
 COMMENT ON COLUMN queen.jobs.last_error IS 'The error of the last attempt that failed.';
 COMMENT ON COLUMN queen.jobs.enqueued_at IS
-'When the job was enqueued, or later when its delay ended or it was redriven. Null for a dead letter that has outlived the retention of its job.';
+'When the job was enqueued, or later when its delay ended or it was redriven. '
+'Null for a dead letter that has outlived the retention of its job.';
 COMMENT ON COLUMN queen.jobs.run_at IS 'When a scheduled job is due, or when a back-off or postponement ends.';
 COMMENT ON COLUMN queen.jobs.started_at IS 'When the last attempt began.';
 COMMENT ON COLUMN queen.jobs.finished_at IS 'When the job was completed or canceled, or failed for good.';
