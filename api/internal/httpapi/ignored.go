@@ -104,10 +104,11 @@ func (u *inputRules) check(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := inputCheck{inputRules: u, op: ctx.Operation(), request: r}
 	var invalid *wire.Error
-	if r.ContentLength != 0 && !u.scansBody {
+	mayBeTooLarge := u.maxBytes > 0 && (r.ContentLength < 0 || r.ContentLength >= u.maxBytes)
+	if r.ContentLength != 0 && !u.scansBody || mayBeTooLarge {
 		if body := peekBody(ctx, r, u.maxBytes); u.maxBytes > 0 && int64(len(body)) >= u.maxBytes {
 			invalid = u.bodyTooLarge(c.op)
-		} else {
+		} else if !u.scansBody {
 			invalid = c.checkBody(body)
 		}
 	}
