@@ -47,6 +47,10 @@ func TestLatePageOfJobs(t *testing.T) {
 				SELECT queen.log_query_jobs_v1(jsonb_build_object('task', 't', 'to', min(created_at) + interval '1 microsecond'), 1) ->> 'next'
 				FROM (SELECT DISTINCT created_at FROM queen.log_segments ORDER BY 1 OFFSET (
 					SELECT count(DISTINCT created_at) / 50 FROM queen.log_segments)) s`).Scan(&late))
+			var listed int
+			require.NoError(t, conn.QueryRow(t.Context(),
+				`SELECT json_array_length(queen.log_query_jobs_v1('{"task": "t"}', $1, $2) -> 'jobs')`, size, late).Scan(&listed))
+			require.Equal(t, size, listed, "one call fills the late page")
 			first, atTenth, atLate := enginetest.Buffers(t, conn, page("")), enginetest.Buffers(t, conn, page(tenth)), enginetest.Buffers(t, conn, page(late))
 			t.Logf("%d jobs: the first page %d, the tenth %d, one near the end %d", task.jobs, first, atTenth, atLate)
 			assert.Less(t, atTenth, 2*first)
