@@ -172,7 +172,7 @@ class Queries(Case):
         self.settle(job, dead_letter=1, retrying=1)
         time.sleep(0.002)
         middle = datetime.now(UTC)
-        job.enqueue("dead"), job.enqueue("fail")
+        job.using(priority="high").enqueue_many(["dead", "fail"])  # capture would otherwise retry the failed job first
         self.settle(job, dead_letter=2, retrying=2)
         early, late = job.jobs(until=middle), job.jobs(since=middle)
         self.assertEqual([early.counts(), late.counts()], [JobCounts(dead_letter=1, retrying=1)] * 2)
