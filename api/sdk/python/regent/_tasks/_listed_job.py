@@ -59,10 +59,10 @@ class _Listed(_Handle[R], Generic[V, R]):
         try:
             stored = (json.loads(row.get(name) or "null") for name in ("outputText", "progressText"))
             self.output, self.progress = self._decode(*stored)
+            if self.state == "completed":
+                self._result(self.output)  # fails where wait would
         except Exception as error:  # the application's types can raise anything
             self.output_error = f"the output or progress cannot be decoded: {error}"
-        if self._mismatch and self.state == "completed":
-            self.output_error = str(self._mismatch)
         self.payload, self.arguments, self.payload_error = None, {}, row.get("payloadError")
         self.payload_text = None if self.payload_error else row["payloadText"]
         if self.payload_text is not None:

@@ -519,9 +519,11 @@ class QueriedJobs(TestCase):
         self.assertEqual(next(next(iter(jobs_of(special))).watch()).state, "postponed")
 
     def test_a_listed_job_has_its_return_value(self) -> None:
-        echo.enqueue([1]), report.enqueue(3)
+        echo.enqueue(1), report.enqueue(3)
         run_tasks()
-        self.assertEqual([job.output for job in (*jobs_of(echo), *report.jobs())], [[1], 3])
+        [echoed], [without_result] = jobs_of(echo), report.jobs()
+        self.assertEqual(echoed.output, [[1], {}])
+        self.assertEqual((without_result.output, without_result.output_error, without_result.progress), (None, None, 3))
 
     def test_queries_under_capture(self) -> None:
         with capture(regent):
