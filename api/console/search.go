@@ -62,7 +62,7 @@ func searchJobsByID(r *request) (ui.Node, error) {
 	if !isReference {
 		found, err = get[wire.LocatedJobs](r, "jobs/locate", params("transactionId", r.searchTerm()))
 	}
-	table := ui.NewTable("Jobs", ui.Col("Task"), ui.Col("State"), ui.Col("Enqueued"))
+	table := ui.NewTable("Matching jobs", ui.Col("Task"), ui.Col("State"), ui.Col("Enqueued"))
 	for _, reference := range found.References {
 		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), params("explain", "true"))
 		if err != nil {

@@ -22,12 +22,14 @@ for (const [device, viewport] of Object.entries(devices)) {
       await dialog.getByLabel(/^Delay/).fill('2h');
       await button(dialog, 'Enqueue').click();
       await expect(dialog.getByRole('alert')).toContainText('Key is required');
+      await expect(button(dialog, 'Enqueue')).toBeInViewport({ ratio: 0.9 });
       await screenshot(page, `enqueue-${device}`);
       await dialog.getByLabel(/^Key/).fill('user-7');
       await button(dialog, 'Enqueue').click();
       await expect(result).toHaveText('Enqueued the job.');
       await page.goto(`search?q=${new URL(page.url()).searchParams.get('reference') ?? ''}`);
       await expect(page.locator('#jobs')).toContainText(/sync.*Scheduled/);
+      await expect(page.locator('#jobs h2')).toBeVisible();
       await screenshot(page, `search-${device}`);
     });
 

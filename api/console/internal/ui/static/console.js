@@ -82,6 +82,7 @@ function showError(source, text, unavailable) {
     setText('[data-error]', text, source.parentElement);
   } else if (source.closest('dialog[open], .bulk')) {
     setText('[data-error]', text, source);
+    if (text) source.querySelector('[data-error] + .buttons')?.scrollIntoView({ block: 'nearest' });
     if (text) source.dispatchEvent(new Event('failed', { bubbles: true }));
   } else if (text) {
     announce(text);
