@@ -266,5 +266,5 @@ func TestRetryLeavesAWaitingJobUnchanged(t *testing.T) {
 	r.suspend(object{"kind": "signal_wait", "name": "approved"})
 	require.Equal(t, http.StatusConflict, s.submit(s.get(strings.Replace(address, "job", "retry-job", 1))).Code)
 	require.Contains(t, s.text(strings.Replace(address, "job?reference", "retry-jobs?selected=true&id", 1)), "No selected job")
-	require.Contains(t, s.text("retry-jobs?task=orders&state=postponed"), "No job that matches")
+	require.Contains(t, s.text("retry-jobs?task=orders&state=postponed"), "Nothing to retry")
 }
