@@ -12,14 +12,14 @@ import (
 const deadLetterStepSize = 500
 
 func redriveDialog(r *request) (ui.Dialog, error) {
-	return deadLetterDialog(r, "Redrive", "dlq redrive", func(summary wire.DeadLetterSummary) ui.Node {
-		return ui.Join(recipientsField(r), caughtField(summary.Caught, summary.Sampled < summary.Total))
+	return deadLetterDialog(r, "Redrive", "dlq redrive", func(summary wire.DeadLetterSummary) (int64, ui.Node) {
+		return summary.Caught, ui.Join(recipientsField(r), caughtField(summary.Caught, summary.Sampled < summary.Total))
 	})
 }
 
 func purgeDialog(r *request) (ui.Dialog, error) {
-	dialog, err := deadLetterDialog(r, "Purge", "dlq delete", func(wire.DeadLetterSummary) ui.Node {
-		return ui.Join(ui.Notice(ui.Danger, deletionWarning), exportFirst(r.filters(append(deadLetterFilters.names(), "queue")...)))
+	dialog, err := deadLetterDialog(r, "Purge", "dlq delete", func(wire.DeadLetterSummary) (int64, ui.Node) {
+		return 0, ui.Join(ui.Notice(ui.Danger, deletionWarning), exportFirst(r.filters(append(deadLetterFilters.names(), "queue")...)))
 	})
 	dialog.Danger = true
 	return dialog, err
@@ -28,7 +28,7 @@ func purgeDialog(r *request) (ui.Dialog, error) {
 func confirmPurge(r *request) string { return ui.DisplayName(cmp.Or(r.queue(), "all queues")) }
 
 // deadLetterDialog counts the matches and fixes the end of the time range, so later failures are left alone.
-func deadLetterDialog(r *request, verb, cliVerb string, extra func(wire.DeadLetterSummary) ui.Node) (ui.Dialog, error) {
+func deadLetterDialog(r *request, verb, cliVerb string, describe func(wire.DeadLetterSummary) (leftOut int64, extra ui.Node)) (ui.Dialog, error) {
 	query, summary, err := summarizeDeadLetters(r)
 	if err != nil || summary.Total == 0 {
 		return ui.Dialog{Title: verb, Body: ui.Paragraph("No dead letter matches this filter any more.")}, err
@@ -42,10 +42,11 @@ func deadLetterDialog(r *request, verb, cliVerb string, extra func(wire.DeadLett
 	}
 	facts, filterFlags := deadLetterFilters.describe(query)
 	facts = slices.Insert(facts, 0, ui.Labeled("Queue", ui.Name(cmp.Or(r.queue(), "All queues"))))
+	leftOut, extra := describe(summary)
 	return ui.Dialog{
-		Title: verb + " " + ui.Plural(summary.Total, "dead letter"), Submit: verb, URL: withQuery(r.name, query),
+		Title: verb + " " + affected(summary.Total, leftOut, "dead letter"), Submit: verb, URL: withQuery(r.name, query),
 		Command: command(cliVerb, query["queue"], slices.Concat(flags, filterFlags, []string{"--yes"})...),
-		Body:    ui.Join(ui.Facts(facts...), extra(summary), bulkFields(summary.Total, "dead letter", "1000")),
+		Body:    ui.Join(ui.Facts(facts...), extra, bulkFields(summary.Total, "dead letter", "1000")),
 	}, nil
 }
 

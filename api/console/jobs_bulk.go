@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
 )
@@ -164,7 +166,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: "Nothing to " + v.name, Body: leftOut}, nil
 	}
 	return ui.Dialog{
-		Title:  capitalize(v.name) + " " + atLeast(partial) + ui.Plural(preview.Matched-preview.Unaffected, "job"),
+		Title:  capitalize(v.name) + " " + atLeast(partial) + affected(preview.Matched, preview.Unaffected, "job"),
 		Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, with(query, "before", preview.Before)),
 		Command: command("job "+v.name, nil, append(flags, "--yes")...),
 		Body: ui.Join(ui.Facts(facts...), previewTable(preview.Queues),
@@ -173,6 +175,14 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 			ui.Notice(v.tone, v.effect+" Jobs that arrive later are left alone."),
 			canceledChildren(preview.Children), leftOut, bulkFields(preview.Matched, "job", "0")),
 	}, nil
+}
+
+// affected counts the matches that an action changes, as in "3 jobs" or "1 of 3 jobs".
+func affected(matches, leftOut int64, noun string) string {
+	if leftOut == 0 {
+		return ui.Plural(matches, noun)
+	}
+	return humanize.Comma(matches-leftOut) + " of " + ui.Plural(matches, noun)
 }
 
 func previewTable(counts []wire.JobStateCount) ui.Node {

@@ -224,7 +224,7 @@ func TestBulkPreviewsEqualTheirResults(t *testing.T) {
 		results        []string
 		want           int
 	}{
-		"retry-jobs?queue=mail":                 {"", "Retry # job", []string{"Due now #"}, 3},
+		"retry-jobs?queue=mail":                 {"", "Retry # of 5 jobs", []string{"Due now #"}, 3},
 		"cancel-jobs?queue=mail":                {"mail", "Cancel # job", []string{"Canceled #", "Told to stop #"}, 19},
 		"cancel-jobs?queue=mail&state=retrying": {"mail", "Cancel # job", []string{"Canceled #"}, 4},
 		"redrive-jobs?queue=mail":               {"", "Redrive # job", []string{"Redriven #"}, 3},
@@ -275,7 +275,7 @@ func TestRerunPreviewCountsOneJobForEachKeyOfOneRunPer(t *testing.T) {
 		s.drain("sync", "tasks")
 	}
 	dialog := s.get("rerun-jobs?queue=sync&state=completed")
-	require.Regexp(t, "Rerun 2 jobs .* leaves out 4 matching jobs", dialog.text())
+	require.Regexp(t, "Rerun 2 of 6 jobs .* leaves out 4 matching jobs", dialog.text())
 	require.Equal(t, 2, s.complete(dialog, "confirm", "sync").shown("Enqueued #"))
 }
 
@@ -346,6 +346,7 @@ func TestRedriveShowsTheChildrenThatItLeavesOut(t *testing.T) {
 			s.enqueue("pack", object{"payload": "not a child"})
 			s.lease("pack").ack(object{"status": "dlq"})
 			dialog := s.get(action)
+			require.Equal(t, 1, dialog.shown("Redrive # of 3"))
 			require.Equal(t, 2, dialog.shown("continued without them: #"))
 			require.Equal(t, 1, s.complete(dialog).shown(moved))
 			require.Equal(t, 2, s.complete(s.get(action), "caught", "include").shown(moved))

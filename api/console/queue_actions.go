@@ -42,7 +42,10 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 		figures = []ui.Fact{ui.Labeled("Stored jobs", ui.Count(q.Messages)), ui.Labeled("Unfinished", ui.Count(q.UnfinishedJobs)),
 			ui.Labeled("Delayed jobs", ui.Count(q.Timers)), ui.Labeled("Schedules", ui.Count(q.Schedules))}
 	}
-	figures = append(figures, ui.Labeled("Dead letters", ui.Count(q.DeadLetters)), ui.Labeled("Groups", ui.Count(q.Groups)))
+	figures = append(figures, ui.Labeled("Dead letters", ui.Count(q.DeadLetters)))
+	if !q.IsTask || q.Groups > 1 { // the group of its workers is a part of a task
+		figures = append(figures, ui.Labeled("Groups", ui.Count(q.Groups)))
+	}
 	return ui.Dialog{
 		Title: "Delete queue " + ui.DisplayName(r.queue()), Submit: "Delete queue", Danger: true,
 		Command: command("queue delete", []string{r.queue()}, "--yes"),

@@ -44,7 +44,7 @@ for (const width of [1280, 360]) {
     await screenshot(page, `preview-journal-${width}`);
     expect(await server.pop('parcels', workers)).toEqual([]);
     await open('dead-letters?queue=parcels', 'Redrive all matches');
-    await shows('redrive', /continued without them: 1/);
+    await shows('redrive', /Redrive 0 of 1 dead letter.*continued without them: 1/);
 
     await server.api('configure', { queue: 'orders', options: { deadLetterRetentionSeconds: 1 } });
     await expect.poll(() => server.deadLetters('queue=orders'), { timeout: 90_000 }).toBe(0);

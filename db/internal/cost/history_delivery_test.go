@@ -105,7 +105,6 @@ var journalHistory = []historyTopic{{
 			FROM parent p, queen.job_spawns s`},
 		{name: "signal_job_v1", sql: `SELECT queen.signal_job_v1(p.reference, 'go'), queen.log_check_jobs_step_v1() FROM parent p`},
 		{name: "get_journal_v1", sql: `SELECT queen.get_journal_v1(p.reference, p_limit => 3), queen.describe_job_v1(p.reference) FROM parent p`},
-		{name: "log_preview_cancellation_v1", sql: `SELECT queen.log_preview_cancellation_v1(p.reference) FROM parent p`, perPartition: 0.1},
 		{name: "list_children_v1", sql: `SELECT queen.list_children_v1(p.reference, 'parts', p_limit => 3),
 			queen.list_children_v1(p.reference, 'parts', p_failed => true) FROM parent p`},
 		{name: "the end of a child", sql: `SELECT (SELECT count(*) FROM queen.log_check_jobs_step_v1() WHERE a.success)

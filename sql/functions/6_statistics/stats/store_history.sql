@@ -52,12 +52,16 @@ CREATE OR REPLACE FUNCTION queen._store_history(
     p_at timestamptz
 ) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    -- Lookups cost less than joins with all queues and groups. The keys are a queue's id, and that id followed by a group.
+    v_unpassed jsonb := (SELECT jsonb_object_agg(u.queue_id, u.jobs) FROM queen._unpassed_jobs() u);
+    v_unfinished jsonb := (SELECT jsonb_object_agg(k.queue_id || k.consumer_group, queen._sum_unfinished(k)) FROM queen.task_counts k);
 BEGIN
     WITH queue AS MATERIALIZED (
         SELECT
-            s.stat_key, s.tenant_id, s.pending_messages - coalesce(u.jobs, 0) AS pending, s.dead_letter_messages AS dead,
+            s.stat_key, s.tenant_id, s.pending_messages - w.unpassed AS pending, s.dead_letter_messages AS dead,
             s.oldest_pending_at AS oldest, s.last_computed_at, w.seconds,
-            c.pending - least(coalesce(u.jobs, 0), c.pending) AS new_pending,
+            c.pending - least(w.unpassed, c.pending) AS new_pending,
             s.max_lag_seconds AS lag, queen._lag_seconds(c.oldest_pending_at, p_at) AS new_lag,
             greatest(c.pushed - s.pushed_total, 0) AS pushed,
             coalesce(round(g.rate * w.seconds), 0) AS consumed,
@@ -68,13 +72,14 @@ BEGIN
                     IS DISTINCT FROM (c.pushed, c.pending, c.dead, c.oldest_pending_at)) AS changed
         FROM queen.stats s
         LEFT JOIN unnest(r_counts) c ON c.queue_id = s.queue_id
-        LEFT JOIN queen._unpassed_jobs() u ON u.queue_id = s.queue_id
         LEFT JOIN (
             SELECT x.queue_id, sum(x.consumed_per_second) AS rate FROM queen.group_stats x
             WHERE x.consumed_per_second > 0
             GROUP BY x.queue_id
         ) g ON g.queue_id = c.queue_id
-        CROSS JOIN LATERAL (SELECT queen._seconds_between(s.last_computed_at, p_at) AS seconds) w
+        CROSS JOIN LATERAL (
+            SELECT queen._seconds_between(s.last_computed_at, p_at) AS seconds, coalesce((v_unpassed -> s.stat_key)::bigint, 0) AS unpassed
+        ) w
         WHERE s.stat_type = 'queue'
     ),
     subject AS MATERIALIZED (
@@ -88,10 +93,9 @@ BEGIN
             queen._lag_seconds(g.oldest_pending_at, p_at)
         FROM unnest(r_former) f
         FULL JOIN queen.group_stats g USING (queue_id, consumer_group)
-        LEFT JOIN queen.task_counts k USING (queue_id, consumer_group)
         JOIN queue q ON q.counted_id = queue_id
-        CROSS JOIN LATERAL (SELECT greatest(f.lag - queen._sum_unfinished(k), 0)) u (jobs)
-        WHERE g.consumed_per_second > 0 OR g.lag > 0 AND k.queue_id IS NOT NULL
+        CROSS JOIN LATERAL (SELECT greatest(f.lag - (v_unfinished -> (queue_id || consumer_group))::bigint, 0)) u (jobs)
+        WHERE g.consumed_per_second > 0 OR g.lag > 0 AND v_unfinished ? (queue_id || consumer_group)
            OR (coalesce(f.lag, 0), f.oldest_pending_at) IS DISTINCT FROM (coalesce(g.lag, 0), g.oldest_pending_at)
     ),
     -- Each step covers the time from start_age to end_age seconds before this refresh.
