@@ -71,12 +71,17 @@ func TestExportOfDeadLettersHasAllMatchesOldestFirst(t *testing.T) {
 	}
 }
 
-func TestExportOfMessagesFromAnOffsetIsOldestFirst(t *testing.T) {
+func TestExportOfMessagesFollowsTheFilterOldestFirst(t *testing.T) {
 	s := newSite(t)
 	s.failNumbers("orders", 1100)
 	const list = "messages?queue=orders&partition=Default&offset=600"
 	require.Equal(t, numbers(0, 601, 1), payloadsOf(s.exported(s.follow(s.get(list), "Export"))))
-	require.Equal(t, numbers(600, 1100, 1), payloadsOf(s.exported(s.follow(s.get(list+"&order=oldest"), "Export"))))
+	later := s.exported(s.follow(s.get(list+"&order=oldest"), "Export"))
+	require.Equal(t, numbers(600, 1100, 1), payloadsOf(later))
+	m := later[177]
+	for _, filter := range []string{"messageId=" + m.ID, "transactionId=" + m.TransactionID, "text=777", "match=777&from=1h+ago"} {
+		require.Equal(t, []string{"777"}, payloadsOf(s.exported(s.follow(s.get("messages?"+filter), "Export"))), filter)
+	}
 }
 
 func TestExportOfJobsFollowsTheFilter(t *testing.T) {

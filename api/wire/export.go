@@ -2,18 +2,6 @@ package wire
 
 import "time"
 
-// MessageExportFilter selects the messages of an export. Empty fields match everything.
-type MessageExportFilter struct {
-	Queue         string `json:"queue,omitempty" query:"queue" doc:"Only this queue." example:"orders"`
-	Partition     string `json:"partition,omitempty" query:"partition" doc:"Only partitions with this name."`
-	TransactionID string `json:"transactionId,omitempty" query:"transactionId" doc:"Only messages with this transaction id."`
-	Key           string `json:"key,omitempty" query:"key" doc:"Only messages with this key."`
-	Text          string `json:"text,omitempty" query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
-	Match         string `json:"match,omitempty" query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match."`
-	From          string `json:"from,omitempty" query:"from" doc:"Only messages stored at or after this time."`
-	To            string `json:"to,omitempty" query:"to" doc:"Only messages stored before this time."`
-}
-
 // ExportPage is a page of an export.
 type ExportPage struct {
 	Records []ExportRecord `json:"records"`

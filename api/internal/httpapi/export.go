@@ -25,13 +25,13 @@ type exportHandler struct {
 
 // ExportCursor is exported because Huma ignores embedded types that are not.
 type ExportCursor struct {
-	After string `query:"after" pattern:"^[A-Za-z0-9_-]*$" doc:"The value of next from the previous page."`
+	After string `json:"-" query:"after" pattern:"^[A-Za-z0-9_-]*$" doc:"The value of next from the previous page."`
 }
 
 type exportMessagesInput struct {
-	wire.MessageExportFilter
-	FirstOffset int64 `query:"firstOffset" default:"-1" minimum:"-1" doc:"The lowest offset, or -1 for no limit. Requires queue and partition."`
-	LastOffset  int64 `query:"lastOffset" default:"-1" minimum:"-1" doc:"The highest offset, or -1 for no limit. Requires queue and partition."`
+	MessageFilter
+	FirstOffset int64 `json:"firstOffset" query:"firstOffset" default:"-1" minimum:"-1" doc:"The lowest offset, or -1 for no limit. Requires queue and partition."`
+	LastOffset  int64 `json:"lastOffset" query:"lastOffset" default:"-1" minimum:"-1" doc:"The highest offset, or -1 for no limit. Requires queue and partition."`
 	ExportCursor
 }
 
@@ -82,24 +82,14 @@ func exactTime(t *time.Time) string {
 }
 
 func (h *exportHandler) messages(ctx context.Context, in *exportMessagesInput) (*exportReply, error) {
-	f := in.MessageExportFilter
-	search := searchInput{Queue: f.Queue, Partition: f.Partition, TransactionID: f.TransactionID, Key: f.Key, Text: f.Text, Match: f.Match,
-		From: timeParam(f.From), To: timeParam(f.To), Order: "oldest"}
-	args, invalid := search.args()
+	args, invalid := (&searchInput{MessageFilter: in.MessageFilter, Order: "oldest"}).args()
 	if invalid != nil {
 		return nil, invalid
 	}
-	f.From, f.To = exactTime(args.Since), exactTime(args.Until)
-	filter := struct {
-		wire.MessageExportFilter
-		FirstOffset *int64 `json:"firstOffset"`
-		LastOffset  *int64 `json:"lastOffset"`
-	}{MessageExportFilter: f}
-	if in.FirstOffset >= 0 {
-		filter.FirstOffset = &in.FirstOffset
-	}
-	if in.LastOffset >= 0 {
-		filter.LastOffset = &in.LastOffset
+	filter := *in
+	filter.From, filter.To = timeParam(exactTime(args.Since)), timeParam(exactTime(args.Until))
+	if args.MessageID != nil {
+		filter.MessageID = args.MessageID.String()
 	}
 	return h.page(ctx, "messages", filter, in.After)
 }

@@ -24,18 +24,23 @@ type searchHandler struct {
 	keyring *encryption.Keyring
 }
 
+// MessageFilter selects the messages of a search or an export. Its JSON is the filter of log_export_v1.
+type MessageFilter struct {
+	Queue         string    `json:"queue,omitempty" query:"queue" doc:"Only this queue." example:"orders"`
+	Partition     string    `json:"partition,omitempty" query:"partition" doc:"Only partitions with this name."`
+	TransactionID string    `json:"transactionId,omitempty" query:"transactionId" doc:"Only messages with this transaction id." example:"order-4711"`
+	Key           string    `json:"key,omitempty" query:"key" doc:"Only messages with this key."`
+	Text          string    `json:"text,omitempty" query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
+	Match         string    `json:"match,omitempty" query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028." example:"{\"order\":102}"`
+	From          timeParam `json:"from,omitempty" query:"from" doc:"Only messages stored at or after this time."`
+	To            timeParam `json:"to,omitempty" query:"to" doc:"Only messages stored before this time."`
+	MessageID     string    `json:"messageId,omitempty" query:"messageId" doc:"Only the message with this id. No index has it, so also give a queue or a range of times."`
+}
+
 type searchInput struct {
-	Queue         string    `query:"queue" doc:"Only this queue." example:"orders"`
-	Partition     string    `query:"partition" doc:"Only partitions with this name."`
-	TransactionID string    `query:"transactionId" doc:"Only messages with this transaction id." example:"order-4711"`
-	Key           string    `query:"key" doc:"Only messages with this key."`
-	Text          string    `query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
-	Match         string    `query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028." example:"{\"order\":102}"`
-	From          timeParam `query:"from" doc:"Only messages stored at or after this time."`
-	To            timeParam `query:"to" doc:"Only messages stored before this time."`
-	Offset        int64     `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
-	Order         string    `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
-	MessageID     string    `query:"messageId" doc:"Only the message with this id. No index has it, so also give a queue or a range of times."`
+	MessageFilter
+	Offset int64  `query:"offset" default:"-1" minimum:"-1" doc:"The first offset to examine, or -1 for all. Requires queue and partition."`
+	Order  string `query:"order" default:"newest" doc:"Which messages of each partition come first: newest or oldest."`
 	Paging
 	Previewing
 }

@@ -41,12 +41,13 @@ CREATE OR REPLACE FUNCTION queen._export_messages(
 )
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_last bigint := (p_filter ->> 'lastOffset')::bigint;
+    v_first bigint := nullif((p_filter ->> 'firstOffset')::bigint, -1);
+    v_last bigint := nullif((p_filter ->> 'lastOffset')::bigint, -1);
     v_page json := queen.log_search_messages_v1(
         p_queue => p_filter ->> 'queue', p_partition => p_filter ->> 'partition', p_transaction_id => p_filter ->> 'transactionId',
         p_key => p_filter ->> 'key', p_text => p_filter ->> 'text', p_match => (p_filter ->> 'match')::json,
-        p_from => queen._filter_time(p_filter, 'from'), p_to => p_to,
-        p_offset => coalesce((p_filter ->> 'firstOffset')::bigint, CASE WHEN v_last IS NOT NULL THEN 0 END),
+        p_message_id => (p_filter ->> 'messageId')::uuid, p_from => queen._filter_time(p_filter, 'from'), p_to => p_to,
+        p_offset => coalesce(v_first, CASE WHEN v_last IS NOT NULL THEN 0 END),
         p_order => 'oldest', p_limit => 500, p_after => p_after, p_tenant_id => p_tenant_id);
 BEGIN
     records := ARRAY(
