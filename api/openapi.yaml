@@ -23393,6 +23393,8 @@ paths:
           name: transactionId
           schema:
             description: Only messages with this transaction id.
+            examples:
+              - order-4711
             type: string
         - description: Only messages with this key.
           explode: false
@@ -23408,12 +23410,14 @@ paths:
           schema:
             description: Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
             type: string
-        - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+        - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
           explode: false
           in: query
           name: match
           schema:
-            description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+            description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+            examples:
+              - "{\"order\":102}"
             type: string
         - description: Only messages stored at or after this time.
           explode: false
@@ -23428,6 +23432,13 @@ paths:
           name: to
           schema:
             description: Only messages stored before this time.
+            type: string
+        - description: Only the message with this id. No index has it, so also give a queue or a range of times.
+          explode: false
+          in: query
+          name: messageId
+          schema:
+            description: Only the message with this id. No index has it, so also give a queue or a range of times.
             type: string
         - description: The lowest offset, or -1 for no limit. Requires queue and partition.
           explode: false
@@ -23769,6 +23780,13 @@ paths:
           schema:
             description: Only messages stored before this time.
             type: string
+        - description: Only the message with this id. No index has it, so also give a queue or a range of times.
+          explode: false
+          in: query
+          name: messageId
+          schema:
+            description: Only the message with this id. No index has it, so also give a queue or a range of times.
+            type: string
         - description: The first offset to examine, or -1 for all. Requires queue and partition.
           explode: false
           in: query
@@ -23786,13 +23804,6 @@ paths:
           schema:
             default: newest
             description: "Which messages of each partition come first: newest or oldest."
-            type: string
-        - description: Only the message with this id. No index has it, so also give a queue or a range of times.
-          explode: false
-          in: query
-          name: messageId
-          schema:
-            description: Only the message with this id. No index has it, so also give a queue or a range of times.
             type: string
         - description: Page size.
           explode: false

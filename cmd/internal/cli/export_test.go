@@ -65,6 +65,8 @@ func TestIncompleteExportsAreRefused(t *testing.T) {
 		"cut off after record 2":               lines[0] + lines[1],
 		"line 3: the export is damaged":        whole[:len(whole)-5],
 		"line 1: the export is damaged":        whole[:30],
+		"lines end with CR alone":              strings.ReplaceAll(whole, "\n", "\r"),
+		`parsing time "on 2`:                   strings.Replace(whole, `"createdAt":"`, `"createdAt":"on `, 1),
 		"record 3 is in the place of record 2": lines[0] + lines[2],
 		"record 2 is in the place of record 1": lines[1] + lines[2],
 		"record 1 is in the place of record 2": lines[0] + whole,

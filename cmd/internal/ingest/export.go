@@ -43,7 +43,11 @@ func (e *exportReader) read(rec records.Record) (*export.Line, error) {
 	switch err := json.Unmarshal(rec.Data, &line); {
 	case err != nil && bytes.HasPrefix(rec.Data, []byte(export.Prefix)):
 		e.found = true
-		return nil, &records.Error{Line: rec.Line, Reason: "the export is damaged or cut off in this line", Fatal: !e.partial}
+		cause := err.Error()
+		if !json.Valid(rec.Data) {
+			cause = whyInvalid(rec.Data)
+		}
+		return nil, &records.Error{Line: rec.Line, Reason: "the export is damaged or cut off in this line: " + cause, Fatal: !e.partial}
 	case line.Mark.Line == 0:
 		return nil, nil
 	case err != nil:

@@ -10,7 +10,8 @@
 CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter jsonb, p_states text[]) RETURNS queen._job_filter
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all,includeCaught}';
+    c_members CONSTANT text[] :=
+        '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all,includeCaught}';
     c_flags CONSTANT text[] := '{all,excludePostponed,strict,includeCaught}';
     f queen._job_filter;
     r record;
@@ -25,7 +26,8 @@ BEGIN
         ELSIF r.key = ANY (c_flags) AND r.type <> 'boolean' THEN
             PERFORM queen._raise('QN400', r.key || ' must be true or false', r.key);
         ELSIF r.key <> ALL (c_flags || '{match,parameters}') AND r.type <> 'string' OR r.value IN ('null', '""') THEN
-            PERFORM queen._raise('QN400', r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
+            PERFORM queen._raise('QN400',
+                r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
         ELSIF r.key = 'kind' AND r.value <> '"task"' THEN
             PERFORM queen._raise('QN400', 'kind must be task', 'kind');
         ELSIF r.key IN ('queue', 'task', 'consumerGroup', 'partition') THEN

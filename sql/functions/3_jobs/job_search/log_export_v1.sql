@@ -31,7 +31,8 @@ BEGIN
     END CASE;
     RETURN json_build_object('records', r_page.records, 'next', v_began || '_' || r_page.next, 'topics', ARRAY(
         SELECT u.name FROM (SELECT DISTINCT r ->> 'queue' FROM unnest(r_page.records) r) u (name)
-        WHERE (SELECT q.numbered_partitions > 0 FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(v_tenant, u.name) n))));
+        WHERE (SELECT q.numbered_partitions > 0 FROM queen.queues q
+               WHERE q.id = (SELECT n.id FROM queen._named_queue(v_tenant, u.name) n))));
 END $$;
 COMMENT ON FUNCTION queen.log_export_v1(text, jsonb, text, uuid) IS
 'Returns a page of the messages, dead letters or jobs that match a filter, with their whole payloads, keys and headers.';
