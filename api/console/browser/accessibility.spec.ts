@@ -129,6 +129,7 @@ test('previews, progress and outages are accessible', async ({ page, server }) =
   await check(page, 'dialog-schedule-times');
 
   await page.goto('queue?queue=payments');
+  await loaded(page);
   await server.stop();
   await expect(page.getByRole('alert')).toBeVisible();
   await check(page, 'outage');

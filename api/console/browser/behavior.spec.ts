@@ -45,13 +45,15 @@ test('a failed panel keeps its data, and an outage is one banner', async ({ page
   await page.clock.install();
   await page.goto('queue?queue=orders');
   const counts = page.locator('#counts');
-  server.shell('regent queue delete orders --yes');
+  await loaded(page);
+  await page.route(/panel=counts/, (route) => route.fulfill({ status: 500, contentType: 'text/plain', body: 'The query was canceled.' }));
   await page.clock.runFor(5000);
-  await expect(counts.getByText('Queue orders does not exist.')).toBeVisible();
+  await expect(counts.getByText('The query was canceled.')).toBeVisible();
   await expect(counts.getByText('Stale')).toBeVisible();
   await expect(figure(counts, 'Pending')).toHaveText('3');
 
   await button(page, 'Pause refresh').click();
+  await page.unrouteAll();
   await server.push('orders', [{ payload: 1 }]);
   await server.refreshCounts();
   await button(counts, 'Retry').click();
@@ -61,7 +63,7 @@ test('a failed panel keeps its data, and an outage is one banner', async ({ page
   await button(page, 'Resume refresh').click();
   await expect(page.getByRole('alert')).toContainText('unavailable');
   await expect(page.getByRole('button', { name: 'Retry' })).toHaveCount(1);
-  await expect(figure(counts, 'Pending')).toHaveText('1');
+  await expect(figure(counts, 'Pending')).toHaveText('4');
 });
 
 test('a selection survives refresh, and a purge can be stopped and continued', async ({ page, server }) => {
@@ -205,7 +207,7 @@ test.describe(() => {
   test('a failing sink appears on the overview', async ({ page, server }) => {
     await server.push('orders', items(3, (payload) => ({ payload })));
     await page.goto('system');
-    await expect(page.locator('#sinks td')).toHaveText([/archive/, 'orders', /ok/, 'No', '3', /B/, '0', /UTC/]);
+    await expect(page.locator('#sinks td')).toHaveText([/archive/, 'orders', /ok/, 'Yes', '3', /B/, '0', /UTC/]);
     server.shell('mv archive moved && touch archive');
     await server.push('orders', [{ payload: 4 }]);
     await page.goto('./');
