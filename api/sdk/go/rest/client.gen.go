@@ -2283,6 +2283,9 @@ type ExportRecord struct {
 	// IsEncrypted Whether it is stored encrypted. The export has its plaintext.
 	IsEncrypted *bool `json:"isEncrypted,omitempty"`
 
+	// IsNumbered Whether the partition is a numbered one, as those of a Kafka topic are.
+	IsNumbered *bool `json:"isNumbered,omitempty"`
+
 	// Key The message key. The key of a task's job is its partition.
 	Key    *string `json:"key,omitempty"`
 	Offset *int64  `json:"offset,omitempty"`
@@ -9678,7 +9681,7 @@ type ExportMessagesParams struct {
 	// Text Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
 	Text *string `form:"text,omitempty" json:"text,omitempty"`
 
-	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
 	Match *string `form:"match,omitempty" json:"match,omitempty"`
 
 	// From Only messages stored at or after this time.
@@ -9686,6 +9689,9 @@ type ExportMessagesParams struct {
 
 	// To Only messages stored before this time.
 	To *string `form:"to,omitempty" json:"to,omitempty"`
+
+	// MessageID Only the message with this id. No index has it, so also give a queue or a range of times.
+	MessageID *string `form:"messageId,omitempty" json:"messageId,omitempty"`
 
 	// FirstOffset The lowest offset, or -1 for no limit. Requires queue and partition.
 	FirstOffset *int64 `form:"firstOffset,omitempty" json:"firstOffset,omitempty"`
@@ -9735,14 +9741,14 @@ type SearchMessagesParams struct {
 	// To Only messages stored before this time.
 	To *string `form:"to,omitempty" json:"to,omitempty"`
 
+	// MessageID Only the message with this id. No index has it, so also give a queue or a range of times.
+	MessageID *string `form:"messageId,omitempty" json:"messageId,omitempty"`
+
 	// Offset The first offset to examine, or -1 for all. Requires queue and partition.
 	Offset *int64 `form:"offset,omitempty" json:"offset,omitempty"`
 
 	// Order Which messages of each partition come first: newest or oldest.
 	Order *string `form:"order,omitempty" json:"order,omitempty"`
-
-	// MessageID Only the message with this id. No index has it, so also give a queue or a range of times.
-	MessageID *string `form:"messageId,omitempty" json:"messageId,omitempty"`
 
 	// Limit Page size.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
@@ -21894,6 +21900,18 @@ func NewExportMessagesRequest(server string, params *ExportMessagesParams) (*htt
 
 		}
 
+		if params.MessageID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "messageId", *params.MessageID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if params.FirstOffset != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "firstOffset", *params.FirstOffset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
@@ -22138,6 +22156,18 @@ func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*htt
 
 		}
 
+		if params.MessageID != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "messageId", *params.MessageID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if params.Offset != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "offset", *params.Offset, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "integer", Format: "int64"}); err != nil {
@@ -22153,18 +22183,6 @@ func NewSearchMessagesRequest(server string, params *SearchMessagesParams) (*htt
 		if params.Order != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "order", *params.Order, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
-				return nil, err
-			} else {
-				for _, qp := range strings.Split(queryFrag, "&") {
-					rawQueryFragments = append(rawQueryFragments, qp)
-				}
-			}
-
-		}
-
-		if params.MessageID != nil {
-
-			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "messageId", *params.MessageID, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {

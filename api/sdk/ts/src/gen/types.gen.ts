@@ -1273,6 +1273,81 @@ export type ErrorSignature = {
     text: string;
 };
 
+export type ExportPage = {
+    /**
+     * Pass it as after for the next page, even if this one is empty. Absent when the export is complete.
+     */
+    next?: string;
+    records: Array<ExportRecord>;
+};
+
+export type ExportRecord = {
+    /**
+     * The deliveries of a job.
+     */
+    attempts?: number;
+    consumerGroup?: string;
+    createdAt?: string;
+    deadLetterId?: string;
+    /**
+     * The last error. Except for a dead letter, at most its first 1000 characters.
+     */
+    errorMessage?: string;
+    failedAt?: string;
+    finishedAt?: string;
+    headers?: {
+        [key: string]: string;
+    };
+    /**
+     * The message id.
+     */
+    id?: string;
+    /**
+     * Whether it is stored encrypted. The export has its plaintext.
+     */
+    isEncrypted?: boolean;
+    /**
+     * Whether the partition is a numbered one, as those of a Kafka topic are.
+     */
+    isNumbered?: boolean;
+    /**
+     * The message key. The key of a task's job is its partition.
+     */
+    key?: string;
+    offset?: number;
+    partition: string;
+    partitionId?: string;
+    /**
+     * The payload's exact JSON text, as a string. Absent if it is lost.
+     */
+    payload?: string;
+    producerSub?: string;
+    queue: string;
+    /**
+     * Identifies a job.
+     */
+    reference?: string;
+    /**
+     * Failed attempts before the message became a dead letter.
+     */
+    retryCount?: number;
+    /**
+     * When the delay, back-off or postponement of a job ends.
+     */
+    runAt?: string;
+    /**
+     * The stack trace of a dead letter.
+     */
+    stack?: string;
+    /**
+     * The state of a job, which can also be postponed.
+     */
+    state?: string;
+    task?: string;
+    traceId?: string;
+    transactionId: string;
+};
+
 export type ExtendLeasesRequest = {
     /**
      * For a message that is to run alone: the consumer sends this once more if it loses the lease, to show that it has not crashed. After an expiry, the server waits for that before it dead-letters the message.
@@ -9918,6 +9993,96 @@ export type ListDeadLettersResponses = {
 
 export type ListDeadLettersResponse = ListDeadLettersResponses[keyof ListDeadLettersResponses];
 
+export type ExportDeadLettersData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only this group.
+         */
+        consumerGroup?: string;
+        /**
+         * Only this partition.
+         */
+        partition?: string;
+        /**
+         * Only this message.
+         */
+        transactionId?: string;
+        /**
+         * Only errors that contain this text, case-sensitively.
+         */
+        error?: string;
+        /**
+         * Only errors with this signature, as returned by the summary.
+         */
+        signature?: string;
+        /**
+         * Only failures at or after this time.
+         */
+        from?: string;
+        /**
+         * Only failures before this time.
+         */
+        to?: string;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/dlq/export';
+};
+
+export type ExportDeadLettersErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ExportDeadLettersError = ExportDeadLettersErrors[keyof ExportDeadLettersErrors];
+
+export type ExportDeadLettersResponses = {
+    /**
+     * A page of the export.
+     */
+    200: ExportPage;
+};
+
+export type ExportDeadLettersResponse = ExportDeadLettersResponses[keyof ExportDeadLettersResponses];
+
 export type PurgeDeadLettersData = {
     /**
      * The filter and position.
@@ -10782,6 +10947,112 @@ export type CountMatchingJobsResponses = {
 };
 
 export type CountMatchingJobsResponse = CountMatchingJobsResponses[keyof CountMatchingJobsResponses];
+
+export type ExportJobsData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only this task: the name of its queue, or the dotted path of a Django task.
+         */
+        task?: string;
+        /**
+         * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
+         */
+        state?: string;
+        /**
+         * Only jobs whose last error contains this text, case-sensitively.
+         */
+        error?: string;
+        /**
+         * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
+         */
+        match?: string;
+        /**
+         * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+         */
+        text?: string;
+        /**
+         * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+         */
+        from?: string;
+        /**
+         * Only jobs that finished before this time, or if they have not finished, that were enqueued then.
+         */
+        to?: string;
+        /**
+         * Only this group. The default is the workers of a task, and on other queues each group that reads them.
+         */
+        consumerGroup?: string;
+        /**
+         * Only partitions with this name.
+         */
+        partition?: string;
+        /**
+         * With the value task, only the jobs of tasks, and not the messages of other queues and groups.
+         */
+        kind?: string;
+        /**
+         * Leave out the postponed jobs, so that retrying selects only those that have failed.
+         */
+        excludePostponed?: boolean;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/jobs/export';
+};
+
+export type ExportJobsErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ExportJobsError = ExportJobsErrors[keyof ExportJobsErrors];
+
+export type ExportJobsResponses = {
+    /**
+     * A page of the export.
+     */
+    200: ExportPage;
+};
+
+export type ExportJobsResponse = ExportJobsResponses[keyof ExportJobsResponses];
 
 export type LocateJobsData = {
     body?: never;
@@ -12482,6 +12753,108 @@ export type ListMessagesResponses = {
 
 export type ListMessagesResponse = ListMessagesResponses[keyof ListMessagesResponses];
 
+export type ExportMessagesData = {
+    body?: never;
+    path?: never;
+    query?: {
+        /**
+         * Only this queue.
+         */
+        queue?: string;
+        /**
+         * Only partitions with this name.
+         */
+        partition?: string;
+        /**
+         * Only messages with this transaction id.
+         */
+        transactionId?: string;
+        /**
+         * Only messages with this key.
+         */
+        key?: string;
+        /**
+         * Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match.
+         */
+        text?: string;
+        /**
+         * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
+         */
+        match?: string;
+        /**
+         * Only messages stored at or after this time.
+         */
+        from?: string;
+        /**
+         * Only messages stored before this time.
+         */
+        to?: string;
+        /**
+         * Only the message with this id. No index has it, so also give a queue or a range of times.
+         */
+        messageId?: string;
+        /**
+         * The lowest offset, or -1 for no limit. Requires queue and partition.
+         */
+        firstOffset?: number;
+        /**
+         * The highest offset, or -1 for no limit. Requires queue and partition.
+         */
+        lastOffset?: number;
+        /**
+         * The value of next from the previous page.
+         */
+        after?: string;
+    };
+    url: '/api/v1/messages/export';
+};
+
+export type ExportMessagesErrors = {
+    /**
+     * Bad Request
+     */
+    400: Error;
+    /**
+     * No token, or none that is accepted.
+     */
+    401: Error;
+    /**
+     * The token's role may not do this, or a page of another origin calls.
+     */
+    403: Error;
+    /**
+     * Not Found
+     */
+    404: Error;
+    /**
+     * Conflict
+     */
+    409: Error;
+    /**
+     * Too many calls of this key, subject or address.
+     */
+    429: Error;
+    /**
+     * Internal Server Error
+     */
+    500: Error;
+    /**
+     * Service Unavailable
+     */
+    503: Error;
+};
+
+export type ExportMessagesError = ExportMessagesErrors[keyof ExportMessagesErrors];
+
+export type ExportMessagesResponses = {
+    /**
+     * A page of the export.
+     */
+    200: ExportPage;
+};
+
+export type ExportMessagesResponse = ExportMessagesResponses[keyof ExportMessagesResponses];
+
 export type GetLatestData = {
     body?: never;
     path?: never;
@@ -12585,6 +12958,10 @@ export type SearchMessagesData = {
          */
         to?: string;
         /**
+         * Only the message with this id. No index has it, so also give a queue or a range of times.
+         */
+        messageId?: string;
+        /**
          * The first offset to examine, or -1 for all. Requires queue and partition.
          */
         offset?: number;
@@ -12592,10 +12969,6 @@ export type SearchMessagesData = {
          * Which messages of each partition come first: newest or oldest.
          */
         order?: string;
-        /**
-         * Only the message with this id. No index has it, so also give a queue or a range of times.
-         */
-        messageId?: string;
         /**
          * Page size.
          */

@@ -82,6 +82,8 @@ _MODULES = {
     "EnsureJobQueueResponse": "ensure_job_queue_response",
     "Error": "error",
     "ErrorSignature": "error_signature",
+    "ExportPage": "export_page",
+    "ExportRecord": "export_record",
     "ExtendLeasesRequest": "extend_leases_request",
     "ExtendLeasesResponse": "extend_leases_response",
     "ExtendRequest": "extend_request",
@@ -515,6 +517,8 @@ __all__ = (
     "EnsureJobQueueResponse",
     "Error",
     "ErrorSignature",
+    "ExportPage",
+    "ExportRecord",
     "ExtendLeasesRequest",
     "ExtendLeasesResponse",
     "ExtendRequest",
@@ -948,6 +952,8 @@ if TYPE_CHECKING:
     from .ensure_job_queue_response import EnsureJobQueueResponse
     from .error import Error
     from .error_signature import ErrorSignature
+    from .export_page import ExportPage
+    from .export_record import ExportRecord
     from .extend_leases_request import ExtendLeasesRequest
     from .extend_leases_response import ExtendLeasesResponse
     from .extend_request import ExtendRequest

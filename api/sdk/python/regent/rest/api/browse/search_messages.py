@@ -20,9 +20,9 @@ def _get_kwargs(
     match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
+    message_id: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
-    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -45,11 +45,11 @@ def _get_kwargs(
 
     params["to"] = to
 
+    params["messageId"] = message_id
+
     params["offset"] = offset
 
     params["order"] = order
-
-    params["messageId"] = message_id
 
     params["limit"] = limit
 
@@ -139,9 +139,9 @@ def sync_detailed(
     match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
+    message_id: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
-    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -163,12 +163,12 @@ def sync_detailed(
             PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
-        message_id (str | Unset): Only the message with this id. No index has it, so also give a
-            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -191,9 +191,9 @@ def sync_detailed(
         match=match,
         from_=from_,
         to=to,
+        message_id=message_id,
         offset=offset,
         order=order,
-        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -217,9 +217,9 @@ def sync(
     match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
+    message_id: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
-    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -241,12 +241,12 @@ def sync(
             PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
-        message_id (str | Unset): Only the message with this id. No index has it, so also give a
-            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -270,9 +270,9 @@ def sync(
         match=match,
         from_=from_,
         to=to,
+        message_id=message_id,
         offset=offset,
         order=order,
-        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -290,9 +290,9 @@ async def asyncio_detailed(
     match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
+    message_id: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
-    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -314,12 +314,12 @@ async def asyncio_detailed(
             PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
-        message_id (str | Unset): Only the message with this id. No index has it, so also give a
-            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -342,9 +342,9 @@ async def asyncio_detailed(
         match=match,
         from_=from_,
         to=to,
+        message_id=message_id,
         offset=offset,
         order=order,
-        message_id=message_id,
         limit=limit,
         after=after,
         preview=preview,
@@ -366,9 +366,9 @@ async def asyncio(
     match: str | Unset = UNSET,
     from_: str | Unset = UNSET,
     to: str | Unset = UNSET,
+    message_id: str | Unset = UNSET,
     offset: int | Unset = -1,
     order: str | Unset = "newest",
-    message_id: str | Unset = UNSET,
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
@@ -390,12 +390,12 @@ async def asyncio(
             PostgreSQL defines it. Values must be equal, so 102 does not match 1028.
         from_ (str | Unset): Only messages stored at or after this time.
         to (str | Unset): Only messages stored before this time.
+        message_id (str | Unset): Only the message with this id. No index has it, so also give a
+            queue or a range of times.
         offset (int | Unset): The first offset to examine, or -1 for all. Requires queue and
             partition. Default: -1.
         order (str | Unset): Which messages of each partition come first: newest or oldest.
             Default: 'newest'.
-        message_id (str | Unset): Only the message with this id. No index has it, so also give a
-            queue or a range of times.
         limit (int | Unset): Page size. Default: 100.
         after (str | Unset): The value of next from the previous page.
         preview (str | Unset): With true, a payload of more than 16 KiB is null, and
@@ -420,9 +420,9 @@ async def asyncio(
             match=match,
             from_=from_,
             to=to,
+            message_id=message_id,
             offset=offset,
             order=order,
-            message_id=message_id,
             limit=limit,
             after=after,
             preview=preview,
