@@ -115,7 +115,8 @@ def finish(references: list[str]) -> None:
         print("failure", convert.job(failure.reference).status().state)
     if (schedule := schedules.get("cron")) and schedule.paused:
         print("paused", schedule.cron, schedule.timezone)
-    print("duplicate", str(unique.enqueue(Order(1)).duplicate).lower())
+    # Order 1 was repeated in a transaction, so it can have a second run.
+    print("duplicate", str(unique.enqueue(Order(2)).duplicate).lower())
 
 
 if arguments == ["store"]:

@@ -99,7 +99,8 @@ async function finish([completed, dead, expired, ...waiting]: string[]): Promise
   }
   const schedule = await schedules.get('cron');
   if (schedule?.paused) console.log('paused', schedule.cron, schedule.timezone);
-  console.log('duplicate', String((await unique.enqueue(order(1))).duplicate));
+  // Order 1 was repeated in a transaction, so it can have a second run.
+  console.log('duplicate', String((await unique.enqueue(order(2))).duplicate));
 }
 
 if (args[0] === 'store') console.log(...(await store()));

@@ -128,7 +128,8 @@ func finish(references []string) {
 	if schedule := must(schedules.Get(ctx, "cron")); schedule.Paused {
 		fmt.Println("paused", schedule.Cron, schedule.Timezone)
 	}
-	fmt.Println("duplicate", must(unique.Enqueue(ctx, client, newOrder(1))).Duplicate())
+	// Order 1 was repeated in a transaction, so it can have a second run.
+	fmt.Println("duplicate", must(unique.Enqueue(ctx, client, newOrder(2))).Duplicate())
 }
 
 func newOrder(number int) order { return order{number, "Köln/Süd <&>", 1.5} }
