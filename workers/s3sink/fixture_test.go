@@ -87,7 +87,7 @@ func (f *fixture) backdate(at time.Duration) {
 
 // step makes a queue due and runs it once.
 func (f *fixture) step(s *Sink, queue string) (committed bool, err error) {
-	f.exec(`UPDATE queen.maintenance_leases SET next_due_at = now() WHERE task = queen._sink_task($1, $2)`, s.cfg.Name, queue)
+	f.exec(`UPDATE queen.maintenance_leases SET next_due_at = now() WHERE task = queen._sink_lease_name($1, $2)`, s.cfg.Name, queue)
 	return s.runQueue(f.t.Context(), queue)
 }
 

@@ -62,7 +62,7 @@ def signature(name: str, function: Any, *, returns: object, is_async: bool) -> s
 
 
 def operation(member: Any) -> tuple[Any, bool] | None:
-    """For a method that _steps.blocking or _steps.awaitable has made, return its function and whether it is awaited."""
+    """For a method made by _exchange.blocking or awaitable, return its function and whether it is awaited."""
     call = member.value if member.is_attribute else None
     if not isinstance(call, griffe.ExprCall) or not (kind := re.search("blocking|awaitable", str(call.function))):
         return None

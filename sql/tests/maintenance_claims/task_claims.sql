@@ -55,9 +55,9 @@ BEGIN
     -- 1 s).
     FOR v_period IN SELECT unnest('{4000,5000,10000,60000,600000,3600000,86400000,9223372036854775807}'::bigint[])
     LOOP
-        ASSERT queen._task_lease_ms(v_period, true) + least(greatest(v_period / 10, 1000), 60000) * 1.1 <= v_period * 2.0, 'got ' || v_period;
+        ASSERT queen._maintenance_lease_ms(v_period, true) + least(greatest(v_period / 10, 1000), 60000) * 1.1 <= v_period * 2.0, 'got ' || v_period;
     END LOOP;
-    ASSERT queen._task_lease_ms(1, true) = 3000, 'a minimum lease tolerates a slow renewal';
+    ASSERT queen._maintenance_lease_ms(1, true) = 3000, 'a minimum lease tolerates a slow renewal';
     UPDATE queen.maintenance_leases SET lease_until = clock_timestamp() WHERE task = 't';
     SELECT * INTO c FROM queen.log_claim_task_v1('t', 'me', p_renews => true);
     ASSERT (c.fence, c.lease_ms) = (6, 30000), 'got ' || c::text;

@@ -46,7 +46,7 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.kept(q), '3 4 5', q || ' with two archived');
         ASSERT (SELECT s.hold AND s.records_lost = 0 FROM queen.sink_status s WHERE s.queue = q), q;
         ASSERT NOT EXISTS (SELECT FROM queen.log_retention_due_v1(p_resume => true) d WHERE d.queue = q), 'a held partition is not due';
-        UPDATE queen.maintenance_leases SET next_due_at = now() + interval '8 days' WHERE task = queen._sink_task('default', q);
+        UPDATE queen.maintenance_leases SET next_due_at = now() + interval '8 days' WHERE task = queen._sink_lease_name('default', q);
         PERFORM pg_temp.is(pg_temp.kept(q, '6 days'), '3 4 5', q || ' within the cap');
         PERFORM pg_temp.is(pg_temp.kept(q, '8 days'), v_rest, q || ' beyond the cap');
     END LOOP;
@@ -59,11 +59,11 @@ BEGIN
 
     PERFORM pg_temp.arrange('off', '{"retentionSeconds": 1}'), queen.log_sink_due_v1('default', 'server', '{off}');
     UPDATE queen.queues SET created_at = now() - interval '1 year' WHERE name = 'off';
-    UPDATE queen.maintenance_leases SET next_due_at = now() - interval '6 days' WHERE task = queen._sink_task('default', 'off');
+    UPDATE queen.maintenance_leases SET next_due_at = now() - interval '6 days' WHERE task = queen._sink_lease_name('default', 'off');
     PERFORM pg_temp.is(pg_temp.kept('off'), c_all, 'an archive that has stopped');
-    UPDATE queen.maintenance_leases SET next_due_at = now() - interval '8 days', enabled = false WHERE task = queen._sink_task('default', 'off');
+    UPDATE queen.maintenance_leases SET next_due_at = now() - interval '8 days', enabled = false WHERE task = queen._sink_lease_name('default', 'off');
     PERFORM pg_temp.is(pg_temp.kept('off'), c_all, 'a paused archive');
-    UPDATE queen.maintenance_leases SET enabled = true WHERE task = queen._sink_task('default', 'off');
+    UPDATE queen.maintenance_leases SET enabled = true WHERE task = queen._sink_lease_name('default', 'off');
     PERFORM pg_temp.is(pg_temp.kept('off'), '', 'an archive that no server has run for longer than the cap');
     ASSERT (SELECT NOT s.hold FROM queen.sink_status s WHERE s.queue = 'off');
 

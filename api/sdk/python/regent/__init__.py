@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
 from . import _stored_names, _transaction
-from ._core import _http, _steps
+from ._core import _http, _exchange
 from ._transport import _clients
 from ._operations import _jobs, _output, _shared_push
 from ._worker._abandon import HandlersAbandoned
@@ -97,7 +97,7 @@ class Regent:
         self.rest.set_httpx_client(_clients.Client(**_clients.settings(url, token, timeout)))
         self.rest.get_httpx_client().event_hooks = {"response": [_http.raise_for_error_page]}
         self._tries = _http.attempt_limit(tries)
-        self._checks = _steps.Checks()
+        self._checks = _exchange.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
         self._tasks: dict[str, BaseTask[Any, Any]] = {}
 
@@ -160,7 +160,7 @@ class Regent:
     def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages of one queue in order; returns when they are durable, or
         buffered durably by the server while its database is away."""
-        return _steps.run(self, _shared_push.push(self, queue, *items))
+        return _exchange.run(self, _shared_push.push(self, queue, *items))
 
     def consume(
         self,
@@ -340,16 +340,16 @@ class Regent:
     canceled = staticmethod(canceled)
     job_canceled = staticmethod(job_canceled)
     current_job = staticmethod(current_job)
-    step = _steps.static(step)
-    astep = _steps.static(astep)
+    step = _exchange.static(step)
+    astep = _exchange.static(astep)
     step_key = staticmethod(step_key)
     sleep = staticmethod(sleep)
     asleep = staticmethod(asleep)
-    wait_for_signal = _steps.static(wait_for_signal)
-    await_for_signal = _steps.static(await_for_signal)
+    wait_for_signal = _exchange.static(wait_for_signal)
+    await_for_signal = _exchange.static(await_for_signal)
 
-    commit = _steps.blocking(_transaction.commit)
-    set_output = _steps.blocking(_output.set_output)
-    job_status = _steps.blocking(_jobs.status)
-    cancel_job = _steps.blocking(_jobs.cancel)
-    retry_job = _steps.blocking(_jobs.retry)
+    commit = _exchange.blocking(_transaction.commit)
+    set_output = _exchange.blocking(_output.set_output)
+    job_status = _exchange.blocking(_jobs.status)
+    cancel_job = _exchange.blocking(_jobs.cancel)
+    retry_job = _exchange.blocking(_jobs.retry)

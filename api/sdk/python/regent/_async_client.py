@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, Literal, Self, Unpack, overload
 
 from . import _transaction
-from ._core import _http, _steps
+from ._core import _exchange, _http
 from ._core._middleware import HandlerMiddleware, Middleware, PushMiddleware
 from ._core._types import ErrorHook, Handler, Item, Message
 from ._embedding._embed import URL, ChildTransport, ClientOptions
@@ -57,7 +57,7 @@ class AsyncRegent:
         self.rest.set_async_httpx_client(_clients.AsyncClient(**_clients.settings(url, token, timeout)))
         self.rest.get_async_httpx_client().event_hooks = {"response": [_http.raise_for_error_page_async]}
         self._tries = _http.attempt_limit(tries)
-        self._checks = _steps.Checks()
+        self._checks = _exchange.Checks()
         self._middleware = Middleware(tuple(push_middleware), tuple(handler_middleware))
         self._tasks: dict[str, BaseTask[Any, Any]] = {}
 
@@ -104,7 +104,7 @@ class AsyncRegent:
 
     async def push(self, queue: str, *items: Item) -> list[PushResult]:
         """Store messages in one queue, in order. Return when they are committed or spooled by the server."""
-        return await _steps.run_async(self, _shared_push.push(self, queue, *items))
+        return await _exchange.run_async(self, _shared_push.push(self, queue, *items))
 
     async def consume(
         self,
@@ -264,16 +264,16 @@ class AsyncRegent:
     canceled = staticmethod(canceled)
     job_canceled = staticmethod(job_canceled)
     current_job = staticmethod(current_job)
-    step = _steps.static(step)
-    astep = _steps.static(astep)
+    step = _exchange.static(step)
+    astep = _exchange.static(astep)
     step_key = staticmethod(step_key)
     sleep = staticmethod(sleep)
     asleep = staticmethod(asleep)
-    wait_for_signal = _steps.static(wait_for_signal)
-    await_for_signal = _steps.static(await_for_signal)
+    wait_for_signal = _exchange.static(wait_for_signal)
+    await_for_signal = _exchange.static(await_for_signal)
 
-    commit = _steps.awaitable(_transaction.commit)
-    set_output = _steps.awaitable(_output.set_output)
-    job_status = _steps.awaitable(_jobs.status)
-    cancel_job = _steps.awaitable(_jobs.cancel)
-    retry_job = _steps.awaitable(_jobs.retry)
+    commit = _exchange.awaitable(_transaction.commit)
+    set_output = _exchange.awaitable(_output.set_output)
+    job_status = _exchange.awaitable(_jobs.status)
+    cancel_job = _exchange.awaitable(_jobs.cancel)
+    retry_job = _exchange.awaitable(_jobs.retry)

@@ -2,12 +2,12 @@
 
 from typing import Self
 
-from ._core import _steps
+from ._core import _exchange
 from ._core._encoding import encode_json
+from ._core._exchange import Caller, Exchange
 from ._core._headers import with_middleware
 from ._core._items import encode_items
 from ._core._numbers import check_numbers
-from ._core._steps import Caller, Steps
 from ._core._types import Item, RegentError
 from ._operations import _push
 from ._operations._collector import Limits, Outcome, PerProcess
@@ -40,7 +40,7 @@ class Batcher:
             raise ValueError("the batcher is closed")
         messages = encode_items(self._queue, [item])
 
-        def add() -> Steps[None]:
+        def add() -> Exchange[None]:
             yield from ()
             if self._closed:
                 raise ValueError("the batcher is closed")
@@ -49,7 +49,7 @@ class Batcher:
             if isinstance(outcome, Exception):
                 raise outcome
 
-        _steps.run(self._regent, with_middleware(self._regent._middleware, messages, add()))
+        _exchange.run(self._regent, with_middleware(self._regent._middleware, messages, add()))
 
     def close(self) -> None:
         """Send the remaining messages and wait for them."""
@@ -59,7 +59,7 @@ class Batcher:
     def _send(self, batch: list[bytes]) -> list[Outcome]:
         """Halve a request that is rejected for its content until the messages that cause this are found."""
         try:
-            return list(_steps.run(self._regent, _steps.single(_push.request(batch))))
+            return list(_exchange.run(self._regent, _exchange.single(_push.request(batch))))
         except _push.ItemsFailed as error:
             return [_push.item_error(result) or result for result in error.results]
         except Exception as error:

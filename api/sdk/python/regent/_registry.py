@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Literal, TypeVar, Unpack, overload
 
 from ._core._encoding import encode_json
-from ._core._steps import Caller, Request, Steps
+from ._core._exchange import Caller, Exchange, Request
 from ._core._types import Message, Priority
 from ._django_support import _django_slots
 from ._operations._periodic import set_request
@@ -255,7 +255,7 @@ def add_all(worker: W, tasks: Mapping[str, BaseTask[Any, Any]], options: WorkOpt
     return worker
 
 
-def _set_schedule(name: str, request: Request) -> Steps[None]:
+def _set_schedule(name: str, request: Request) -> Exchange[None]:
     for warning in (yield request).get("warnings", ()):
         _log.warning("regent: schedule has a warning (%s): %s", name, warning)
 

@@ -7,8 +7,8 @@ from typing import Unpack
 import httpx
 
 from . import _streams
+from ._core._exchange import awaitable, blocking, run, run_async
 from ._core._http import is_proxy_refusal
-from ._core._steps import awaitable, blocking, run, run_async
 from ._core._types import RegentError, RolledBack
 from ._streams import Cycle, Query
 from ._transport._requests import Requests
@@ -33,14 +33,14 @@ class _CycleCalls(Calls):
     async def handle(self, worker: CallingWorker, lease: Lease, start: int, end: int, attempt: int) -> Result:
         query, messages = self._query, self._messages(lease, start, end, attempt)
         try:
-            cycle = await worker.run_steps(query, _streams.open_batch(query, messages, lease.messages[end:]))
+            cycle = await worker.run_exchange(query, _streams.open_batch(query, messages, lease.messages[end:]))
         except (RegentError, httpx.TransportError, json.JSONDecodeError) as error:
             return await self._repeat(worker, error)
         if (result := await self._call(worker, lease, start, messages, cycle)) is not None:
             return result
         lease.own_acks = end
         try:
-            await worker.run_steps(query, _streams.send_cycle(query, cycle, release_on_conflict=False))
+            await worker.run_exchange(query, _streams.send_cycle(query, cycle, release_on_conflict=False))
         except (RegentError, RolledBack, httpx.TransportError, json.JSONDecodeError) as error:
             if isinstance(error, RegentError) and error.status in (400, 413) and not is_proxy_refusal(error):
                 raise  # the handler has made a cycle that can never be committed

@@ -8,10 +8,10 @@ from typing import Any
 import httpx
 
 from ._core._decode import decode_pop
+from ._core._exchange import Caller, Exchange, Request, Resource, members, segment
 from ._core._headers import with_middleware
 from ._core._items import encode_items
 from ._core._numbers import check_numbers
-from ._core._steps import Caller, Request, Resource, Steps, members, segment
 from ._core._types import Item, Message, RegentError, RolledBack
 from ._worker._lease import Popped, error_text
 from ._worker._options import default_name
@@ -71,7 +71,7 @@ class Query(Resource):
         self._id: str | None = None
 
 
-def query_id(query: Query) -> Steps[str]:
+def query_id(query: Query) -> Exchange[str]:
     """Register the query on its first use."""
     if query._id is None:
         response = yield Request("/streams/v1/queries", query._registration, repeatable=True)
@@ -79,7 +79,7 @@ def query_id(query: Query) -> Steps[str]:
     return query._id
 
 
-def next_cycle(self: Query, *, batch: int = 100, wait: float = 20, lease: int = 60) -> Steps[Cycle | None]:
+def next_cycle(self: Query, *, batch: int = 100, wait: float = 20, lease: int = 60) -> Exchange[Cycle | None]:
     """Lease a batch of one partition for lease seconds and read its state. Return None if none arrives in time.
 
     A payload that cannot be decoded ends the batch before it, and is dead-lettered when it is the first one.
@@ -108,7 +108,7 @@ def next_cycle(self: Query, *, batch: int = 100, wait: float = 20, lease: int = 
     return None
 
 
-def open_batch(query: Query, messages: list[Message], remaining: list[Popped]) -> Steps[Cycle]:
+def open_batch(query: Query, messages: list[Message], remaining: list[Popped]) -> Exchange[Cycle]:
     """Return a cycle for some messages of a lease. remaining has those that follow them."""
     last = messages[-1].info
     cycle = yield from open_cycle(query, str(last.partition_id))
@@ -124,7 +124,7 @@ def _ack(query: Query, m: Popped, **outcome: object) -> Request:
     return Request("/api/v1/ack/batch", {"consumerGroup": query.group, "acknowledgments": [ack]}, repeatable=True)
 
 
-def open_cycle(self: Query, partition_id: str) -> Steps[Cycle]:
+def open_cycle(self: Query, partition_id: str) -> Exchange[Cycle]:
     """Read a partition's state into a cycle without messages or a lease."""
     body = {"query_id": (yield from query_id(self)), "partition_id": partition_id}
     response = yield Request("/streams/v1/state/get", body, repeatable=True)
@@ -133,7 +133,7 @@ def open_cycle(self: Query, partition_id: str) -> Steps[Cycle]:
     return cycle
 
 
-def list_partitions(self: Query, *, ripe_at_or_before: int | None = None) -> Steps[list[StreamPartition]]:
+def list_partitions(self: Query, *, ripe_at_or_before: int | None = None) -> Exchange[list[StreamPartition]]:
     """Return the source partitions with state, or only those with a value whose windowEnd is at most the given one."""
     check_numbers(ripe_at_or_before=ripe_at_or_before)
     yield from query_id(self)
@@ -148,7 +148,7 @@ def list_partitions(self: Query, *, ripe_at_or_before: int | None = None) -> Ste
             return partitions
 
 
-def commit_cycle(self: Query, cycle: Cycle) -> Steps[None]:
+def commit_cycle(self: Query, cycle: Cycle) -> Exchange[None]:
     """Commit a cycle's state, its output and the ack of its messages, or raise RolledBack.
 
     It fails if another cycle has changed a key that this one puts or deletes.
@@ -159,13 +159,13 @@ def commit_cycle(self: Query, cycle: Cycle) -> Steps[None]:
             yield _ack(self, cycle._following, status="retry", unstarted=True)
 
 
-def send_cycle(query: Query, cycle: Cycle, *, release_on_conflict: bool) -> Steps[None]:
+def send_cycle(query: Query, cycle: Cycle, *, release_on_conflict: bool) -> Exchange[None]:
     """Commit a cycle. Releasing its batch after a conflict lets it be processed again at once."""
     pushes = list(map(dict, cycle._pushes))
     body = members(query_id=query._id, partition_id=cycle.partition_id, consumer_group=query.group, ack=cycle._ack)
     body |= members(state_ops=cycle._state_ops(), push_items=pushes, release_lease=False if cycle._following else None)
 
-    def send() -> Steps[None]:
+    def send() -> Exchange[None]:
         response = yield Request("/streams/v1/cycle", body)
         if response["success"]:
             return cycle._committed(response.get("state_updated_at"))
@@ -176,7 +176,7 @@ def send_cycle(query: Query, cycle: Cycle, *, release_on_conflict: bool) -> Step
     return with_middleware(query._middleware, pushes, send())
 
 
-def _release(query: Query, partition_id: str, lease_id: str) -> Steps[None]:
+def _release(query: Query, partition_id: str, lease_id: str) -> Exchange[None]:
     """End a lease without completing a message or counting a failure. If this fails, the lease expires."""
     body = members(query_id=query._id, partition_id=partition_id, consumer_group=query.group)
     with contextlib.suppress(RegentError, httpx.TransportError):

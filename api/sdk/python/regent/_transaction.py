@@ -5,9 +5,9 @@ from datetime import datetime
 from typing import Any, Self
 
 from ._core._encoding import to_text
+from ._core._exchange import Caller, Exchange, Request, members
 from ._core._headers import with_middleware
 from ._core._items import encode_items, timer_headers
-from ._core._steps import Caller, Request, Steps, members
 from ._core._types import Item, Message, Priority, RolledBack, stored_id
 from ._operations._kv import expiry, numbers
 from ._operations._output import request_reservation
@@ -89,7 +89,7 @@ class Transaction:
         return self
 
 
-def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResult]]:
+def commit(self: Caller, transaction: Transaction) -> Exchange[list[TransactionResult]]:
     """Commit all operations, or raise RolledBack. Results are ordered: pushes and acks, then keys, then timers."""
     body = transaction._body
     operations = [op | {"items": list(map(dict, op["items"]))} if "items" in op else op for op in body["operations"]]
@@ -99,7 +99,7 @@ def commit(self: Caller, transaction: Transaction) -> Steps[list[TransactionResu
     return with_middleware(self._middleware, messages, send)
 
 
-def _send(body: object, acked: list[PoppedMessage]) -> Steps[list[TransactionResult]]:
+def _send(body: object, acked: list[PoppedMessage]) -> Exchange[list[TransactionResult]]:
     for message in acked:
         check_own_ack(message)
         yield from request_reservation(message)

@@ -13,7 +13,7 @@ from unittest import mock
 import httpx
 
 from regent import Regent
-from regent._core._steps import Request
+from regent._core._exchange import Request
 from regent._transport._pools import BlockingPool
 
 

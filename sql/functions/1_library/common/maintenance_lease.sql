@@ -1,6 +1,6 @@
 -- Returns the lease duration of a task claim. A holder that renews continuously gets 1.5 periods, so an instance that
 -- polls every tenth of a period takes over within two periods of a failure. Other holders get a longer lease.
-CREATE OR REPLACE FUNCTION queen._task_lease_ms(
+CREATE OR REPLACE FUNCTION queen._maintenance_lease_ms(
     p_period_ms bigint,
     p_renews boolean
 ) RETURNS bigint
@@ -14,7 +14,7 @@ $$;
  *
  * Locks:     tries the task's advisory lock in shared mode and holds it until the transaction ends.
  */
-CREATE OR REPLACE FUNCTION queen._task_is_free(p_task text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._maintenance_is_free(p_task text) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_lock bigint := queen._lock_id(CASE p_task WHEN 'stats_refresh' THEN 'stats' ELSE p_task END);
@@ -23,7 +23,7 @@ BEGIN
 END $$;
 
 -- Returns a period as an interval, capped at a year so that no stored value can overflow a timestamp.
-CREATE OR REPLACE FUNCTION queen._task_period(p_period_ms bigint) RETURNS interval
+CREATE OR REPLACE FUNCTION queen._maintenance_period(p_period_ms bigint) RETURNS interval
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT least(p_period_ms, 31536000000) * interval '1 ms'
 $$;

@@ -13,9 +13,9 @@ BEGIN
     RETURN (queen._safe_time('epoch')).safe_time - interval '2 seconds';
 END $$;
 
--- Returns the stored position of a task on a queue, or on all queues if p_queue_id is NULL. A position that was reached
+-- Returns the stored position of a maintenance task on a queue, or on all queues if p_queue_id is NULL. A position that was reached
 -- with other settings does not apply, and scanned_to is then -infinity. The function is inlined and returns one row.
-CREATE OR REPLACE FUNCTION queen._task_position(
+CREATE OR REPLACE FUNCTION queen._maintenance_position(
     p_task text,
     p_queue_id uuid,
     p_settings text DEFAULT ''
@@ -29,11 +29,11 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 /*
- * Stores the position of a task on a queue, or on all queues if p_queue_id is NULL.
+ * Stores the position of a maintenance task on a queue, or on all queues if p_queue_id is NULL.
  *
  * Locks:     the position's row.
  */
-CREATE OR REPLACE FUNCTION queen._store_task_position(
+CREATE OR REPLACE FUNCTION queen._store_maintenance_position(
     p_task text,
     p_queue_id uuid,
     p_settings text,
@@ -65,8 +65,8 @@ DECLARE
     v_horizon timestamptz := queen._change_horizon();
     r_previous record;
 BEGIN
-    SELECT * INTO r_previous FROM queen._task_position(p_task, NULL);
-    PERFORM queen._store_task_position(p_task, NULL, '', v_horizon, p_started_at => clock_timestamp());
+    SELECT * INTO r_previous FROM queen._maintenance_position(p_task, NULL);
+    PERFORM queen._store_maintenance_position(p_task, NULL, '', v_horizon, p_started_at => clock_timestamp());
     RETURN CASE WHEN r_previous.started_at <= clock_timestamp() AND NOT queen._has_unrecorded_deletion(r_previous.scanned_to)
         THEN r_previous.scanned_to ELSE '-infinity' END;
 END $$;

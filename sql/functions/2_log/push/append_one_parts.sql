@@ -1,4 +1,4 @@
--- The steps of _append_one that only some messages need.
+-- The parts of _append_one that only some messages need.
 
 /*
  * Does what _write_hashes does for one message whose id is not above all others of its partition, and reports whether

@@ -8,7 +8,7 @@
  * Bounds:    p_limit jobs, or 200,000 in a dry run; as _select_jobs.
  * Raises:    as _parse_job_filter and _check_cancelable; QN503 for a redrive or rerun while pushes are paused; 55P03.
  */
-CREATE OR REPLACE FUNCTION queen._job_step(
+CREATE OR REPLACE FUNCTION queen._run_bulk_action(
     p_action text,
     p_filter jsonb,
     p_after text,

@@ -1,4 +1,4 @@
--- Cancels a batch of jobs. Locks, isolation, bounds and errors are those of _job_step.
+-- Cancels a batch of jobs. Locks, isolation, bounds and errors are those of _run_bulk_action.
 CREATE OR REPLACE FUNCTION queen.cancel_jobs_step_v1(
     p_filter jsonb,
     p_after text DEFAULT NULL,
@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen.cancel_jobs_step_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN queen._job_step('cancel', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
+    RETURN queen._run_bulk_action('cancel', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.cancel_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
 'Cancels the next jobs that match a filter of search_jobs_v1, which needs queue, task or "all": true. Commit, and pass the '

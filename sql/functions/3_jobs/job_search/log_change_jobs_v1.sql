@@ -4,8 +4,8 @@
  *
  * Locks:     those of one step at a time.
  * Isolation: READ COMMITTED, outside of a transaction block; any for a dry run.
- * Bounds:    as _job_step for each transaction.
- * Raises:    as _job_step; 2D000 inside a transaction block.
+ * Bounds:    as _run_bulk_action for each transaction.
+ * Raises:    as _run_bulk_action; 2D000 inside a transaction block.
  */
 CREATE OR REPLACE PROCEDURE queen.log_change_jobs_v1(
     p_action text,

@@ -1,4 +1,4 @@
--- Redrives a batch of jobs. Locks, isolation, bounds and errors are those of _job_step.
+-- Redrives a batch of jobs. Locks, isolation, bounds and errors are those of _run_bulk_action.
 CREATE OR REPLACE FUNCTION queen.redrive_jobs_step_v1(
     p_filter jsonb,
     p_after text DEFAULT NULL,
@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen.redrive_jobs_step_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN queen._job_step('redrive', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
+    RETURN queen._run_bulk_action('redrive', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.redrive_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
 'Redrives the next dead letters whose jobs match a filter, each to the group that failed. It is called like '

@@ -1,4 +1,4 @@
--- Ends a batch of back-offs. Locks, isolation, bounds and errors are those of _job_step.
+-- Ends a batch of back-offs. Locks, isolation, bounds and errors are those of _run_bulk_action.
 CREATE OR REPLACE FUNCTION queen.retry_jobs_step_v1(
     p_filter jsonb,
     p_after text DEFAULT NULL,
@@ -10,7 +10,7 @@ CREATE OR REPLACE FUNCTION queen.retry_jobs_step_v1(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN queen._job_step('retry', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
+    RETURN queen._run_bulk_action('retry', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.retry_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
 'Ends the back-offs of the next retrying jobs that match a filter. It is called like cancel_jobs_step_v1.';

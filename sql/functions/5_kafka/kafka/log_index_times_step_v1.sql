@@ -22,7 +22,7 @@ BEGIN
     FOR r_queue IN
         SELECT q.id, q.append_times, s.scanned_to
         FROM queen.queues q
-        CROSS JOIN LATERAL (SELECT * FROM queen._task_position('times', q.id) OFFSET 0) s
+        CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('times', q.id) OFFSET 0) s
         WHERE q.numbered_partitions > 0 AND q.deleted_at IS NULL
           AND (SELECT w.written FROM queen._written_since(q.id, s.scanned_to) w)
     LOOP
@@ -46,7 +46,7 @@ BEGIN
             EXIT WHEN NOT r_out.done;
         END LOOP;
         EXIT WHEN NOT r_out.done;
-        PERFORM queen._store_task_position('times', r_queue.id, '', v_scanned_to);
+        PERFORM queen._store_maintenance_position('times', r_queue.id, '', v_scanned_to);
     END LOOP;
     RETURN NEXT r_out;
 END $$;

@@ -1,7 +1,7 @@
 -- Returns the interval of the periodic statistics refresh.
 CREATE OR REPLACE FUNCTION queen._refresh_interval() RETURNS interval
 LANGUAGE sql STABLE AS $$
-    SELECT queen._task_period(coalesce(
+    SELECT queen._maintenance_period(coalesce(
         (SELECT l.period_ms FROM queen.maintenance_leases l WHERE l.task = 'stats_refresh'), 10000))
 $$;
 

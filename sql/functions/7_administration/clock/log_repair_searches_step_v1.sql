@@ -34,7 +34,7 @@ BEGIN
         FROM (
             SELECT w.queue_id, w.groups, s.scanned_id, nullif(s.scanned_to, '-infinity') AS scanned_to
             FROM (SELECT x.queue_id, count(*) AS groups FROM queen.consumer_watermarks x GROUP BY x.queue_id) w
-            CROSS JOIN LATERAL (SELECT * FROM queen._task_position('searches', w.queue_id) OFFSET 0) s
+            CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('searches', w.queue_id) OFFSET 0) s
             ORDER BY s.started_at <= v_latest NULLS FIRST, s.started_at
             LIMIT 15
         ) t
@@ -54,7 +54,7 @@ BEGIN
         SELECT r_out.worked + count(*) FILTER (WHERE queen._reset_watermark(r_queue.queue_id, g.consumer_group))
         INTO r_out.worked
         FROM (SELECT DISTINCT h.consumer_group FROM queen._hidden_partitions(v_ids) h LIMIT 100) g;
-        PERFORM queen._store_task_position('searches', r_queue.queue_id, '', coalesce(v_times[v_rows], '-infinity'),
+        PERFORM queen._store_maintenance_position('searches', r_queue.queue_id, '', coalesce(v_times[v_rows], '-infinity'),
             v_ids[v_rows], clock_timestamp());
     END LOOP;
     RETURN NEXT r_out;

@@ -28,7 +28,7 @@ BEGIN
     ORDER BY k.key
     FOR UPDATE;
     v_now := clock_timestamp();
-    PERFORM queen._repair_task_times(v_now);
+    PERFORM queen._repair_maintenance_times(v_now);
     SELECT string_agg(format('sink %s on queue %s', a.sink, a.queue), ', ' ORDER BY a.sink, a.queue) INTO v_waiting
     FROM queen.sink_queues a
     WHERE queen._sink_time((queen._sink_value(a.sink, a.queue, 'intent')).value -> 'tEnd') > v_now AND a.has_intent;

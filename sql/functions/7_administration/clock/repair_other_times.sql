@@ -3,7 +3,7 @@
 
 -- Makes the maintenance tasks due that last ran in the future, and ends their claims. The fence keeps a holder that is
 -- still running from doing harm. A sink's runs are at most minutes apart.
-CREATE OR REPLACE FUNCTION queen._repair_task_times(p_now timestamptz) RETURNS void
+CREATE OR REPLACE FUNCTION queen._repair_maintenance_times(p_now timestamptz) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     UPDATE queen.maintenance_leases l
@@ -11,8 +11,8 @@ BEGIN
         last_start_at = CASE WHEN l.last_start_at > p_now THEN p_now ELSE l.last_start_at END,
         last_end_at = CASE WHEN l.last_end_at > p_now THEN p_now ELSE l.last_end_at END
     WHERE greatest(l.last_start_at, l.last_end_at) > p_now
-       OR l.next_due_at > p_now + queen._task_period(l.period_ms) + interval '5 minutes'
-       OR l.lease_until > p_now + queen._task_lease_ms(l.period_ms, false) * interval '1 ms';
+       OR l.next_due_at > p_now + queen._maintenance_period(l.period_ms) + interval '5 minutes'
+       OR l.lease_until > p_now + queen._maintenance_lease_ms(l.period_ms, false) * interval '1 ms';
 END $$;
 
 /*

@@ -7,7 +7,7 @@ LANGUAGE sql STABLE AS $$
     FROM queen.queues q
     CROSS JOIN LATERAL queen._spared_limits(q) l
     CROSS JOIN LATERAL (SELECT concat_ws(' ', q.cleanup_policy, l.lag, l.grace) AS settings) o
-    CROSS JOIN LATERAL (SELECT * FROM queen._task_position('compaction', q.id, o.settings) OFFSET 0) s
+    CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('compaction', q.id, o.settings) OFFSET 0) s
     WHERE q.cleanup_policy <> 'delete' AND q.deleted_at IS NULL
 $$;
 

@@ -35,7 +35,7 @@ BEGIN
         ORDER BY p.last_write_at
         LIMIT 1;
         IF least(v_due, v_before) > r_queue.scanned_to THEN
-            PERFORM queen._store_task_position('compaction', r_queue.id, r_queue.settings, least(v_due, v_before));
+            PERFORM queen._store_maintenance_position('compaction', r_queue.id, r_queue.settings, least(v_due, v_before));
             r_out.worked := r_out.worked + 1;
             r_out.done := r_out.done AND (v_due IS NOT NULL OR v_before = v_horizon);
         END IF;

@@ -17,7 +17,7 @@ LANGUAGE sql VOLATILE AS $$
         (s.state IN ('failing', 'conflict'), 'error', 'archiving fails: ' || s.last_error, NULL::jsonb, NULL),
         (s.state = 'paused', 'warning', 'archiving is paused on all servers', NULL,
             format('UPDATE queen.maintenance_leases SET enabled = true WHERE task = %L;',
-                queen._sink_task(s.sink, s.queue))),
+                queen._sink_lease_name(s.sink, s.queue))),
         (s.state = 'stopped', 'warning',
             'no server archives it: check QUEEN_S3_QUEUES, or call queen.delete_sink_v1 to end the archive'
                 || CASE WHEN s.hold THEN ', for which retention still waits' ELSE '' END,

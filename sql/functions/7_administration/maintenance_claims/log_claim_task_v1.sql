@@ -22,9 +22,9 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
-    IF NOT queen._task_is_free(p_task) THEN
+    IF NOT queen._maintenance_is_free(p_task) THEN
         UPDATE queen.maintenance_leases l
-        SET next_due_at = greatest(l.next_due_at + queen._task_period(l.period_ms), clock_timestamp())
+        SET next_due_at = greatest(l.next_due_at + queen._maintenance_period(l.period_ms), clock_timestamp())
         WHERE l.task = p_task COLLATE "C" AND l.enabled AND l.next_due_at <= clock_timestamp()
           AND coalesce(l.lease_until <= clock_timestamp(), true);
         RETURN;
@@ -32,14 +32,14 @@ BEGIN
     RETURN QUERY
     UPDATE queen.maintenance_leases l
     SET lease_until = clock_timestamp()
-        + queen._task_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms',
+        + queen._maintenance_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms',
         holder = p_holder,
         fence = l.fence + 1,
         last_start_at = clock_timestamp()
     WHERE l.task = p_task COLLATE "C" AND l.enabled
       AND (p_force OR l.next_due_at <= clock_timestamp())
       AND coalesce(l.lease_until <= clock_timestamp(), true)
-    RETURNING l.fence, queen._task_lease_ms(l.period_ms, coalesce(p_renews, false));
+    RETURNING l.fence, queen._maintenance_lease_ms(l.period_ms, coalesce(p_renews, false));
 END $$;
 COMMENT ON FUNCTION queen.log_claim_task_v1(text, text, boolean, boolean) IS
 'Tries to claim a maintenance task. Returns a row with a fencing token to the one caller that may run it now, and no '

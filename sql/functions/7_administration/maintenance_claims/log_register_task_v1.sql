@@ -25,7 +25,7 @@ BEGIN
     VALUES (p_task, p_period_ms)
     ON CONFLICT (task) DO UPDATE
     SET period_ms = EXCLUDED.period_ms,
-        next_due_at = least(l.next_due_at, clock_timestamp() + queen._task_period(p_period_ms))
+        next_due_at = least(l.next_due_at, clock_timestamp() + queen._maintenance_period(p_period_ms))
     WHERE l.period_ms <> EXCLUDED.period_ms AND NOT coalesce(p_keep, false);
 END $$;
 COMMENT ON FUNCTION queen.log_register_task_v1(text, bigint, boolean) IS

@@ -20,7 +20,7 @@ BEGIN
     SET lease_until = NULL,
         holder = NULL,
         next_due_at = CASE WHEN p_succeeded
-            THEN greatest(l.next_due_at + queen._task_period(l.period_ms), clock_timestamp()) ELSE l.next_due_at END,
+            THEN greatest(l.next_due_at + queen._maintenance_period(l.period_ms), clock_timestamp()) ELSE l.next_due_at END,
         last_end_at = CASE WHEN p_succeeded THEN clock_timestamp() ELSE l.last_end_at END,
         last_duration_ms = CASE WHEN p_succeeded
             THEN greatest(extract(epoch FROM clock_timestamp() - queen._clamp_time(l.last_start_at)) * 1000, 0)::bigint

@@ -17,7 +17,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
     PERFORM queen._require_whole_server();
     UPDATE queen.maintenance_leases l
-    SET lease_until = clock_timestamp() + queen._task_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms'
+    SET lease_until = clock_timestamp() + queen._maintenance_lease_ms(l.period_ms, coalesce(p_renews, false)) * interval '1 ms'
     WHERE l.task = p_task COLLATE "C" AND l.fence = p_fence AND l.lease_until IS NOT NULL AND l.enabled;
     RETURN FOUND;
 END $$;

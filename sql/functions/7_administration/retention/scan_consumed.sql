@@ -96,7 +96,7 @@ BEGIN
                 RETURN NEXT;
             END IF;
         END LOOP;
-        PERFORM queen._store_task_position('retention_completed', r_queue.queue_id, r_queue.settings,
+        PERFORM queen._store_maintenance_position('retention_completed', r_queue.queue_id, r_queue.settings,
             coalesce(v_stopped_at, least(v_return_to, r_queue.scan_before)), p_started_at => r_queue.started_at,
             p_return_to => CASE WHEN v_stopped_at IS NOT NULL THEN v_return_to END);
     END LOOP;
@@ -132,7 +132,7 @@ LANGUAGE sql STABLE AS $$
         FROM queen.group_activity a
         WHERE a.queue_id = r.queue_id
     ) g
-    CROSS JOIN LATERAL (SELECT * FROM queen._task_position('retention_completed', r.queue_id, g.settings) OFFSET 0) s
+    CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_completed', r.queue_id, g.settings) OFFSET 0) s
     CROSS JOIN LATERAL (
         -- A round from the future means that the clock has stepped back.
         SELECT s.started_at IS NULL

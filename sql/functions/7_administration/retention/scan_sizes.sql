@@ -24,7 +24,7 @@ BEGIN
         SELECT u.queue_id, u.max_bytes, u.max_messages, u.archive_before, l.settings, s.scanned_to, s.return_to
         FROM unnest(r_rules) u
         CROSS JOIN LATERAL (SELECT concat(u.max_bytes, ' ', u.max_messages) AS settings) l
-        CROSS JOIN LATERAL (SELECT * FROM queen._task_position('retention_size', u.queue_id, l.settings) OFFSET 0) s
+        CROSS JOIN LATERAL (SELECT * FROM queen._maintenance_position('retention_size', u.queue_id, l.settings) OFFSET 0) s
         WHERE (u.max_bytes > 0 OR u.max_messages > 0)
           AND (s.return_to IS NOT NULL OR (SELECT w.written FROM queen._written_since(u.queue_id, s.scanned_to) w))
     LOOP
@@ -38,9 +38,9 @@ BEGIN
             RETURN QUERY SELECT r_queue.queue_id, r.id, r.oldest_live_at WHERE (r.oldest_live_at >= r_queue.archive_before) IS NOT TRUE;
         END LOOP;
         IF v_before = 'infinity' THEN
-            PERFORM queen._store_task_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);
+            PERFORM queen._store_maintenance_position('retention_size', r_queue.queue_id, r_queue.settings, r_queue.return_to);
         ELSE
-            PERFORM queen._store_task_position('retention_size', r_queue.queue_id, r_queue.settings, v_before,
+            PERFORM queen._store_maintenance_position('retention_size', r_queue.queue_id, r_queue.settings, v_before,
                 p_return_to => r_queue.return_to);
         END IF;
     END LOOP;

@@ -78,7 +78,7 @@ BEGIN
     SELECT a.sink::text, a.archived_until FROM queen.sink_queues a
     WHERE a.queue = r_queue.name AND (
         SELECT NOT l.enabled OR greatest(l.next_due_at, l.lease_until, r_queue.created_at) >= v_off_before
-        FROM queen.maintenance_leases l WHERE l.task = queen._sink_task(a.sink, a.queue))
+        FROM queen.maintenance_leases l WHERE l.task = queen._sink_lease_name(a.sink, a.queue))
     UNION ALL
     SELECT s.value ->> 'sink', 'epoch' FROM queen.system_state s
     WHERE starts_with(s.key, queen._all_queues_key('')) AND s.updated_at >= v_off_before

@@ -21,7 +21,7 @@ BEGIN
     DELETE FROM queen.kv k
     WHERE k.tenant_id = queen._sink_tenant() AND k.namespace = 'queen-s3'
       AND k.key = queen._sink_key(p_sink, p_queue, 'committed');
-    DELETE FROM queen.maintenance_leases l WHERE l.task = queen._sink_task(p_sink, p_queue);
+    DELETE FROM queen.maintenance_leases l WHERE l.task = queen._sink_lease_name(p_sink, p_queue);
     DELETE FROM queen.sink_queues a WHERE a.queue = p_queue AND a.sink = p_sink;
     v_existed := FOUND;
     DELETE FROM queen.kv k

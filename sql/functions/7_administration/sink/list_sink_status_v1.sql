@@ -44,7 +44,7 @@ BEGIN
         a.safe_time_held_by
     FROM queen.sink_queues a
     CROSS JOIN LATERAL (
-        SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_task(a.sink, a.queue) OFFSET 0
+        SELECT * FROM queen.maintenance_leases t WHERE t.task = queen._sink_lease_name(a.sink, a.queue) OFFSET 0
     ) l
     LEFT JOIN LATERAL (
         SELECT u.created_at, u.retention_sink_hold, u AS whole FROM queen.queues u

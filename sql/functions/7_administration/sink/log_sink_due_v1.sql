@@ -51,7 +51,7 @@ BEGIN
                 WHERE q.tenant_id = queen._sink_tenant() AND q.name = n.name AND q.deleted_at IS NULL
                   AND q.created_at < (
                       SELECT coalesce(min(a.registered_at), 'infinity') FROM queen.sink_queues a WHERE a.sink = p_sink))
-            THEN clock_timestamp() - queen._task_period(greatest(p_latest_ms, 0))
+            THEN clock_timestamp() - queen._maintenance_period(greatest(p_latest_ms, 0))
             ELSE 'epoch' END
         FROM (
             SELECT unnest(v_queues) COLLATE "C"
@@ -64,13 +64,13 @@ BEGIN
     )
     -- This period gives the shortest lease. The schedule is set by log_sink_release_v1.
     INSERT INTO queen.maintenance_leases (task, period_ms)
-    SELECT queen._sink_task(p_sink, a.queue), 2000 FROM added a
+    SELECT queen._sink_lease_name(p_sink, a.queue), 2000 FROM added a
     ON CONFLICT DO NOTHING;
     v_postponed_to := clock_timestamp() - least(cardinality(v_queues) - 20, 2400) * interval '100 ms';
     RETURN ARRAY(
         SELECT a.queue
         FROM queen.sink_queues a
-        JOIN queen.maintenance_leases l ON l.task = queen._sink_task(a.sink, a.queue)
+        JOIN queen.maintenance_leases l ON l.task = queen._sink_lease_name(a.sink, a.queue)
         LEFT JOIN queen.queues q ON q.tenant_id = queen._sink_tenant() AND q.name = a.queue AND q.deleted_at IS NULL
         LEFT JOIN (SELECT DISTINCT x.queue FROM queen.sink_losses x WHERE x.sink = p_sink) s ON s.queue = a.queue
         WHERE a.sink = p_sink AND (p_queues IS NULL OR a.queue = ANY (p_queues))

@@ -39,7 +39,7 @@ BEGIN
     r_safe := queen._safe_time(r_out.t_start);
     r_safe.safe_time := least(r_safe.safe_time, v_began);
     r_next := queen._next_sink_window(p_sink, p_queue, r_out.t_start, r_safe.safe_time, p_target_bytes,
-        queen._task_period(p_max_window_ms));
+        queen._maintenance_period(p_max_window_ms));
 
     PERFORM queen._lock_sink(p_sink, p_queue, p_fence, r_out.version);
     IF r_out.version IS NULL OR r_next.t_start > r_out.t_start THEN

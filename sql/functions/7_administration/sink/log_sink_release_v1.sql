@@ -16,11 +16,11 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 BEGIN
-    IF NOT queen.log_release_task_v1(queen._sink_task(p_sink, p_queue), p_fence, p_error IS NULL) THEN
+    IF NOT queen.log_release_task_v1(queen._sink_lease_name(p_sink, p_queue), p_fence, p_error IS NULL) THEN
         RETURN false;
     END IF;
-    UPDATE queen.maintenance_leases l SET next_due_at = clock_timestamp() + queen._task_period(greatest(p_wait_ms, 0))
-    WHERE l.task = queen._sink_task(p_sink, p_queue);
+    UPDATE queen.maintenance_leases l SET next_due_at = clock_timestamp() + queen._maintenance_period(greatest(p_wait_ms, 0))
+    WHERE l.task = queen._sink_lease_name(p_sink, p_queue);
     UPDATE queen.sink_queues a
     SET failure = CASE WHEN p_error IS NULL THEN NULL WHEN p_conflict THEN 'conflict' ELSE 'failing' END,
         last_error = coalesce(left(p_error, 1000), a.last_error),

@@ -1,5 +1,5 @@
 -- Returns the name of a sink's task for a queue in maintenance_leases.
-CREATE OR REPLACE FUNCTION queen._sink_task(
+CREATE OR REPLACE FUNCTION queen._sink_lease_name(
     p_sink text,
     p_queue text
 ) RETURNS text
@@ -62,7 +62,7 @@ BEGIN
     WHERE k.tenant_id = queen._sink_tenant() AND k.namespace = 'queen-s3' AND k.key = v_key
     FOR UPDATE;
     PERFORM FROM queen.maintenance_leases l
-    WHERE l.task = queen._sink_task(p_sink, p_queue) AND l.fence = p_fence AND l.lease_until IS NOT NULL AND l.enabled
+    WHERE l.task = queen._sink_lease_name(p_sink, p_queue) AND l.fence = p_fence AND l.lease_until IS NOT NULL AND l.enabled
     FOR NO KEY UPDATE;
     IF NOT FOUND THEN
         PERFORM queen._raise('40001', 'this server no longer owns the sink''s task');

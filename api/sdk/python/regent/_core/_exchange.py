@@ -93,10 +93,10 @@ F = TypeVar("F", bound=Callable[..., object], covariant=True)
 P = ParamSpec("P")
 R = TypeVar("R")
 T = TypeVar("T")
-Steps = Generator[Request, Any, T]
+Exchange = Generator[Request, Any, T]
 
 
-def blocking(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], T]:
+def blocking(operation: Callable[Concatenate[C, P], Exchange[T]]) -> Callable[Concatenate[C, P], T]:
     """Turn an operation into a plain method."""
 
     @functools.wraps(operation)
@@ -106,7 +106,9 @@ def blocking(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Conca
     return method
 
 
-def awaitable(operation: Callable[Concatenate[C, P], Steps[T]]) -> Callable[Concatenate[C, P], Coroutine[Any, Any, T]]:
+def awaitable(
+    operation: Callable[Concatenate[C, P], Exchange[T]],
+) -> Callable[Concatenate[C, P], Coroutine[Any, Any, T]]:
     """Turn an operation into an async method."""
 
     @functools.wraps(operation)
@@ -125,47 +127,47 @@ def static(function: F) -> _Static[F]:  # type: ignore[misc]
     return cast(_Static[F], staticmethod(function))
 
 
-def run(caller: Caller, steps: Steps[T]) -> T:
+def run(caller: Caller, exchange: Exchange[T]) -> T:
     """Make an operation's requests and return its result."""
-    return drive(steps, functools.partial(_send, caller))
+    return drive(exchange, functools.partial(_send, caller))
 
 
-async def run_async(caller: Caller, steps: Steps[T]) -> T:
+async def run_async(caller: Caller, exchange: Exchange[T]) -> T:
     """Do the same as run with asyncio."""
-    return await drive_async(steps, functools.partial(_send_async, caller))
+    return await drive_async(exchange, functools.partial(_send_async, caller))
 
 
-def drive(steps: Generator[R, Any, T], send: Callable[[R], object]) -> T:
-    """Answer everything that steps yields with the result or the error of send, and return its result."""
+def drive(exchange: Generator[R, Any, T], send: Callable[[R], object]) -> T:
+    """Answer everything that the exchange yields with the result or the error of send, and return its result."""
     try:
-        request = next(steps)
+        request = next(exchange)
         while True:
             try:
                 response = send(request)
             except BaseException as error:
-                request = steps.throw(error)
+                request = exchange.throw(error)
             else:
-                request = steps.send(response)
+                request = exchange.send(response)
     except StopIteration as done:
         return cast(T, done.value)
 
 
-async def drive_async(steps: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
+async def drive_async(exchange: Generator[R, Any, T], send: Callable[[R], Awaitable[object]]) -> T:
     """Do the same as drive with asyncio."""
     try:
-        request = next(steps)
+        request = next(exchange)
         while True:
             try:
                 response = await send(request)
             except BaseException as error:
-                request = steps.throw(error)
+                request = exchange.throw(error)
             else:
-                request = steps.send(response)
+                request = exchange.send(response)
     except StopIteration as done:
         return cast(T, done.value)
 
 
-def single(request: Request) -> Steps[Any]:
+def single(request: Request) -> Exchange[Any]:
     """Return the operation that makes one request."""
     return (yield request)
 

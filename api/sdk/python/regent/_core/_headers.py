@@ -4,9 +4,9 @@ import contextlib
 from collections.abc import Generator
 from typing import Any
 
+from ._exchange import R, T
 from ._items import Encoded, copy_headers
 from ._middleware import Middleware, Outgoing
-from ._steps import R, T
 
 
 def with_middleware(

@@ -12,7 +12,7 @@ from urllib.parse import quote, unquote_to_bytes
 
 import httpx
 
-from .._core._steps import Caller
+from .._core._exchange import Caller
 from .._core._types import RegentError
 from .._transport._clients import transport_of
 from ._embed import URL, ChildTransport

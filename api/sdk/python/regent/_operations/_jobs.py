@@ -4,8 +4,8 @@ import base64
 from typing import Any
 
 from .._core._encoding import to_text
+from .._core._exchange import Caller, Exchange, Request, members, segment
 from .._core._reference import build_reference, require_reference
-from .._core._steps import Caller, Request, Steps, members, segment
 from ..rest.models.job import Job
 from ..rest.types import Unset
 
@@ -35,22 +35,22 @@ def queue_of(reference: str) -> str | None:
     return parts[0] if len(parts) >= 4 else None
 
 
-def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+def status(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
     """Do the same as job(reference).status(), which is preferred, and return the server's response."""
     return _call("GET", reference, "", group)
 
 
-def cancel(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+def cancel(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
     """Do the same as job(reference).cancel(), which is preferred, and return the server's response."""
     return _call("POST", reference, "/cancel", group)
 
 
-def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Steps[Job]:
+def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
     """Do the same as job(reference).retry(), which is preferred, and return the server's response."""
     return _call("POST", reference, "/retry", group)
 
 
-def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Steps[Job]:
+def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Exchange[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
     response: Any = yield Request(path, params=members(consumerGroup=group or None), repeatable=True, method=method)
     return Job.from_dict(response)

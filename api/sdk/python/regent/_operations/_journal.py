@@ -6,7 +6,7 @@ from collections.abc import Callable, Generator
 from typing import Any
 
 from .._core._encoding import encode_typed
-from .._core._steps import R, Request, Steps, members, segment
+from .._core._exchange import Exchange, R, Request, members, segment
 from ..rest.models.journal_entry import JournalEntry
 from ..rest.models.redrive_job_response import RedriveJobResponse
 
@@ -27,7 +27,7 @@ def signal_value(name: str, value: object) -> str:
     return encode_typed(value).decode()
 
 
-def send_signal(reference: str, name: str, value: str) -> Steps[bool]:
+def send_signal(reference: str, name: str, value: str) -> Exchange[bool]:
     body = {"name": name, "value": json.loads(value)}
     return bool((yield Request(f"/api/v1/jobs/{segment(reference)}/signals", body, repeatable=True))["duplicate"])
 
@@ -40,11 +40,11 @@ def redrive_request(from_step: str | None, dry_run: bool) -> dict[str, Any]:
     return members(fromStep=from_step, dryRun=dry_run)
 
 
-def redrive(reference: str, request: dict[str, Any]) -> Steps[RedriveJobResponse]:
+def redrive(reference: str, request: dict[str, Any]) -> Exchange[RedriveJobResponse]:
     return RedriveJobResponse.from_dict((yield Request(f"/api/v1/jobs/{segment(reference)}/redrive", request)))
 
 
-def journal_page(reference: str, after: str | None) -> Steps[Any]:
+def journal_page(reference: str, after: str | None) -> Exchange[Any]:
     return (yield Request(f"/api/v1/jobs/{segment(reference)}/journal", None, members(after=after), True))
 
 

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
 
+from .._core._exchange import Caller, Exchange, Request, Resource, awaitable, blocking, members
 from .._core._numbers import check_numbers
-from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members
 
 
 @dataclass
@@ -52,7 +52,7 @@ class _Namespace(Resource):
         self.namespace = namespace
 
 
-def _get(self: _Namespace, key: str) -> Steps[Entry | None]:
+def _get(self: _Namespace, key: str) -> Exchange[Entry | None]:
     """Return a key's entry, or None if it is absent or has expired."""
     result = yield from _apply(self, {"op": "get", "key": key})
     return _entry(result) if result["found"] else None
@@ -60,7 +60,7 @@ def _get(self: _Namespace, key: str) -> Steps[Entry | None]:
 
 def _list(
     self: _Namespace, prefix: str = "", *, after: str | None = None, limit: int | None = None
-) -> Steps[list[Entry]]:
+) -> Exchange[list[Entry]]:
     """Return the entries whose keys start with prefix, in byte order: all of them, or at most limit."""
     check_numbers(limit=limit)
     entries: list[Entry] = []
@@ -75,12 +75,12 @@ def _list(
 
 def _put(
     self: _Namespace, key: str, value: Any, *, ttl: float | None = None, expect: int | None = None
-) -> Steps[WriteResult]:
+) -> Exchange[WriteResult]:
     """Store a value for ttl seconds, or forever. expect is the version that the key must have, or 0 for absent."""
     return _write(self, members(op="put", key=key) | numbers(expect=expect) | {"value": value} | expiry(ttl, expect))
 
 
-def _delete(self: _Namespace, key: str, *, expect: int | None = None) -> Steps[WriteResult]:
+def _delete(self: _Namespace, key: str, *, expect: int | None = None) -> Exchange[WriteResult]:
     """Delete a key, if it has the version expect."""
     return _write(self, members(op="delete", key=key) | numbers(expect=expect))
 
@@ -93,18 +93,18 @@ def _increment(
     ttl: float | None = None,
     min: float | None = None,
     max: float | None = None,
-) -> Steps[WriteResult]:
+) -> Exchange[WriteResult]:
     """Add to a number, unless the result is outside min and max. A new key starts at 0 and gets the ttl."""
     return _write(self, members(op="incr", key=key) | numbers(delta=delta, min=min, max=max) | expiry(ttl))
 
 
-def _apply(kv: _Namespace, operation: dict[str, Any]) -> Steps[Any]:
+def _apply(kv: _Namespace, operation: dict[str, Any]) -> Exchange[Any]:
     body = {"operations": [operation | {"ns": kv.namespace}]}
     response = yield Request("/api/v1/kv", body, repeatable=operation["op"] == "get")
     return response["results"][0]
 
 
-def _write(kv: _Namespace, operation: dict[str, Any]) -> Steps[WriteResult]:
+def _write(kv: _Namespace, operation: dict[str, Any]) -> Exchange[WriteResult]:
     result = yield from _apply(kv, operation)
     return WriteResult(result["applied"], result.get("value"), result.get("version", 0), result.get("reason"))
 

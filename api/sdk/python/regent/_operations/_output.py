@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from .._core import _http
+from .._core._exchange import Caller, Exchange, Request
 from .._core._numbers import check_numbers
-from .._core._steps import Caller, Request, Steps
 from .._core._types import Message, RegentError
 from ..rest.models.popped_message import PoppedMessage
 
@@ -48,7 +48,7 @@ def reserve_output(info: PoppedMessage) -> bool:
     return bool(result and result.is_reserved)
 
 
-def request_reservation(info: PoppedMessage) -> Steps[None]:
+def request_reservation(info: PoppedMessage) -> Exchange[None]:
     """Precede a handler's own ack in a transaction of the server."""
     try:
         if reserve_output(info):
@@ -75,7 +75,7 @@ def output_members(message: Message, ttl: float | None) -> dict[str, Any]:
     return leased_members(message.info) | {"ttlSeconds": None if ttl is None else math.ceil(ttl)}
 
 
-def set_output(self: Caller, message: Message, value: Any, *, ttl: float | None = None) -> Steps[None]:
+def set_output(self: Caller, message: Message, value: Any, *, ttl: float | None = None) -> Exchange[None]:
     """Store up to 64 KiB of JSON as the output of a delivered message, in place of any earlier one.
 
     The job's status has it for ttl seconds, by default a day. It is durable when this returns. If the lease is lost or

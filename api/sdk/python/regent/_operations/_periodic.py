@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from typing import Any, Literal
 
 from .._core._encoding import to_text
+from .._core._exchange import Caller, Exchange, Request, Resource, awaitable, blocking, members, segment
 from .._core._http import warn_once
 from .._core._items import copy_headers
-from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from .._core._types import Priority
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.models.schedule_firing import ScheduleFiring
@@ -60,7 +60,7 @@ def _set(
     catch_up: Literal["latest", "all", "none"] | None = None,
     paused: bool | None = None,
     message_key: str | None = None,
-) -> Steps[PeriodicSchedule]:
+) -> Exchange[PeriodicSchedule]:
     """Push value at the times of cron. The same definition changes nothing, so every worker can call this at start-up.
 
     If paused is None, a new schedule is active and an existing one keeps its state. message_key is the key of each
@@ -72,12 +72,12 @@ def _set(
     return (yield from _send(request))
 
 
-def set_for_task(queue: str, name: str, body: dict[str, Any]) -> Steps[PeriodicSchedule]:
+def set_for_task(queue: str, name: str, body: dict[str, Any]) -> Exchange[PeriodicSchedule]:
     """Set a schedule with the options of the task's code, which take precedence over its stored definition."""
     return _send(Request(_path(queue, name), body | {"applyDefinition": False}, repeatable=True, method="PUT"))
 
 
-def _send(request: Request) -> Steps[PeriodicSchedule]:
+def _send(request: Request) -> Exchange[PeriodicSchedule]:
     """Set a schedule, and log its warnings."""
     response = yield request
     for text in response.get("warnings", ()):
@@ -85,13 +85,13 @@ def _send(request: Request) -> Steps[PeriodicSchedule]:
     return PeriodicSchedule.from_dict(response)
 
 
-def _get(self: _QueueSchedules, name: str) -> Steps[PeriodicSchedule | None]:
+def _get(self: _QueueSchedules, name: str) -> Exchange[PeriodicSchedule | None]:
     """Return a schedule with its payload, or None."""
     response = yield Request(self._path(name), repeatable=True, missing_ok=True)
     return None if response is None else PeriodicSchedule.from_dict(response)
 
 
-def _list(self: _QueueSchedules) -> Steps[list[PeriodicSchedule]]:
+def _list(self: _QueueSchedules) -> Exchange[list[PeriodicSchedule]]:
     """Return the schedules in byte order of their names, without payloads."""
     schedules: list[PeriodicSchedule] = []
     after = None
@@ -103,22 +103,22 @@ def _list(self: _QueueSchedules) -> Steps[list[PeriodicSchedule]]:
             return schedules
 
 
-def _pause(self: _QueueSchedules, name: str) -> Steps[PeriodicSchedule]:
+def _pause(self: _QueueSchedules, name: str) -> Exchange[PeriodicSchedule]:
     """Stop a schedule. The times that pass until resume never fire."""
     return PeriodicSchedule.from_dict((yield Request(self._path(name) + "/pause", repeatable=True, method="POST")))
 
 
-def _resume(self: _QueueSchedules, name: str) -> Steps[PeriodicSchedule]:
+def _resume(self: _QueueSchedules, name: str) -> Exchange[PeriodicSchedule]:
     """Continue a paused schedule with its next time."""
     return PeriodicSchedule.from_dict((yield Request(self._path(name) + "/resume", repeatable=True, method="POST")))
 
 
-def _fire(self: _QueueSchedules, name: str) -> Steps[ScheduleFiring]:
+def _fire(self: _QueueSchedules, name: str) -> Exchange[ScheduleFiring]:
     """Send the message of a schedule now, in addition to its regular times."""
     return ScheduleFiring.from_dict((yield Request(self._path(name) + "/fire", method="POST")))
 
 
-def _delete(self: _QueueSchedules, name: str) -> Steps[bool]:
+def _delete(self: _QueueSchedules, name: str) -> Exchange[bool]:
     """Delete a schedule. Return False if there was none."""
     response = yield Request(self._path(name), method="DELETE")
     return bool(response["deleted"])

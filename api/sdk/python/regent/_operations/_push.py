@@ -4,8 +4,8 @@ import functools
 from collections.abc import Sequence
 from typing import Any
 
+from .._core._exchange import Request
 from .._core._http import missing_results
-from .._core._steps import Request
 from .._core._types import RegentError
 
 

@@ -3,8 +3,8 @@
 from collections import Counter
 from typing import Any
 
+from .._core._exchange import Caller, Exchange, Request, Resource, awaitable, blocking, members, segment
 from .._core._numbers import check_numbers
-from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment
 from ..rest.models.configure_options import ConfigureOptions
 from ..rest.models.configure_response import ConfigureResponse
 from ..rest.models.group_controls_type_0 import GroupControlsType0 as GroupControls
@@ -27,7 +27,7 @@ class _Group(Resource):
         self._path = group_path(queue, name)
 
 
-def _controls(self: _Group) -> Steps[GroupControls]:
+def _controls(self: _Group) -> Exchange[GroupControls]:
     """Return the group's pause and limits."""
     return GroupControls.from_dict((yield Request(f"{self._path}/controls", repeatable=True)))
 
@@ -40,7 +40,7 @@ def _set_controls(
     rate_limit: tuple[int, int] | Unset | None = UNSET,
     partition_concurrency: int | Unset | None = UNSET,
     partition_rate: tuple[int, int] | Unset | None = UNSET,
-) -> Steps[GroupControls]:
+) -> Exchange[GroupControls]:
     """Change the controls and return all of them. An absent argument is kept, and None resets it.
 
     rate_limit is a number of messages and the number of seconds in which they may be delivered. partition_rate is the
@@ -66,7 +66,7 @@ def _rate(name: str, rate: tuple[int, int] | Unset | None) -> object:
     return dict(zip(("messages", "perSeconds"), rate, strict=True)) if isinstance(rate, tuple | list) else rate
 
 
-def _dead_letter(self: _Group, partition: str, offset: int, reason: str | None = None) -> Steps[None]:
+def _dead_letter(self: _Group, partition: str, offset: int, reason: str | None = None) -> Exchange[None]:
     """Make the message that blocks a partition a dead letter.
 
     It fails with status 409 unless offset is still that of the group's next message.
@@ -98,7 +98,9 @@ class _Queue(Resource):
         self._path = f"/api/v1/resources/queues/{segment(name)}"
 
 
-def _configure(self: _Queue, /, options: ConfigureOptions | None = None, **keywords: Any) -> Steps[ConfigureResponse]:
+def _configure(
+    self: _Queue, /, options: ConfigureOptions | None = None, **keywords: Any
+) -> Exchange[ConfigureResponse]:
     """Create the queue or change its options. An absent option keeps its value, and None resets it.
 
     Give the options as keywords, such as retry_limit=2; ConfigureOptions lists them. The result's warnings name the
@@ -113,12 +115,12 @@ def _configure(self: _Queue, /, options: ConfigureOptions | None = None, **keywo
     return ConfigureResponse.from_dict((yield Request("/api/v1/configure", body, repeatable=True)))
 
 
-def _pause(self: _Queue) -> Steps[QueuePause]:
+def _pause(self: _Queue) -> Exchange[QueuePause]:
     """Stop deliveries to all groups. Pushes and acks continue."""
     return QueuePause.from_dict((yield Request(f"{self._path}/pause", repeatable=True, method="POST")))
 
 
-def _resume(self: _Queue) -> Steps[QueuePause]:
+def _resume(self: _Queue) -> Exchange[QueuePause]:
     """End a pause. Groups that were paused separately stay paused."""
     return QueuePause.from_dict((yield Request(f"{self._path}/resume", repeatable=True, method="POST")))
 
@@ -132,7 +134,7 @@ def _redrive(
     error: str | None = None,
     only_group: bool = False,
     all_groups: bool = False,
-) -> Steps[RedriveResponse]:
+) -> Exchange[RedriveResponse]:
     """Push again the selected dead letters that exist now, and return the totals.
 
     id is a transaction id, and error is text that the dead letter's error must contain. Each message is delivered only

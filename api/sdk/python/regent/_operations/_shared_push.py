@@ -13,10 +13,10 @@ import httpx
 
 from .._core._encoding import encode_json
 from .._core._event_loops import running_loop
+from .._core._exchange import Caller, Exchange, Request
 from .._core._headers import with_middleware
 from .._core._http import transient
 from .._core._items import Encoded, encode_items, new_id
-from .._core._steps import Caller, Request, Steps
 from .._core._types import Item, RegentError
 from .._transport._clients import is_unchanged
 from ..rest.models.push_result import PushResult
@@ -33,14 +33,14 @@ _collectors = PerProcess(Limits(at_once=1, size=500, bytes=512 << 10, linger=0.0
 _attempts: dict[object, tuple[Collector, object, object]] = {}
 
 
-def push(self: Caller, queue: str, *items: Item) -> Steps[list[PushResult]]:
+def push(self: Caller, queue: str, *items: Item) -> Exchange[list[PushResult]]:
     """Store messages in one queue, in order. Return when they are committed or spooled by the server."""
     return push_items(self, queue, items, new_id)
 
 
 def push_items(
     self: Caller, queue: str, items: Sequence[Item], generate: Callable[[], str], of_task: Encoded | None = None
-) -> Steps[list[PushResult]]:
+) -> Exchange[list[PushResult]]:
     """Do the same as push, with the function that generates missing ids.
 
     of_task has the further members of a task's job.
@@ -50,7 +50,7 @@ def push_items(
         messages[0].update(of_task)
     may_share = len(items) == 1 and items[0].id in (None, "") and items[0].key is None
 
-    def encode_and_send() -> Steps[list[PushResult]]:
+    def encode_and_send() -> Exchange[list[PushResult]]:
         texts = encode_json(messages)[1:-1]
         request = _push.request([texts], len(messages))
         if may_share and len(texts) <= _MAX_SHARED_SIZE and isinstance(queue, str):

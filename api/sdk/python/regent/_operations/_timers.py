@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 from typing import Any
 
 from .._core._encoding import encode_json, to_text
+from .._core._exchange import Caller, Exchange, Request, Resource, awaitable, blocking, members, segment, single
 from .._core._headers import with_middleware
 from .._core._items import copy_headers, timer_headers
 from .._core._numbers import check_numbers
-from .._core._steps import Caller, Request, Resource, Steps, awaitable, blocking, members, segment, single
 from .._core._types import Priority
 from ..rest.models.timer import Timer
 from ..rest.models.timer_lookup import TimerLookup
@@ -72,7 +72,7 @@ def _schedule(
     headers: Mapping[str, str] | None = None,
     priority: Priority | None = None,
     message_key: str | None = None,
-) -> Steps[TimerResult]:
+) -> Exchange[TimerResult]:
     """Push value after delay seconds or at a time, with id as its transaction id. Replaces a timer with this key.
 
     at must have a time zone, and refers to the database's clock. A past time is due at once. message_key is the key
@@ -85,7 +85,7 @@ def _schedule(
     return TimerResult.from_dict(response["results"][0])
 
 
-def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:
+def _cancel(self: _QueueTimers, key: str) -> Exchange[bool]:
     """Cancel a timer. Return False if it does not exist, which includes that it has fired."""
     response = yield Request(
         _PATH, {"operations": [{"op": "cancel", "queue": self.queue, "timerKey": to_text("key", key)}]}
@@ -93,7 +93,7 @@ def _cancel(self: _QueueTimers, key: str) -> Steps[bool]:
     return bool(response["results"][0]["ok"])
 
 
-def _get(self: _QueueTimers, key: str) -> Steps[TimerLookup | None]:
+def _get(self: _QueueTimers, key: str) -> Exchange[TimerLookup | None]:
     """Return a pending timer, with its stored payload in base64, or None."""
     response = yield Request(f"{_PATH}/{segment(self.queue)}/{segment(key)}", repeatable=True)
     return TimerLookup.from_dict(response) if response["found"] else None
@@ -101,7 +101,7 @@ def _get(self: _QueueTimers, key: str) -> Steps[TimerLookup | None]:
 
 def _list(
     self: _QueueTimers, prefix: str = "", *, after: str | None = None, limit: int | None = None
-) -> Steps[list[Timer]]:
+) -> Exchange[list[Timer]]:
     """Return the pending timers whose keys start with prefix, in byte order: all of them, or at most limit."""
     check_numbers(limit=limit)
     timers: list[Timer] = []

@@ -8,8 +8,8 @@ import contextlib
 from collections.abc import Awaitable, Callable, Iterator
 from typing import Any
 
+from .._core._exchange import Caller
 from .._core._statement import sqlstate
-from .._core._steps import Caller
 from .._core._types import RegentError
 from .._embedding._embed import ChildTransport
 from .._transport._clients import transport_of

@@ -6,11 +6,11 @@ from collections.abc import Callable, Coroutine, Mapping, Sequence
 from datetime import datetime
 from typing import Any, Concatenate
 
+from .._core._exchange import Caller, P, T, drive, drive_async
 from .._core._headers import with_middleware
 from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
 from .._core._reference import require_reference
-from .._core._steps import Caller, P, T, drive, drive_async
 from .._core._types import Item, Message, Priority
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at

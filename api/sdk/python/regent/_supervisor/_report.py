@@ -12,8 +12,8 @@ from typing import Any
 
 import httpx
 
+from .._core._exchange import Exchange, Request, members
 from .._core._http import transient
-from .._core._steps import Request, Steps, members
 from .._core._types import RegentError
 from .._worker._options import default_name
 from .._worker._worker import Worker
@@ -41,7 +41,7 @@ class Reporter:
         self._due = -math.inf
         self._reasons: list[str | None] = []  # why each task could start no job at the latest report
 
-    def report(self, loops: Sequence[Worker]) -> Steps[None]:
+    def report(self, loops: Sequence[Worker]) -> Exchange[None]:
         """Report the loops of the tasks if that is due, and log new warnings. Call it every CHANGE_INTERVAL."""
         reasons = [loop.dispatcher.waits_for() for loop in loops]
         if reasons == self._reasons and time.monotonic() + CHANGE_INTERVAL < self._due:
@@ -78,7 +78,7 @@ class Reporter:
                 loop.share.note_ready(priorities[loop.options.queue])
                 self._due = -math.inf
 
-    def remove(self) -> Steps[None]:
+    def remove(self) -> Exchange[None]:
         """Leave the list. The client may have been closed, if the worker did not wait for this."""
         with contextlib.suppress(RegentError, httpx.HTTPError, ValueError, RuntimeError):
             yield Request(self._path, method="DELETE", timeout=REMOVAL_TIME)

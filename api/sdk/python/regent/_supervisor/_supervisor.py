@@ -14,9 +14,9 @@ from typing import Any
 
 import httpx
 
-from .._core import _http, _steps
+from .._core import _exchange, _http
+from .._core._exchange import Caller, Exchange, Resource
 from .._core._pool import GrowingPool
-from .._core._steps import Caller, Resource, Steps
 from .._core._types import RegentError
 from .._core._waiting import Interrupter
 from .._django_support import _django
@@ -71,7 +71,7 @@ class Declaration:
 
     name: str
     queue: str
-    steps: Callable[[], Steps[None]]
+    exchange: Callable[[], Exchange[None]]
     is_definition: bool
     outage: ProxyOutage = field(default_factory=ProxyOutage)
 
@@ -147,7 +147,7 @@ class _Supervisor:
         with self._reporting(name):
             await work()
 
-    def _report_tasks(self) -> Steps[None]:
+    def _report_tasks(self) -> Exchange[None]:
         """Leave out a task that waits for its definition, because the server would also wait for it."""
         loops = [loop for loop in self._task_loops if loop.options.queue not in self._undefined]
         if loops and (not self._undefined or time.monotonic() >= self._first_report_due):
@@ -271,7 +271,7 @@ class BlockingSupervisor(_Supervisor):
 
     def _start_waiting(self, idle: IdleTasks) -> None:
         idle.hangup = idle.hangup or Hangup()
-        self._start("the idle tasks", functools.partial(_steps.run, self._once, idle.requests()))
+        self._start("the idle tasks", functools.partial(_exchange.run, self._once, idle.requests()))
 
     def _exit(self, error: BaseException) -> None:
         self._errors.append(error)
@@ -297,9 +297,9 @@ class BlockingSupervisor(_Supervisor):
 
         def report() -> None:
             while not ended.is_set():
-                _steps.run(self._once, self._report_tasks())
+                _exchange.run(self._once, self._report_tasks())
                 ended.wait(CHANGE_INTERVAL)
-            _steps.run(self._once, self._reporter.remove())
+            _exchange.run(self._once, self._reporter.remove())
 
         thread = self._start("the reports", report)
         try:
@@ -330,7 +330,7 @@ class BlockingSupervisor(_Supervisor):
                 self._stopping.wait(_POLL_INTERVAL)
                 continue
             try:
-                _steps.run(self._once, declaration.steps())
+                _exchange.run(self._once, declaration.exchange())
                 self._has_reached_server = True
                 return self._undefined.discard(declaration.queue)
             except (RegentError, httpx.TransportError) as error:
@@ -373,7 +373,7 @@ class AsyncSupervisor(_Supervisor):
                     self._waiting.cancel()
 
     def _start_waiting(self, idle: IdleTasks) -> None:
-        self._waiting = asyncio.create_task(_steps.run_async(self._once, idle.requests()))
+        self._waiting = asyncio.create_task(_exchange.run_async(self._once, idle.requests()))
 
     @contextlib.asynccontextmanager
     async def _listed(self) -> AsyncIterator[None]:
@@ -385,7 +385,7 @@ class AsyncSupervisor(_Supervisor):
 
         async def report() -> None:
             while not ended.is_set():
-                await _steps.run_async(self._once, self._report_tasks())
+                await _exchange.run_async(self._once, self._report_tasks())
                 await ended.sleep(CHANGE_INTERVAL)
 
         task = asyncio.create_task(self._report("the reports", report))
@@ -397,7 +397,7 @@ class AsyncSupervisor(_Supervisor):
         finally:
             task.cancel()
         if not self._signals.second:
-            await _steps.run_async(self._once, self._reporter.remove())
+            await _exchange.run_async(self._once, self._reporter.remove())
 
     async def _join(self, tasks: list[asyncio.Task[None]]) -> None:
         while not all(task.done() for task in tasks) and self._poll():
@@ -420,7 +420,7 @@ class AsyncSupervisor(_Supervisor):
                 await asyncio.sleep(_POLL_INTERVAL)
                 continue
             try:
-                await _steps.run_async(self._once, declaration.steps())
+                await _exchange.run_async(self._once, declaration.exchange())
                 self._has_reached_server = True
                 return self._undefined.discard(declaration.queue)
             except (RegentError, httpx.TransportError) as error:

@@ -5,8 +5,8 @@ from dataclasses import dataclass
 from typing import Any, Generic, Literal, TypeVar
 
 from .._core._decoders import MISMATCH, Decoder
+from .._core._exchange import Request, members, segment, single
 from .._core._journal_errors import ChildFailed, ChildTimeout
-from .._core._steps import Request, members, segment, single
 from ._journal_run import Key, Work
 from ._journal_run import Run as _Run  # so that the reference leaves out the constructor
 from ._journal_wait import Timeout, wait_with_timeout

@@ -6,7 +6,7 @@ from typing import Any
 
 import httpx
 
-from .._core._steps import Caller, Request, Steps, segment
+from .._core._exchange import Caller, Exchange, Request, segment
 from .._core._types import RegentError
 
 _REPEAT_AFTER = 60  # the server keeps the definition of a deleted queue for five times as long
@@ -14,7 +14,7 @@ _REPEAT_AFTER = 60  # the server keeps the definition of a deleted queue for fiv
 _log = logging.getLogger("regent")
 
 
-def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: bool = False) -> Steps[bool]:
+def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: bool = False) -> Exchange[bool]:
     """Create the queue for a producer unless it exists.
 
     for_push makes it return false during an outage. The definition must then be part of the push.
@@ -35,13 +35,15 @@ def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: boo
     return True
 
 
-def apply(queue: str, definition: dict[str, Any]) -> Steps[None]:
+def apply(queue: str, definition: dict[str, Any]) -> Exchange[None]:
     """Create the queue for a worker, or apply what has changed in the newest definition among the task's workers."""
     for warning in (yield from _send("PUT", queue, definition, repeatable=True))["warnings"]:
         _log.warning("regent: task has a warning (%r): %s", queue, warning)
 
 
-def _send(method: str, queue: str, definition: dict[str, Any], repeatable: bool, outage_ok: bool = False) -> Steps[Any]:
+def _send(
+    method: str, queue: str, definition: dict[str, Any], repeatable: bool, outage_ok: bool = False
+) -> Exchange[Any]:
     path = f"/api/v1/resources/queues/{segment(queue)}/definition"
     params = {"reports": "true"} if method == "PUT" else None
     return (yield Request(path, definition, params, repeatable, method, outage_ok=outage_ok))

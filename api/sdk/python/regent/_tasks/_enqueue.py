@@ -8,11 +8,11 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, TypedDict
 
 from .._core._encoding import encode_json, to_text
+from .._core._exchange import Caller, Exchange, Request, members
 from .._core._headers import with_middleware
 from .._core._items import Encoded, copy_headers
 from .._core._numbers import check_numbers
 from .._core._reference import require_reference
-from .._core._steps import Caller, Request, Steps, members
 from .._core._types import Item, Priority
 from .._operations import _shared_push, _timers
 from .._sql import _statements
@@ -139,7 +139,7 @@ def milliseconds(seconds: float) -> int:
     return math.ceil(round(seconds * 1000, 3))
 
 
-def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], many: bool) -> Steps[list[Enqueued]]:
+def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], many: bool) -> Exchange[list[Enqueued]]:
     """Store jobs through the server."""
     job = jobs[0]
     if not (many or job.is_timer or job.unique or job.expires or "expires_at" in job.options):
@@ -155,7 +155,7 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
     generate = grouped_id if many else job_id
     generated = [None if "transactionId" in m else m.setdefault("transactionId", generate(queue)) for m in messages]
 
-    def request() -> Steps[Any]:
+    def request() -> Exchange[Any]:
         body = encode_json({"queue": queue, "jobs": without(messages, "queue"), "applyDefinition": False})
         return (yield Request("/api/v1/jobs", body, repeatable=True))["jobs"]
 

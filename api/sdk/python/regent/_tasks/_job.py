@@ -13,8 +13,8 @@ import httpx
 
 from .._core import _http
 from .._core._event_loops import running_loop
+from .._core._exchange import Caller, Exchange, Resource, drive, drive_async, run, run_async
 from .._core._numbers import check_numbers
-from .._core._steps import Caller, Resource, Steps, drive, drive_async, run, run_async
 from .._core._types import RegentError
 from .._django_support import _django_slots
 from .._operations import _jobs, _journal
@@ -139,7 +139,7 @@ class _Handle(Generic[R]):
     def __repr__(self) -> str:
         return f"<job {self.reference} of task {self._task.name!r}>"
 
-    def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
+    def _call(self, operation: Callable[..., Exchange[Job]]) -> Exchange[JobStatus[R]]:
         job = yield from operation(self._task.client, self.reference, group=self._task._settings.group)
         if job.state != "unknown":
             self._unseen_for = 0
@@ -202,7 +202,7 @@ class _Handle(Generic[R]):
                 raise TimeoutError(f"{subject} has not finished after {timeout:g} s: {latest}")
             delay = min(max(1.5 * delay, _FIRST_POLL), _MAX_POLL, left)
 
-    def _look(self, watch: Watch) -> Steps[JobStatus[R] | None]:
+    def _look(self, watch: Watch) -> Exchange[JobStatus[R] | None]:
         """Return the status if it has changed and can be read."""
         try:
             status = yield from self._call(_jobs.status)

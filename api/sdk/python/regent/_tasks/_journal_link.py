@@ -9,8 +9,8 @@ from typing import Any
 import httpx
 
 from .._core import _http
+from .._core._exchange import Exchange, Request
 from .._core._items import Encoded
-from .._core._steps import Request, Steps
 from .._core._types import Message, RegentError
 from .._worker._base import WorkerBase
 from .._worker._own_ack import note_cancellation
@@ -34,7 +34,7 @@ class Link(abc.ABC):
     @abc.abstractmethod
     async def send_async(self, request: Request) -> Any: ...
 
-    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
+    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
         """Store a chunk of children. body has the jobs as the push middleware has left them."""
         yield from _definition.ensure(task.client, task.name, task._settings.definition)
         return (yield Request("/api/v1/journal/spawn", body))

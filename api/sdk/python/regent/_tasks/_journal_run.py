@@ -17,10 +17,10 @@ from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
 from .._core._event_loops import running_loop
+from .._core._exchange import Exchange, Request, drive, drive_async, single
 from .._core._http import is_proxy_refusal
 from .._core._journal_errors import RecordedFailure, Suspended
 from .._core._outcome import JobCanceled, Postpone
-from .._core._steps import Request, Steps, drive, drive_async, single
 from .._core._types import DeadLetter, LeaseLost, Message, RegentError
 from .._operations._journal import check_name
 from .._operations._output import leased_members
@@ -260,7 +260,7 @@ class Run:
     def post(self, action: str, **members: object) -> Work[Any]:
         return self.ask(single(Request(f"/api/v1/journal/{action}", self.lease | members)))
 
-    def ask(self, requests: Steps[Any]) -> Work[Any]:
+    def ask(self, requests: Exchange[Any]) -> Work[Any]:
         """Return the last response. An error stops the run."""
         try:
             response = yield from requests

@@ -16,10 +16,10 @@ from typing import Any, TypeVar, overload
 
 from .._core._decoders import decoder
 from .._core._encoding import encode_typed
+from .._core._exchange import drive, drive_async, members
 from .._core._journal_errors import StepFailed, Suspended
 from .._core._outcome import Postpone
 from .._core._statement import Operation, sqlstate
-from .._core._steps import drive, drive_async, members
 from .._core._types import DeadLetter
 from .._django_support._django import is_lost_connection
 from .._operations._journal import check_name

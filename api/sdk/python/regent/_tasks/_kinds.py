@@ -4,7 +4,7 @@ import asyncio
 from collections.abc import AsyncIterable, Iterable
 from typing import Annotated, Any, Generic, ParamSpec, TypeVar, Unpack, overload
 
-from .._core._steps import drive, drive_async, run, run_async
+from .._core._exchange import drive, drive_async, run, run_async
 from .._sql import _first_use
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _enqueue, _query, _schedule

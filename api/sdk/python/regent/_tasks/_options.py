@@ -6,9 +6,9 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any, TypedDict, get_args
 
+from .._core._exchange import members
 from .._core._numbers import check_numbers
 from .._core._outcome import MAX_DELAY_MS
-from .._core._steps import members
 from .._core._types import Priority
 from .._operations._queues import QUEUE_MODE
 from .._worker._task_failure import Cancellation, Failure

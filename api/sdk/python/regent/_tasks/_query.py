@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Generic, TypeVar
 
-from .._core._steps import Caller, Request, Steps, members, run, run_async, single
+from .._core._exchange import Caller, Exchange, Request, members, run, run_async, single
 from .._operations._jobs import queue_of
 from ._enqueue import check_key
 from ._filter import STATES, JobFilter, Signature, filter_members
@@ -84,8 +84,8 @@ class Scope:
     def signatures(self) -> dict[str, Signature]:
         return {name: signature_of(task) for name, task in self.tasks.items()}
 
-    def run(self, steps: Steps[T]) -> T:
-        return run(self.client, steps)
+    def run(self, exchange: Exchange[T]) -> T:
+        return run(self.client, exchange)
 
     def listed(self, row: Row) -> ListedJob[Any, Any]:
         return ListedJob(self.source(row["queue"]), row)
@@ -116,11 +116,11 @@ def signature_of(task: BaseTask[Any, Any]) -> Signature:
     )
 
 
-def _post(route: str, body: Row, after: str | None) -> Steps[Row]:
+def _post(route: str, body: Row, after: str | None) -> Exchange[Row]:
     return single(Request(f"/api/v1/jobs/{route}", body | members(after=after), repeatable=True))
 
 
-def _responses(route: str, body: Row) -> Steps[list[Row]]:
+def _responses(route: str, body: Row) -> Exchange[list[Row]]:
     """Repeat a request to the end."""
     responses = [(yield from _post(route, body, None))]
     while after := responses[-1].get("next"):
@@ -128,7 +128,7 @@ def _responses(route: str, body: Row) -> Steps[list[Row]]:
     return responses
 
 
-def _page(request: Row, limit: int, after: str | None) -> Steps[JobPage[Row]]:
+def _page(request: Row, limit: int, after: str | None) -> Exchange[JobPage[Row]]:
     """Repeat a query until the page is full, because a response can be short."""
     if not isinstance(limit, int) or isinstance(limit, bool):
         raise TypeError(f"limit must be an integer, not {type(limit).__name__}")
@@ -145,20 +145,20 @@ def _page(request: Row, limit: int, after: str | None) -> Steps[JobPage[Row]]:
             return JobPage(rows, after)
 
 
-def _counts(request: Row) -> Steps[JobCounts]:
+def _counts(request: Row) -> Exchange[JobCounts]:
     totals = collections.Counter[str]()
     for step in (yield from _responses("count", request)):
         totals.update(step["counts"])
     return JobCounts(*(totals[state] for state in STATES))
 
 
-def _change(action: str, request: Row) -> Steps[JobChanges]:
-    steps = yield from _responses(action, request | {"strict": True})
-    matched, changed, canceling, kept = (sum(s[n] for s in steps) for n in ("matched", "changed", "canceling", "kept"))
-    return JobChanges(matched, changed, canceling, kept, next((s["reason"] for s in steps if s.get("reason")), None))
+def _change(action: str, request: Row) -> Exchange[JobChanges]:
+    rows = yield from _responses(action, request | {"strict": True})
+    matched, changed, canceling, kept = (sum(r[n] for r in rows) for n in ("matched", "changed", "canceling", "kept"))
+    return JobChanges(matched, changed, canceling, kept, next((r["reason"] for r in rows if r.get("reason")), None))
 
 
-def find(scope: Scope, id: str | int | None, unique_key: str | int | None) -> Steps[Row | None]:
+def find(scope: Scope, id: str | int | None, unique_key: str | int | None) -> Exchange[Row | None]:
     """Return the newest job with the id or the unique key."""
     if (id is None) == (unique_key is None):
         raise TypeError("find needs either id or unique_key")

@@ -3,8 +3,8 @@
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypedDict
 
+from .._core._exchange import Exchange, members
 from .._core._items import copy_headers
-from .._core._steps import Steps, members
 from .._operations import _periodic
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _definition
@@ -28,7 +28,9 @@ def arguments_of(options: ScheduleOptions) -> tuple[tuple[Any, ...], dict[str, A
     return tuple(args), dict(options.get("kwargs") or {})
 
 
-def set_schedule(task: BaseTask[Any, Any], name: str, cron: str, options: ScheduleOptions) -> Steps[PeriodicSchedule]:
+def set_schedule(
+    task: BaseTask[Any, Any], name: str, cron: str, options: ScheduleOptions
+) -> Exchange[PeriodicSchedule]:
     if unknown := options.keys() - ScheduleOptions.__optional_keys__:
         raise TypeError(no_option("set_schedule", unknown))
     if unfit := (task._options | members(within=task._within)).keys() & {"id", "delay", "at", "expires_at", "within"}:

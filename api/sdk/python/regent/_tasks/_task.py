@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, Unpack, cast
 
-from .._core._steps import Caller, members
+from .._core._exchange import Caller, members
 from .._core._types import Message
 from .._operations import _jobs
 from .._worker._task_failure import HOOKS

@@ -10,9 +10,9 @@ from typing import Any, TypeVar, cast
 import httpx
 
 from .._core import _release
+from .._core._exchange import Caller, Exchange, require_release_async, run_async
 from .._core._http import raise_unless_result, retry_delay
 from .._core._pool import Inbox, Pool
-from .._core._steps import Caller, Steps, require_release_async, run_async
 from .._core._types import RegentError, job_id
 from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
@@ -148,9 +148,9 @@ class WorkerBase:
         task.add_done_callback(done)
         return task
 
-    async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
+    async def run_exchange(self, caller: Caller, exchange: Exchange[T]) -> T:
         """Run an operation of the client."""
-        return await run_async(caller, steps)
+        return await run_async(caller, exchange)
 
     async def require_release(self) -> None:
         """Raise RegentError if the server is too old. A worker's other requests all follow a pop."""

@@ -14,7 +14,7 @@ import httpx
 
 from .._core import _slashes
 from .._core._decode import decode_pop
-from .._core._steps import segment
+from .._core._exchange import segment
 from .._core._waiting import Interrupted
 from ._base import WorkerBase
 from ._controls import HOLD_TIME, SHARE_INTERVAL, Controls

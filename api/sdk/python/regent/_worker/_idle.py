@@ -14,7 +14,7 @@ import threading
 import time
 from collections.abc import Callable, Sequence
 
-from .._core._steps import Request, Steps, members
+from .._core._exchange import Exchange, Request, members
 from .._transport._hangup import WORKER, Hangup
 from ._options import Options
 
@@ -57,7 +57,7 @@ class IdleTasks:
         if self.hangup:
             self.hangup.request()
 
-    def requests(self) -> Steps[None]:
+    def requests(self) -> Exchange[None]:
         """Send requests for as long as a task is idle."""
         more = True
         while more:
@@ -74,7 +74,7 @@ class IdleTasks:
         self._covered = set() if self._closed or time.monotonic() < self._paused_until else set(self._idle)
         return bool(self._covered)
 
-    def _request(self) -> Steps[set[str] | None]:
+    def _request(self) -> Exchange[set[str] | None]:
         """Return the queues that the server names. An early response without any is a failure: it is stopping."""
         body = {"groups": [self._groups[task] for task in self._covered], "timeoutMs": int(1000 * self._wait)}
         extensions, sent = {WORKER: self.hangup or Hangup()}, time.monotonic()

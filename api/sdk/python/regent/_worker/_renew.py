@@ -8,8 +8,8 @@ from typing import Any, NamedTuple
 
 import httpx
 
+from .._core._exchange import members
 from .._core._http import results
-from .._core._steps import members
 from .._core._types import LeaseLost, RegentError
 from .._core._waiting import Interrupted, Interrupter
 from .._operations._queues import QUEUE_MODE

@@ -15,8 +15,8 @@ from typing import Any, TypeVar
 import httpx
 
 from .._core import _http
+from .._core._exchange import Caller, Exchange, require_release, run
 from .._core._pool import GrowingPool
-from .._core._steps import Caller, Steps, require_release, run
 from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from .._django_support import _django
@@ -74,9 +74,9 @@ class ThreadedWorker(Worker):
         self.loop.call_later(Worker.pop_linger, hang_up)
         await super()._close()
 
-    async def run_steps(self, caller: Caller, steps: Steps[T]) -> T:
+    async def run_exchange(self, caller: Caller, exchange: Exchange[T]) -> T:
         """Run an operation of the client in a request thread."""
-        return await self._request_threads.run(run, caller, steps)
+        return await self._request_threads.run(run, caller, exchange)
 
     async def _check_release(self) -> None:
         await self._request_threads.run(require_release, self._requests.client)

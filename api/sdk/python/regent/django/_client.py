@@ -11,9 +11,9 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from .. import Regent
+from .._core._exchange import Exchange, drive, run
 from .._core._reference import require_reference
 from .._core._statement import sqlstate
-from .._core._steps import Steps, drive, run
 from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
@@ -86,8 +86,8 @@ class _Job(JobHandle[R]):
         # Without a slot, a task asks the worker's server, because the jobs that have slots may need every connection.
         return JobHandle[R](self._task, self.reference)._poll(lent) if lent else super()._poll(lent)
 
-    def _call(self, operation: Callable[..., Steps[Job]]) -> Steps[JobStatus[R]]:
-        def in_database(_: object, reference: str, *, group: str) -> Steps[Job]:
+    def _call(self, operation: Callable[..., Exchange[Job]]) -> Exchange[JobStatus[R]]:
+        def in_database(_: object, reference: str, *, group: str) -> Exchange[Job]:
             yield from ()  # it makes no request
             return execute(_statements.job(_FUNCTIONS[operation], reference, group))
 
@@ -105,10 +105,10 @@ class DjangoScope(Scope):
         times: Any = {name: aware(at) for name in ("since", "until") if isinstance(at := filter.get(name), datetime)}
         return super().request(filter if settings.USE_TZ else filter | times)
 
-    def run(self, steps: Steps[R]) -> R:
+    def run(self, exchange: Exchange[R]) -> R:
         if capture_of(self.client):
-            return super().run(steps)
-        return drive(steps, lambda request: _as_request(_queries.statement_of(request)))
+            return super().run(exchange)
+        return drive(exchange, lambda request: _as_request(_queries.statement_of(request)))
 
     def listed(self, row: Row) -> ListedJob[Any, Any]:
         return DjangoListedJob(self.source(row["queue"]), row)
@@ -265,7 +265,7 @@ class _Client(Regent):
     def retry_job(self, reference: str | Unset, *, group: str | None = None) -> Job:
         return self._job(_jobs.retry, reference, group)
 
-    def _job(self, operation: Callable[..., Steps[Job]], reference: str | Unset, group: str | None) -> Job:
+    def _job(self, operation: Callable[..., Exchange[Job]], reference: str | Unset, group: str | None) -> Job:
         if capture_of(self) or not in_test_case():
             return run(self, operation(self, reference, group=group))
         return _as_request(_statements.job(_FUNCTIONS[operation], require_reference(reference), group))

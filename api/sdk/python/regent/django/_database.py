@@ -9,7 +9,7 @@ from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
 
-from .._core._steps import drive
+from .._core._exchange import drive
 from .._sql import _drivers
 from .._sql._statements import Operation
 

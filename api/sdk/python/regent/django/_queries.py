@@ -3,8 +3,8 @@
 import json
 from typing import Any
 
+from .._core._exchange import Request
 from .._core._statement import query
-from .._core._steps import Request
 from .._sql._statements import Operation
 
 _ARGUMENTS = "FROM json_to_record(CAST($1 AS text)::json) i (filter text, size int, after text, id text, keys text[])"

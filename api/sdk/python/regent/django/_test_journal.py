@@ -6,9 +6,9 @@ from urllib.parse import unquote
 
 from asgiref.sync import sync_to_async
 
+from .._core._exchange import Exchange, Request
 from .._core._items import Encoded
 from .._core._statement import query
-from .._core._steps import Request, Steps
 from .._tasks._enqueue import NewJob, without
 from .._tasks._journal_link import Link, items_of
 from .._tasks._query import Jobs
@@ -84,7 +84,7 @@ class DatabaseLink(Link):
     async def send_async(self, request: Request) -> Any:
         return await sync_to_async(self.send)(request)
 
-    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
+    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
         yield Request("/define", {"queue": task.name, "definition": task._settings.definition})
         payloads = [json.dumps(job.data) for job in jobs]
         arguments = {"payloads": payloads, "jobs": without(body["jobs"], "payload"), "items": items_of(body)}

@@ -10,11 +10,11 @@ from collections.abc import Callable, Coroutine, Iterator
 from typing import Any, TypedDict, Unpack, cast, overload
 
 from .. import AsyncRegent, Regent
+from .._core._exchange import Exchange, Request, run, run_async, segment
 from .._core._middleware import Delivery
 from .._core._numbers import check_numbers
 from .._core._outcome import RetryAfter
 from .._core._reference import build_reference
-from .._core._steps import Request, Steps, run, run_async, segment
 from .._core._types import ErrorHook, Handler, Message
 from .._operations import _jobs
 from .._tasks._task import BaseTask
@@ -193,7 +193,7 @@ class _Drain:
         self._errors.append(error)
         self._stop.set()
 
-    def _check(self) -> Steps[None]:
+    def _check(self) -> Exchange[None]:
         ended, group = len(self._ended), self._group or "__QUEUE_MODE__"
         path = f"/api/v1/resources/queues/{segment(self._queue)}/depth"
         try:

@@ -11,9 +11,9 @@ from typing import Any
 
 import httpx
 
+from .._core._exchange import drive
 from .._core._headers import with_middleware
 from .._core._outcome import Postpone
-from .._core._steps import drive
 from .._core._types import Message
 from .._operations import _jobs
 from .._tasks._enqueue import Enqueued, NewJob, as_messages

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from .._core._encoding import encode_json
+from .._core._exchange import Exchange, Request
 from .._core._items import Encoded
-from .._core._steps import Request, Steps
 from .._core._types import RegentError
 from .._tasks._enqueue import NewJob
 from .._tasks._journal_link import Link, items_of
@@ -57,7 +57,7 @@ class MemoryLink(Link):
     def _reset_attempts(self) -> None:
         self._job._attempts, self._job._failures, self._job._members["lastError"] = 1, 0, None
 
-    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Steps[Any]:
+    def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
         yield from ()  # it makes no request
         if task.client is not self._job._source.client:
             raise RegentError(f"task {task.name!r} belongs to another client than the captured one", 400, "QN400")

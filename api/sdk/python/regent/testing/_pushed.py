@@ -8,7 +8,7 @@ from typing import Any
 
 from .. import Regent
 from .._core._encoding import encode_json, to_text
-from .._core._steps import Request, run, single
+from .._core._exchange import Request, run, single
 
 _SHOWN = 20  # the number of messages in a failure
 

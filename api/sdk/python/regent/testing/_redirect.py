@@ -7,7 +7,7 @@ from typing import Any
 import httpx
 
 from .. import AsyncRegent, Regent
-from .._core._steps import Checks
+from .._core._exchange import Checks
 from .._embedding._embed import ChildTransport
 from .._tasks._job import Capturing
 from .._transport import _clients
