@@ -68,6 +68,34 @@ func (q *Queries) CountMatchingJobs(ctx context.Context, arg CountMatchingJobsPa
 	return result, err
 }
 
+const export = `-- name: Export :one
+SELECT queen.log_export_v1(
+    p_kind => $1::text,
+    p_filter => $2::jsonb,
+    p_after => $3::text,
+    p_tenant_id => $4::uuid)::json AS result
+`
+
+type ExportParams struct {
+	Kind     string
+	Filter   json.RawMessage
+	After    *string
+	TenantID *uuid.UUID
+}
+
+// Export returns a page of the messages, dead letters or jobs that match Filter, a JSON object.
+func (q *Queries) Export(ctx context.Context, arg ExportParams) ([]byte, error) {
+	row := q.db.QueryRow(ctx, export,
+		arg.Kind,
+		arg.Filter,
+		arg.After,
+		arg.TenantID,
+	)
+	var result []byte
+	err := row.Scan(&result)
+	return result, err
+}
+
 const findJobs = `-- name: FindJobs :one
 SELECT queen.log_find_jobs_v1(
     p_filter => $1::jsonb,

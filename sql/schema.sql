@@ -706,6 +706,7 @@ CREATE TABLE queen.log_consumers (
     consumer_group text COLLATE "C" NOT NULL DEFAULT '__QUEUE_MODE__'::text,
     committed bigint NOT NULL DEFAULT '-1'::integer,
     batch_end bigint,
+    -- The id of the lease. The consumer that holds it is worker_name.
     worker_id text COLLATE "C",
     lease_expires_at timestamp with time zone,
     lease_acquired_at timestamp with time zone,

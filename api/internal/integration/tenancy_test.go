@@ -311,6 +311,7 @@ var functionArguments = map[string]string{
 	"list_task_metrics_v1.p_bounds":   `'{1}'`,
 	"enqueue_many_v1.p_options":       `'{"transactionId":"{transactionId}","unique":true}'`,
 	"check_unencrypted_v1.p_kind":     `'signal'`,
+	"log_export_v1.p_kind":            `'messages'`,
 	"check_unencrypted_v1.p_target":   `'{reference}'`,
 	"refuse_job_v1.p_error":           `'why'`,
 	"log_read_job_page_v1.p_runs":     `ARRAY[json_populate_record(NULL::queen._job_run, '{"queue":"{queue}","partition_id":"{partitionId}","consumer_group":"{group}","state":"dead_letter","offsets":"{[0,9)}"}')]`,
