@@ -63,7 +63,8 @@ DECLARE
             SELECT queen._definition_group(d.definition) = p_group AND d.definition ?| queen._definition_limits()
             FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id));
 BEGIN
-    DELETE FROM queen.partition_controls l WHERE l.queue_id = ANY (p_queue_ids) AND l.queue_id <> ALL (v_limited_ids) AND l.consumer_group = p_group;
+    DELETE FROM queen.partition_controls l
+    WHERE l.queue_id = ANY (p_queue_ids) AND l.queue_id <> ALL (v_limited_ids) AND l.consumer_group = p_group;
     PERFORM queen._store_controls(c, CASE WHEN c.queue_id = ANY (v_limited_ids) THEN queen._merge_controls(c, '{"paused": false}')
             ELSE ROW(c.queue_id, p_group, NULL, NULL, NULL, NULL)::queen.group_controls END),
         queen._record_queue_changes(ARRAY[c.queue_id])

@@ -8,5 +8,6 @@ $$;
 CREATE OR REPLACE FUNCTION queen._feed_group_of(p_partition_id uuid) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT queen._feed_group(q.feed_queue) FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
+    RETURN (SELECT queen._feed_group(q.feed_queue) FROM queen.queues q
+        WHERE q.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
 END $$;

@@ -57,7 +57,8 @@ BEGIN
     PERFORM queen._follow_redrives(p_ids, p_partition_ids, p_offsets);
     WITH letters AS MATERIALIZED (
         SELECT d.*, u.destination, u.at FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, destination, at) CROSS JOIN LATERAL (
-            SELECT x.ctid AS tid, x.partition_id, x."offset", x.transaction_id, x.consumer_group FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
+            SELECT x.ctid AS tid, x.partition_id, x."offset", x.transaction_id, x.consumer_group
+            FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
     ), moved AS (
         DELETE FROM queen.log_dlq d WHERE d.ctid = ANY (ARRAY(SELECT l.tid FROM letters l))
     ), marked AS (

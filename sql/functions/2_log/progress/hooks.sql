@@ -27,7 +27,8 @@ BEGIN
         RETURN; -- another consumer of the queue has failed
     END IF;
     PERFORM queen._enqueue_hook(r_queue, '.on_failure', r_letter.id,
-        queen.reference_v1(r_queue.name, queen._partition_name(r_letter.partition_id), r_letter.transaction_id, nullif(r_letter."offset", -1)),
+        queen.reference_v1(r_queue.name, queen._partition_name(r_letter.partition_id), r_letter.transaction_id,
+            nullif(r_letter."offset", -1)),
         r_letter.payload, r_letter.headers,
         jsonb_build_object('regent-failure-error', queen._clip_error(r_letter.error, 2000), 'regent-failure-dead-letter', r_letter.id));
 END $$;

@@ -45,9 +45,11 @@ BEGIN
     ELSE
         -- Only the first message of a batch can have failed before.
         UPDATE queen.log_consumers c
-        SET attempt_count = 1, batch_retry_count = 0, expired_offset = NULL, expired_count = 0, isolated_to = nullif(c.isolated_to, j."offset"),
+        SET attempt_count = 1, batch_retry_count = 0, expired_offset = NULL, expired_count = 0,
+            isolated_to = nullif(c.isolated_to, j."offset"),
             last_error = NULL, last_error_at = NULL, last_stack = NULL, refused_offset = NULL, refused_to = NULL
         WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group
-          AND (c.worker_id = j.lease_id COLLATE "C" AND c.attempt_offset = j."offset" AND (c.attempt_count > 1 OR c.last_error IS NOT NULL)) IS TRUE;
+          AND (c.worker_id = j.lease_id COLLATE "C" AND c.attempt_offset = j."offset"
+               AND (c.attempt_count > 1 OR c.last_error IS NOT NULL)) IS TRUE;
     END IF;
 END $$;

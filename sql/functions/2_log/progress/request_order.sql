@@ -2,7 +2,9 @@
 -- it must not replace that job. These functions find the order of the requests.
 
 -- Returns when a message was stored and when its job was requested, or NULLs if the group tasks has no message at the offset.
-CREATE OR REPLACE FUNCTION queen._request_times(p_partition_id uuid, p_offset bigint, OUT stored_at timestamptz, OUT requested_at timestamptz)
+CREATE OR REPLACE FUNCTION queen._request_times(
+    p_partition_id uuid, p_offset bigint, OUT stored_at timestamptz, OUT requested_at timestamptz
+)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     SELECT s.created_at, least(s.created_at, (
@@ -25,7 +27,8 @@ DECLARE
     v_latest timestamptz := r.requested_at;
     v_offset bigint := p_last;
 BEGIN
-    IF r.requested_at = r.stored_at OR (SELECT queen._task_group(o.queue_id) FROM queen._owner(p_partition_id) o) IS DISTINCT FROM 'tasks' THEN
+    IF r.requested_at = r.stored_at
+       OR (SELECT queen._task_group(o.queue_id) FROM queen._owner(p_partition_id) o) IS DISTINCT FROM 'tasks' THEN
         RETURN p_last;
     END IF;
     WHILE v_offset > p_first AND (r.stored_at <= v_latest) IS NOT TRUE LOOP

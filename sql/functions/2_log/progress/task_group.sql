@@ -19,7 +19,8 @@ BEGIN
     END IF;
     v_name := (SELECT q.name FROM queen.queues q WHERE q.id = p_queue_id);
     RETURN format('group %s runs the jobs of task %s, so ', to_json(p_group), to_json(v_name)) || CASE p_operation
-        WHEN 'delete' THEN format('deleting it would run the completed ones again; %s. To make the queue a log, use regent task detach', c_remedies)
+        WHEN 'delete' THEN format('deleting it would run the completed ones again; %s. To make the queue a log, use regent task detach',
+            c_remedies)
         WHEN 'seek' THEN 'it cannot be moved; ' || c_remedies
         WHEN 'autoAck' THEN 'autoAck would complete jobs that have not run; pop with a lease, or with another consumer group'
         WHEN 'refuseJobs' THEN 'a handler of events would complete jobs that have not run; give the handler a consumer group of its own'
@@ -60,12 +61,14 @@ DECLARE
             SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id))
         FROM queen.queues q WHERE q.id = p_queue_id AND q.kind = 'task');
 BEGIN
-    RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL THEN '__QUEUE_MODE__' ELSE v_group END;
+    RETURN CASE WHEN v_group = 'tasks' AND (queen._stored_subscription(p_queue_id, v_group)).id IS NULL
+        THEN '__QUEUE_MODE__' ELSE v_group END;
 END $$;
 
 -- Returns the group that a call names, or else that of the queue's task, or else queue mode.
 CREATE OR REPLACE FUNCTION queen._group_or_default(p_group text, p_queue text, p_tenant_id uuid) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN coalesce(p_group, (SELECT queen._task_group(q.id) FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q), '__QUEUE_MODE__');
+    RETURN coalesce(p_group, (SELECT queen._task_group(q.id) FROM queen._named_queue(queen._tenant(p_tenant_id), p_queue) q),
+        '__QUEUE_MODE__');
 END $$;

@@ -40,7 +40,8 @@ END $$;
  * Locks:     the new rows.
  */
 CREATE OR REPLACE FUNCTION queen._insert_one_id(
-    p_id text, p_hash uuid, p_scope bigint, p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_stamp timestamptz, p_skip_locked boolean
+    p_id text, p_hash uuid, p_scope bigint, p_queue_id uuid, p_partition_id uuid, p_offset bigint, p_stamp timestamptz,
+    p_skip_locked boolean
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

@@ -34,7 +34,8 @@ DECLARE
 BEGIN
     SELECT range_agg(CASE WHEN s.state = 'unknown' THEN s.offsets * queen._offsets(0, h.log_start - 1) ELSE s.offsets END) INTO v_offsets
     FROM queen.partition_head h, queen._states(h.id, 'tasks', p_after + 1, h.head_offset, clock_timestamp()) s
-    WHERE h.id = p_partition_id AND (s.state IN ('pending', 'running', 'retrying') OR p_or_completed AND s.state IN ('canceling', 'completed', 'unknown'));
+    WHERE h.id = p_partition_id
+      AND (s.state IN ('pending', 'running', 'retrying') OR p_or_completed AND s.state IN ('canceling', 'completed', 'unknown'));
     -- The loop ends at the last message that is not a redrive.
     WHILE upper(v_offsets) - 1 > coalesce(v_newest, -1) LOOP
         v_last := upper(v_offsets) - 1;

@@ -30,7 +30,8 @@ BEGIN
         v_outdated := queen._outdated_holders(r_queue.tenant_id, r_queue.name, v_jobs) || ARRAY(
             SELECT k.reference FROM unnest(v_jobs) j CROSS JOIN LATERAL (
                 SELECT x.reference, queen._parse_reference(x.reference) AS parts FROM queen.unique_keys x
-                WHERE x.tenant_id = r_queue.tenant_id AND x.queue = r_queue.name AND x.key = j.unique_key AND x.reference IS NOT NULL OFFSET 0) k
+                WHERE x.tenant_id = r_queue.tenant_id AND x.queue = r_queue.name AND x.key = j.unique_key
+                  AND x.reference IS NOT NULL OFFSET 0) k
             WHERE j.partition = ANY (v_mixed) AND (k.parts).partition = j.partition AND starts_with((k.parts).transaction_id, 'dlq:'));
     END IF;
     v_held := queen._try_reserve_keys(r_queue.tenant_id, r_queue.name, v_keys, queen._ended_references(r_queue, p_replays) || v_outdated);

@@ -32,7 +32,8 @@ BEGIN
         WHEN 'expiresMs' THEN 'a positive whole number' ELSE 'true or false' END), 'jobs.' || m.key)
     FROM jsonb_each(p_rules) m
     WHERE m.value <> 'null' AND NOT CASE m.key WHEN 'priority' THEN m.value IN ('"high"', '"normal"', '"low"')
-        WHEN 'expiresMs' THEN CASE WHEN jsonb_typeof(m.value) = 'number' THEN m.value::text COLLATE "C" ~ '^[1-9][0-9]{0,17}$' ELSE false END
+        WHEN 'expiresMs' THEN CASE WHEN jsonb_typeof(m.value) = 'number'
+            THEN m.value::text COLLATE "C" ~ '^[1-9][0-9]{0,17}$' ELSE false END
         ELSE m.value IN ('true', 'false') END;
 END $$;
 

@@ -15,9 +15,11 @@ BEGIN
     RETURN ARRAY(
         SELECT n.note FROM (VALUES
             (v_encrypted IS NOT NULL AND queen._reads_error_text(f.error),
-                format('The database cannot read encrypted errors, such as those of queue %s, so only their types match.', to_json(v_encrypted))),
+                format('The database cannot read encrypted errors, such as those of queue %s, so only their types match.',
+                    to_json(v_encrypted))),
             (v_encrypted IS NOT NULL AND queen._filters_payloads(f),
-                format('The database cannot read encrypted payloads, such as those of queue %s, so they match no filter.', to_json(v_encrypted))),
+                format('The database cannot read encrypted payloads, such as those of queue %s, so they match no filter.',
+                    to_json(v_encrypted))),
             (NOT p_found AND f.queue IS NULL AND f.django_task IS NOT NULL,
                 format('No queue has the name %s, so it was taken for the dotted path of a Django task.', to_json(f.django_task))),
             (NOT p_found AND num_nonnulls(f.error, f.payload_text) > 0,

@@ -45,7 +45,8 @@ BEGIN
             COMMIT;
         END IF;
         SELECT * INTO r FROM pg_catalog.json_to_record(v_step)
-            s (matched bigint, changed bigint, canceling bigint, kept bigint, reason pg_catalog.text, next pg_catalog.text, notes pg_catalog.text[]);
+            s (matched bigint, changed bigint, canceling bigint, kept bigint, reason pg_catalog.text, next pg_catalog.text,
+                notes pg_catalog.text[]);
         -- A step that finds nothing explains why, which would mislead if an earlier one has found jobs.
         IF matched OPERATOR(pg_catalog.=) 0 THEN
             v_notes := r.notes;

@@ -92,6 +92,7 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN coalesce(
         (SELECT d.headers FROM queen.log_dlq d
-         WHERE p_state = 'dead_letter' AND d.partition_id = p_partition_id AND d."offset" = p_offset AND d.consumer_group = p_group LIMIT 1),
+         WHERE p_state = 'dead_letter' AND d.partition_id = p_partition_id AND d."offset" = p_offset
+           AND d.consumer_group = p_group LIMIT 1),
         (SELECT s.headers[queen._frame_position(s, p_offset)] FROM queen._segment_at(p_partition_id, p_offset) s));
 END $$;

@@ -23,8 +23,10 @@ BEGIN
     v_runs := queen._listed_runs(f, (queen._parse_job_cursor('jobs', p_after)).start, p_limit);
     RETURN json_build_object(
         'jobs', ARRAY(
-            SELECT j.job FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
-            ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C", CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
+            SELECT j.job
+            FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
+            ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C",
+                CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
         'notes', queen._filter_notes(f, v_runs[1].state IS NOT NULL),
         'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)], NULL) END);
 END $$;
@@ -46,8 +48,10 @@ LANGUAGE sql STABLE AS $$
         || CASE WHEN f.returns_payloads THEN jsonb_build_object('payload', j.payload,
             'headers', coalesce(j.headers, queen._job_headers(p_partition_id, p_group, p_state, j.at))) ELSE '{}' END
         || CASE WHEN j.job ->> 'postponed' = 'true'
-            THEN jsonb_strip_nulls(jsonb_build_object('awaiting', queen._wait_document(queen._open_wait(p_partition_id, j.at)))) ELSE '{}' END
-        || queen._payload_summary(p_queue, j.payload, (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
+            THEN jsonb_strip_nulls(jsonb_build_object('awaiting', queen._wait_document(queen._open_wait(p_partition_id, j.at))))
+            ELSE '{}' END
+        || queen._payload_summary(p_queue, j.payload,
+            (SELECT queen._records_completions(q.id) FROM queen._named_queue(f.tenant_id, p_queue) q))
     FROM (
         SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t
         WHERE p_state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key

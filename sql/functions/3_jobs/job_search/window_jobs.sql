@@ -44,7 +44,8 @@ BEGIN
         -- _states knows only offsets, so it includes those whose messages compaction has removed.
         IF NOT isempty(r.offsets) AND (queen._filters_payloads(f) OR h.removed_frames > 0 AND queen._is_compacted(h.id)) THEN
             SELECT coalesce(range_agg(queen._just(p.at)), '{}') INTO r.offsets
-            FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p WHERE queen._payload_matches(f, h.queue_id::text, p.payload);
+            FROM queen._job_payloads(h.id, h.log_start, p_group, r.state, r.offsets) p
+            WHERE queen._payload_matches(f, h.queue_id::text, p.payload);
         END IF;
         states := array_append(states, r.state);
         offsets := array_append(offsets, r.offsets);
@@ -89,7 +90,8 @@ BEGIN
     RETURN (
         SELECT coalesce(range_agg(queen._just(j.at)), '{}')
         FROM (
-            SELECT o.at, coalesce(k.ended_at, d.failed_at, e.finished_at, (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
+            SELECT o.at,
+                coalesce(k.ended_at, d.failed_at, e.finished_at, (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
                 CASE WHEN k.expired THEN queen._expiry_error(e.attempts)
                     WHEN d.failed_at IS NOT NULL THEN d.error
                     WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error END AS error
@@ -97,7 +99,8 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT * FROM (
                     SELECT x.failed_at, x.error FROM queen.log_dlq x
-                    WHERE p_state = 'dead_letter' AND x.partition_id = p_partition_id AND x."offset" = o.at AND x.consumer_group = p_group OFFSET 0) l
+                    WHERE p_state = 'dead_letter' AND x.partition_id = p_partition_id AND x."offset" = o.at
+                      AND x.consumer_group = p_group OFFSET 0) l
                 ORDER BY l.failed_at DESC LIMIT 1) d ON true
             LEFT JOIN LATERAL (SELECT * FROM queen._outcome_at(p_partition_id, p_group, o.at) WHERE d.failed_at IS NULL OFFSET 0) e ON true
             LEFT JOIN LATERAL (
@@ -111,14 +114,17 @@ BEGIN
 END $$;
 
 -- Returns the stored payloads of jobs that have one state. It reads each segment once.
-CREATE OR REPLACE FUNCTION queen._job_payloads(p_partition_id uuid, p_log_start bigint, p_group text, p_state text, p_offsets int8multirange)
+CREATE OR REPLACE FUNCTION queen._job_payloads(
+    p_partition_id uuid, p_log_start bigint, p_group text, p_state text, p_offsets int8multirange
+)
 RETURNS TABLE (at bigint, payload text)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF p_state = 'dead_letter' THEN
         FOR at, payload IN
             SELECT d."offset", d.payload FROM queen.log_dlq d
-            WHERE d.partition_id = p_partition_id AND d."offset" >= lower(p_offsets) AND d."offset" < upper(p_offsets) AND d.consumer_group = p_group
+            WHERE d.partition_id = p_partition_id AND d."offset" >= lower(p_offsets) AND d."offset" < upper(p_offsets)
+              AND d.consumer_group = p_group
         LOOP
             CONTINUE WHEN NOT at <@ p_offsets; -- after a seek, a message can have several
             p_offsets := p_offsets - int8multirange(queen._just(at));
@@ -130,7 +136,8 @@ BEGIN
         RETURN QUERY
         SELECT coalesce(m.kept, m.counted), m.payload
         FROM (
-            SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted, unnest(s.payloads) AS payload
+            SELECT unnest(s.offsets) AS kept, generate_series(s.base_offset, s.base_offset + s.frames - 1) AS counted,
+                unnest(s.payloads) AS payload
             FROM queen._segments_between(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) s
             WHERE int8range(s.base_offset, s.end_offset, '[]') && p_offsets
         ) m

@@ -30,7 +30,8 @@ BEGIN
     ELSIF p_rules ? 'needsPartition' AND nullif(p_options -> 'partition', 'null') IS NULL THEN
         PERFORM queen._raise('QN400', 'partition is required: give the key that the task''s code computes for this job', 'partition');
     ELSIF p_rules ? 'needsUniqueKey' AND nullif(p_options -> 'uniqueKey', 'null') IS NULL THEN
-        PERFORM queen._raise('QN400', 'uniqueKey is required: give the unique key that the task''s code computes for this job', 'uniqueKey');
+        PERFORM queen._raise('QN400',
+            'uniqueKey is required: give the unique key that the task''s code computes for this job', 'uniqueKey');
     END IF;
     IF p_rules ? 'needsPartition' AND queen._is_default_or_spread(p_options ->> 'partition') THEN
         p_options := p_options || jsonb_build_object('partition', queen._key_partition(p_options ->> 'partition'));

@@ -15,22 +15,26 @@ DECLARE
     t queen.log_timers := CASE WHEN j.state = 'scheduled' THEN (queen._find_job(v_tenant, queen._parse_reference(p_reference))).timer END;
     d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = j.dead_letter_id);
     v_runs boolean := j.state IN ('running', 'canceling');
-    c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying' THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
+    c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying'
+        THEN queen._job_delivery(j.partition_id, j.consumer_group, j."offset") END;
     r_journal queen.job_journal := CASE WHEN j.state <> 'unknown' THEN queen._signal_place(v_tenant, j) END;
     r_message record;
 BEGIN
-    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload, s.headers[queen._frame_position(s, j."offset")] AS headers
+    SELECT s.created_at, s.payloads[queen._frame_position(s, j."offset")] AS payload,
+        s.headers[queen._frame_position(s, j."offset")] AS headers
     INTO r_message
     FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
     RETURN json_strip_nulls(json_build_object(
-        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END, j.queue),
+        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END,
+            j.queue),
         'createdAt', queen._utc_ms(coalesce(r_message.created_at, t.updated_at)),
         'postponed', j.state = 'retrying' AND queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, statement_timestamp()),
         'failedAt', queen._utc_ms(CASE WHEN j.last_error = c.last_error THEN c.last_error_at END),
         'stack', coalesce(d.stack, CASE WHEN j.last_error <> 'the lease expired' THEN c.last_stack END),
         'hasJournal', (
             SELECT true FROM queen.job_journal e
-            WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset" AND (e."offset" <> -1 OR e.number = r_journal.number) LIMIT 1),
+            WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
+              AND (e."offset" <> -1 OR e.number = r_journal.number) LIMIT 1),
         'awaiting', queen._wait_document(queen._awaiting(j)),
         'parent', coalesce(r_message.headers, t.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
@@ -44,5 +48,6 @@ COMMENT ON FUNCTION queen.describe_job_v1(text, text, uuid) IS
 CREATE OR REPLACE FUNCTION queen._job_delivery(p_partition_id uuid, p_group text, p_offset bigint) RETURNS queen.log_consumers
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (SELECT queen._cursor_at(c, p_offset) FROM queen.log_consumers c WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group);
+    RETURN (SELECT queen._cursor_at(c, p_offset) FROM queen.log_consumers c
+        WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group);
 END $$;

@@ -44,7 +44,8 @@ BEGIN
     FROM queen._named_queue(p_tenant_id, r_ref.queue) q
     CROSS JOIN LATERAL queen._locate_message(q.id, r_sought, queen._store_times(r_ref, q.dedup_window_seconds)) l;
     IF r_ref.stored_from >= coalesce(queen._upgraded_at(), '-infinity') AND EXISTS (
-        SELECT FROM queen.log_timer_outcomes o WHERE o.partition_id = r.partition_id AND o."offset" = r."offset" AND o.scheduled_at IS NOT NULL) THEN
+        SELECT FROM queen.log_timer_outcomes o
+        WHERE o.partition_id = r.partition_id AND o."offset" = r."offset" AND o.scheduled_at IS NOT NULL) THEN
         r := NULL; -- the message is that of another timer
     END IF;
     IF r.partition_id IS NULL AND r_ref."offset" IS NULL THEN
@@ -113,7 +114,8 @@ END $$;
 -- Returns the time with which a generated id begins, as do those of the client libraries, or NULL for any other id.
 CREATE OR REPLACE FUNCTION queen._id_time(p_id text) RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_id COLLATE "C" ~ '^0[0-9a-f]{7}-[0-9a-f]{4}-[78]' THEN 'epoch'::timestamptz + queen._lease_first(p_id) * interval '1 ms' END
+    SELECT CASE WHEN p_id COLLATE "C" ~ '^0[0-9a-f]{7}-[0-9a-f]{4}-[78]'
+        THEN 'epoch'::timestamptz + queen._lease_first(p_id) * interval '1 ms' END
 $$;
 
 -- Returns the transaction id of a stored message, or NULL.

@@ -50,7 +50,8 @@ END $$;
 -- Reports whether a job has an id that an application has chosen; see 2_log/push/job_ids.sql. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._is_own_id(p_queue text, r_job queen._new_job) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN queen._looks_generated(r_job.id) THEN r_job.partition = 'Default' AND right(r_job.id, 3) <> queen._queue_digits(p_queue)
+    SELECT CASE WHEN queen._looks_generated(r_job.id)
+        THEN r_job.partition = 'Default' AND right(r_job.id, 3) <> queen._queue_digits(p_queue)
         ELSE r_job.id IS NOT NULL END
 $$;
 
@@ -61,7 +62,8 @@ DECLARE
     r record;
 BEGIN
     FOR r IN
-        SELECT j.item, t.timer_key FROM (SELECT * FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL AND queen._is_own_id(p_queue, x) OFFSET 0) j
+        SELECT j.item, t.timer_key
+        FROM (SELECT * FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL AND queen._is_own_id(p_queue, x) OFFSET 0) j
         CROSS JOIN LATERAL queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t
         WHERE t.key_role IS NULL
     LOOP

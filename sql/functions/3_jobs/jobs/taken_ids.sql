@@ -7,7 +7,8 @@ LANGUAGE plpgsql STABLE STRICT
 SET enable_sort = on AS $$
 BEGIN
     RETURN EXISTS (
-        SELECT FROM queen._message_jobs(p_partition_id, p_offset, NULL, coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'), clock_timestamp()) j
+        SELECT FROM queen._message_jobs(p_partition_id, p_offset, NULL, coalesce(queen._task_group(p_queue_id), '__QUEUE_MODE__'),
+            clock_timestamp()) j
         WHERE j.state IN ('pending', 'running', 'retrying', 'canceling'));
 END $$;
 
@@ -29,13 +30,15 @@ LANGUAGE sql STABLE AS $$
     SELECT t.timer_key, t.partition, t.deliver_at, t.key_role
     FROM (
         SELECT x.* FROM unnest(ARRAY[queen._timer_key_prefix(p_partition) || p_id, p_id, 'Default/' || p_id]) k (key)
-        CROSS JOIN LATERAL (SELECT * FROM queen.log_timers y WHERE y.tenant_id = p_tenant_id AND y.queue = p_queue AND y.timer_key = k.key OFFSET 0) x
+        CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_timers y WHERE y.tenant_id = p_tenant_id AND y.queue = p_queue AND y.timer_key = k.key OFFSET 0) x
         UNION ALL
         SELECT * FROM queen.log_timers y
         WHERE p_partition = 'Default' AND hashtextextended(y.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0)
         OFFSET 0 -- keeps the other conditions from selecting the primary key
     ) t
-    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.transaction_id = p_id AND (p_partition = 'Default' OR t.partition IN (p_partition, 'Default'))
+    WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.transaction_id = p_id
+      AND (p_partition = 'Default' OR t.partition IN (p_partition, 'Default'))
       AND queen._deduplicates(t.headers) AND strpos(t.timer_key, '%debounce/') = 0
     LIMIT 1
 $$;
@@ -68,6 +71,7 @@ BEGIN
             WHERE x.tenant_id = r.tenant_id AND x.queue = r.queue AND x.key = r_timer.key
               AND CASE WHEN x.reference IS NOT NULL THEN (queen._parse_reference(x.reference)).transaction_id = r.id END
             FOR UPDATE SKIP LOCKED);
-        PERFORM queen._replace_timer(r_timer.id, k.partition_id, k."offset") FROM queen.job_ids k WHERE k.hash = r.hash AND k.scope = r.scope;
+        PERFORM queen._replace_timer(r_timer.id, k.partition_id, k."offset")
+        FROM queen.job_ids k WHERE k.hash = r.hash AND k.scope = r.scope;
     END LOOP;
 END $$;

@@ -5,7 +5,8 @@ LANGUAGE sql STABLE AS $$
     SELECT s.queue, s.children, coalesce(c.completed, 0), coalesce(c.failed, 0), s.children - coalesce(c.completed + c.failed, 0)
     FROM queen.job_spawns s
     LEFT JOIN LATERAL (
-        SELECT * FROM queen.job_child_counts x WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name OFFSET 0
+        SELECT * FROM queen.job_child_counts x
+        WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name OFFSET 0
     ) c ON true
     WHERE s.partition_id = p_partition_id AND s."offset" = p_offset AND s.name = p_name COLLATE "C"
 $$;
@@ -22,12 +23,15 @@ DECLARE
     v_deadline timestamptz := greatest(coalesce(w.until, 'infinity'), w.created_at);
 BEGIN
     IF w.kind = 'signal_wait' THEN
-        v_is_complete := EXISTS (SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0) s WHERE s.created_at <= v_deadline);
+        v_is_complete := EXISTS (
+            SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0) s WHERE s.created_at <= v_deadline);
     ELSIF w.kind = 'child_wait' THEN
         w.value := (
-            SELECT json_build_object('completed', c.completed, 'failed', c.failed) FROM queen._child_counts(w.partition_id, w."offset", w.name) c
+            SELECT json_build_object('completed', c.completed, 'failed', c.failed)
+            FROM queen._child_counts(w.partition_id, w."offset", w.name) c
             WHERE c.unfinished = 0 AND NOT EXISTS (
-                SELECT FROM queen.job_checks k WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = w.name AND k.redriven)
+                SELECT FROM queen.job_checks k
+                WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = w.name AND k.redriven)
               AND NOT EXISTS (
                 SELECT FROM queen.job_child_counts n
                 WHERE n.partition_id = w.partition_id AND n."offset" = w."offset" AND n.name = w.name AND n.ended_at > v_deadline));
@@ -99,9 +103,11 @@ BEGIN
         WHEN 'sleep' THEN format('It is in the sleep %s until %s.', to_json(w.name), queen._utc_seconds(w.until))
         WHEN 'signal_wait' THEN format('It waits for the signal %s%s.', to_json(w.name), v_timeout)
         WHEN 'child_wait' THEN (
-            SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout) || CASE WHEN EXISTS (
+            SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout)
+                || CASE WHEN EXISTS (
                 SELECT FROM queen.job_checks k
-                WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = '' AND (k.deadlocked_queue_id IS NOT NULL) IS TRUE)
+                WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = ''
+                  AND (k.deadlocked_queue_id IS NOT NULL) IS TRUE)
                 THEN ' It is stuck: a child needs the key of a job that in turn waits for this one. Cancel one of them.' ELSE '' END
             FROM queen._child_counts(w.partition_id, w."offset", w.name) c) END;
     RETURN r;

@@ -32,7 +32,8 @@ BEGIN
         SELECT o.tenant_id, o.queue FROM oldest o WHERE o.fire_at <= p_now AND o.tenant_id = coalesce(p_tenant_id, o.tenant_id);
     ELSIF v_queues IS NOT NULL THEN
         RETURN QUERY
-        SELECT DISTINCT u.tenant_id, u.queue FROM unnest(v_tenants, v_queues) u (tenant_id, queue) WHERE u.tenant_id = coalesce(p_tenant_id, u.tenant_id);
+        SELECT DISTINCT u.tenant_id, u.queue FROM unnest(v_tenants, v_queues) u (tenant_id, queue)
+        WHERE u.tenant_id = coalesce(p_tenant_id, u.tenant_id);
     END IF;
 END $$;
 
@@ -43,7 +44,9 @@ END $$;
  * Locks:     the schedules, FOR UPDATE SKIP LOCKED.
  * Bounds:    p_limit schedules, and as _due_schedule_queues.
  */
-CREATE OR REPLACE FUNCTION queen._lock_due_schedules(p_tenant_id uuid, p_limit integer, p_now timestamptz, OUT schedules tid[], OUT more boolean)
+CREATE OR REPLACE FUNCTION queen._lock_due_schedules(
+    p_tenant_id uuid, p_limit integer, p_now timestamptz, OUT schedules tid[], OUT more boolean
+)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queues text[] := ARRAY(SELECT d.queue FROM queen._due_schedule_queues(p_tenant_id, p_now) d ORDER BY random());

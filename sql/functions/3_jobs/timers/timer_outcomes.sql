@@ -85,7 +85,8 @@ DECLARE
     v_count integer;
 BEGIN
     DELETE FROM queen.log_timer_outcomes o WHERE o.ctid = ANY (ARRAY(
-        SELECT x.ctid FROM queen.log_timer_outcomes x WHERE x.expires_at < now() ORDER BY x.expires_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED));
+        SELECT x.ctid FROM queen.log_timer_outcomes x WHERE x.expires_at < now()
+        ORDER BY x.expires_at LIMIT p_max_rows FOR UPDATE SKIP LOCKED));
     GET DIAGNOSTICS v_count = ROW_COUNT;
     RETURN v_count;
 END $$;

@@ -11,5 +11,6 @@ BEGIN
     SELECT u.name, 'jobs are waiting because a server cannot decrypt them; give every server their key, in QUEEN_ENCRYPTION_KEY or '
         'REGENT_ENCRYPTION_KEYS'
     FROM unnest(p_queues) u (name)
-    WHERE (SELECT d.withheld_at > now() - interval '2 minutes' FROM queen.queue_definitions d WHERE d.tenant_id = p_tenant_id AND d.queue = u.name);
+    WHERE (SELECT d.withheld_at > now() - interval '2 minutes' FROM queen.queue_definitions d
+        WHERE d.tenant_id = p_tenant_id AND d.queue = u.name);
 END $$;

@@ -61,7 +61,8 @@ BEGIN
         END IF;
     END IF;
     IF p_op @> '{"keepExpiry": true}' AND (v_kind <> 'put' OR coalesce(p_op -> 'expect', '0') = '0' OR p_op ?| '{ttlSeconds,forever}') THEN
-        PERFORM queen._kv_reject(p_path || '.keepExpiry', 'needs a put that expects a version, without ttlSeconds or forever', 'kv_bad_ttl');
+        PERFORM queen._kv_reject(p_path || '.keepExpiry', 'needs a put that expects a version, without ttlSeconds or forever',
+            'kv_bad_ttl');
     ELSIF v_kind = 'delete' THEN
         RETURN queen._check_kv_key(p_op -> 'key', p_path || '.key', 2048);
     ELSIF p_op ? 'ttlSeconds' AND NOT queen._kv_is_integer(p_op -> 'ttlSeconds', 1, 2147483647) THEN
@@ -96,7 +97,8 @@ CREATE OR REPLACE FUNCTION queen._check_kv_operation(
 ) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_members CONSTANT text[] := '{op,ns,key,value,ttlSeconds,forever,keepExpiry,expect,required,delta,min,max,keys,prefix,after,limit,keysOnly}';
+    c_members CONSTANT text[] :=
+        '{op,ns,key,value,ttlSeconds,forever,keepExpiry,expect,required,delta,min,max,keys,prefix,after,limit,keysOnly}';
     v_kind text := CASE WHEN jsonb_typeof(p_op -> 'op') = 'string' THEN p_op ->> 'op' END;
     v_namespace jsonb := coalesce(p_op -> 'ns', p_op -> 'namespace');
     v_name text := CASE WHEN jsonb_typeof(v_namespace) = 'string' THEN v_namespace #>> '{}' END;

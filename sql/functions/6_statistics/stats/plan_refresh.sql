@@ -37,7 +37,8 @@ CREATE OR REPLACE FUNCTION queen._choose_due_queues(p_all boolean, p_at timestam
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     -- A job falls due or expires without any write.
-    v_changed uuid[] := ARRAY(SELECT unnest(queen._take_changed_queues()) UNION SELECT t.queue_id FROM queen.task_counts t WHERE t.changes_at <= p_at);
+    v_changed uuid[] := ARRAY(
+        SELECT unnest(queen._take_changed_queues()) UNION SELECT t.queue_id FROM queen.task_counts t WHERE t.changes_at <= p_at);
     v_period interval := queen._refresh_interval();
     v_waiting uuid[] := CASE WHEN NOT p_all THEN queen._count_ranges_ahead(p_at) END;
 BEGIN

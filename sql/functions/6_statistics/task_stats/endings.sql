@@ -7,7 +7,9 @@
  *
  * Bounds:    as _states for each cut with unread messages.
  */
-CREATE OR REPLACE FUNCTION queen._record_deleted_jobs(p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[]) RETURNS void
+CREATE OR REPLACE FUNCTION queen._record_deleted_jobs(
+    p_queue_id uuid, p_partition_ids uuid[], r_cuts queen.retention_cut_row[]
+) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_group text := queen._task_group(p_queue_id);
@@ -20,7 +22,9 @@ END $$;
 
 -- Returns the outcomes with one of the given states that belong to the group of a task, by partition. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._task_outcomes(r_rows queen.ended_attempts[], p_states text[])
-RETURNS TABLE (queue_id uuid, tenant_id uuid, ordered boolean, delay interval, partition_id uuid, outcomes queen._job_outcome[], times timestamptz[])
+RETURNS TABLE (
+    queue_id uuid, tenant_id uuid, ordered boolean, delay interval, partition_id uuid, outcomes queen._job_outcome[], times timestamptz[]
+)
 LANGUAGE sql STABLE AS $$
     SELECT t.*, g.partition_id, g.outcomes, g.times
     FROM (
@@ -96,7 +100,8 @@ BEGIN
     ), stored AS (
         INSERT INTO queen.task_endings AS e (queue_id, ending, unpassed, counted_early)
         SELECT k.queue_id, k.ending, k.unpassed, k.counted_early FROM kept k
-        ON CONFLICT ON CONSTRAINT task_endings_pkey DO UPDATE SET passed = 0, unpassed = excluded.unpassed, counted_early = excluded.counted_early
+        ON CONFLICT ON CONSTRAINT task_endings_pkey
+        DO UPDATE SET passed = 0, unpassed = excluded.unpassed, counted_early = excluded.counted_early
         WHERE (e.passed, e.unpassed, e.counted_early) <> (0, excluded.unpassed, excluded.counted_early)
     ), removed AS (
         DELETE FROM queen.task_endings e WHERE (e.queue_id, e.ending) NOT IN (SELECT k.queue_id, k.ending FROM kept k)

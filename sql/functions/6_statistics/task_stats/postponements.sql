@@ -20,7 +20,8 @@ DECLARE
     r_taken queen.task_postponements[];
 BEGIN
     WITH taken AS (
-        DELETE FROM queen.task_postponements p WHERE p.partition_id = p_partition_id AND p.first_offset BETWEEN p_first AND p_last RETURNING p
+        DELETE FROM queen.task_postponements p
+        WHERE p.partition_id = p_partition_id AND p.first_offset BETWEEN p_first AND p_last RETURNING p
     )
     SELECT array_agg(t.p) INTO r_taken FROM taken t;
     RETURN r_taken;

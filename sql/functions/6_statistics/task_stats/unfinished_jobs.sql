@@ -29,7 +29,8 @@ LANGUAGE sql STABLE AS $$
         WHERE n.at <= h.head_offset
         OFFSET 0
     ) j, LATERAL (
-        SELECT CASE WHEN j.state = 'retrying' AND queen._is_postponed(j.due_at, j.leased_at, j.failed_at, p_now) THEN 'postponed' ELSE j.state END
+        SELECT CASE WHEN j.state = 'retrying' AND queen._is_postponed(j.due_at, j.leased_at, j.failed_at, p_now)
+            THEN 'postponed' ELSE j.state END
     ) s (state)
 $$;
 
@@ -70,5 +71,6 @@ BEGIN
         SELECT jsonb_object_agg(g.id, queen._function_names(g.id, g.offsets)) AS names
         FROM (SELECT j.id, range_agg(queen._just(j.at)) AS offsets FROM job j WHERE v_has_functions GROUP BY j.id) g
     )
-    SELECT j.id, j.at, j.state, j.error, j.failed_at, j.failures, (SELECT n.names FROM named n) #>> ARRAY[j.id::text, j.at::text] FROM job j;
+    SELECT j.id, j.at, j.state, j.error, j.failed_at, j.failures, (SELECT n.names FROM named n) #>> ARRAY[j.id::text, j.at::text]
+    FROM job j;
 END $$;

@@ -93,8 +93,10 @@ BEGIN
     UPDATE queen.queues q
     SET created_at = least(q.created_at, p_now),
         deleted_at = CASE WHEN q.deleted_at > p_now THEN p_now ELSE q.deleted_at END,
-        ids_recorded_from = CASE WHEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) > p_now THEN p_now ELSE q.ids_recorded_from END
-    WHERE greatest(q.created_at, q.deleted_at, CASE WHEN q.records_completions THEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) END) > p_now;
+        ids_recorded_from = CASE WHEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) > p_now
+            THEN p_now ELSE q.ids_recorded_from END
+    WHERE greatest(q.created_at, q.deleted_at,
+        CASE WHEN q.records_completions THEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) END) > p_now;
     UPDATE queen.job_ids k SET stored_at = CASE WHEN k.stored_at > p_now THEN p_now ELSE k.stored_at END, checked_at = p_now
     WHERE k.checked_at > p_now; -- which is never before stored_at
     UPDATE queen.log_dlq d SET failed_at = p_now WHERE d.failed_at > p_now;

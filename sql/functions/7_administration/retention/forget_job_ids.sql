@@ -22,7 +22,8 @@ BEGIN
             SELECT k.ctid FROM queen.job_ids k WHERE k.queue_id = v_queue_id AND k.checked_at < coalesce(v_before, 'infinity')
             ORDER BY k.checked_at LIMIT p_max_rows - v_examined FOR UPDATE SKIP LOCKED);
         IF v_rows <> '{}' THEN
-            DELETE FROM queen.job_ids k WHERE k.ctid = ANY (v_rows) AND (v_before IS NULL OR NOT queen._has_job(k.partition_id, k."offset"));
+            DELETE FROM queen.job_ids k
+            WHERE k.ctid = ANY (v_rows) AND (v_before IS NULL OR NOT queen._has_job(k.partition_id, k."offset"));
             UPDATE queen.job_ids k SET checked_at = now() + (now() - k.stored_at) / 2 WHERE k.ctid = ANY (v_rows);
             v_examined := v_examined + cardinality(v_rows);
         END IF;

@@ -12,7 +12,8 @@ BEGIN
     RAISE WARNING 'the disk is full, so retention_history lacks this deletion from queue %: %',
         (SELECT to_json(q.name) FROM queen.queues q WHERE q.id = p_queue_id), (
             SELECT string_agg(format('%s messages (%s unread, %s bytes) by rule %s', g.frames, g.unread, g.bytes, g.rule), ', ')
-            FROM (SELECT c.rule, sum(c.frames) AS frames, sum(c.unread) AS unread, sum(c.bytes) AS bytes FROM unnest(r_cuts) c GROUP BY c.rule) g)
+            FROM (SELECT c.rule, sum(c.frames) AS frames, sum(c.unread) AS unread, sum(c.bytes) AS bytes
+                  FROM unnest(r_cuts) c GROUP BY c.rule) g)
         USING ERRCODE = 'disk_full';
 END $$;
 
@@ -40,12 +41,14 @@ BEGIN
         INSERT INTO queen.queues (id, tenant_id, name, deleted_at, dead_letter_retention_seconds) VALUES (v_id, v_id, 'reserve', now(), 1);
         INSERT INTO queen.log_partitions (id, queue_id, log_start) VALUES (v_id, v_id, 1);
         INSERT INTO queen.queue_changes (tenant_id, queue) VALUES (v_id, 'reserve');
-        INSERT INTO queen.former_subscriptions (tenant_id, queue, consumer_group, deleted_queue_id, expires_at) VALUES (v_id, 'reserve', '', v_id, now());
+        INSERT INTO queen.former_subscriptions (tenant_id, queue, consumer_group, deleted_queue_id, expires_at)
+        VALUES (v_id, 'reserve', '', v_id, now());
         INSERT INTO queen.encrypted_names (tenant_id, queue) VALUES (v_id, 'reserve');
         INSERT INTO queen.dead_letter_changes (queue_id) VALUES (v_id);
         INSERT INTO queen.dead_letter_removals (queue_id, newest_failed_at, last_removed_at) VALUES (v_id, now(), now());
         INSERT INTO queen.system_state (key, value) VALUES (v_id::text, '{}');
-        INSERT INTO queen.disk_reserve (filler) SELECT '' FROM generate_series(1, 512) WHERE pg_relation_size('queen.disk_reserve') < 1000000;
+        INSERT INTO queen.disk_reserve (filler)
+        SELECT '' FROM generate_series(1, 512) WHERE pg_relation_size('queen.disk_reserve') < 1000000;
         PERFORM queen._raise('QN409', 'roll back');
     EXCEPTION WHEN SQLSTATE 'QN409' OR disk_full THEN
         RETURN;

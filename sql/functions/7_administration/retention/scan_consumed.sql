@@ -52,7 +52,8 @@ BEGIN
         FOR r IN
             SELECT p.id, p.oldest_live_at, c.is_consumed, f.end_offset < p.last_offset OR NOT p.settled AS may_have_more,
                 CASE WHEN c.is_consumed AND r_queue.of_task THEN (
-                    SELECT e.at IS NOT NULL FROM queen._first_recently_ended(p.id, p.log_start, f.end_offset, r_queue.scan_before) e) END AS is_recent
+                    SELECT e.at IS NOT NULL
+                    FROM queen._first_recently_ended(p.id, p.log_start, f.end_offset, r_queue.scan_before) e) END AS is_recent
             FROM queen.log_partitions p
             LEFT JOIN LATERAL (
                 SELECT s.end_offset FROM queen.log_segments s WHERE s.partition_id = p.id AND s.base_offset >= p.log_start
@@ -62,9 +63,11 @@ BEGIN
                 -- One cursor that is behind saves the lookups of _consumed_to for every group.
                 SELECT CASE WHEN (
                     SELECT true FROM queen.log_consumers k
-                    WHERE k.partition_id = p.id AND k.committed < f.end_offset AND k.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
+                    WHERE k.partition_id = p.id AND k.committed < f.end_offset
+                      AND k.consumer_group <> ALL (coalesce(r_queue.idle_groups, '{}'))
                     LIMIT 1) THEN false
-                    ELSE (SELECT f.end_offset <= u.upto FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) u) END
+                    ELSE (SELECT f.end_offset <= u.upto
+                          FROM queen._consumed_to(p.id, r_queue.queue_id, r_queue.idle_groups, r_queue.idle_before, true) u) END
                 OFFSET 0
             ) c (is_consumed)
             WHERE p.queue_id = r_queue.queue_id AND p.oldest_live_at >= r_queue.scan_from AND p.oldest_live_at < r_queue.scan_before
