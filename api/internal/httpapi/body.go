@@ -27,7 +27,10 @@ func withDecodedBody(r *http.Request) *http.Request {
 	}
 	encoding := strings.ToLower(r.Header.Get("Content-Encoding"))
 	decoded := *r
-	decoded.Body = &decodedBody{ReadCloser: r.Body, gzipped: encoding == "gzip" || encoding == "x-gzip"}
+	body := &decodedBody{ReadCloser: r.Body, gzipped: encoding == "gzip" || encoding == "x-gzip"}
+	if decoded.Body = body; body.gzipped {
+		decoded.ContentLength = -1 // unknown
+	}
 	return &decoded
 }
 

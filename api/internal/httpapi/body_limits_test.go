@@ -1,6 +1,8 @@
 package httpapi_test
 
 import (
+	"bytes"
+	"compress/gzip"
 	"io"
 	"net/http"
 	"runtime"
@@ -51,4 +53,21 @@ func TestABodyIsRefusedBeforeItIsReadWhole(t *testing.T) {
 		assert.Contains(t, string(text[:min(len(text), 500)]), `"invalid":"`+c[3]+`"`, c[1])
 		assert.Less(t, int(after.TotalAlloc-before.TotalAlloc)>>20, 50, "MiB allocated for %s", c[1])
 	}
+}
+
+func TestTheLimitOfABodyAppliesToItsDecompressedSize(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	var body bytes.Buffer
+	compressor := gzip.NewWriter(&body)
+	_, err := io.WriteString(compressor, `{"forever":true,"value":1`+strings.Repeat(" ", 5<<20)+`}`)
+	require.NoError(t, err)
+	require.NoError(t, compressor.Close())
+	request, err := http.NewRequest(http.MethodPut, ts.Web.URL+"/api/v1/kv/n/k", &body)
+	require.NoError(t, err)
+	request.Header.Set("Content-Encoding", "gzip")
+	response, err := ts.Web.Client().Do(request)
+	require.NoError(t, err)
+	defer response.Body.Close()
+	assert.Equal(t, http.StatusRequestEntityTooLarge, response.StatusCode)
 }

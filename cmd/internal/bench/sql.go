@@ -33,7 +33,11 @@ func newSQLTarget(ctx context.Context, dsn string, o benchkit.Options) (benchkit
 		return nil, err
 	}
 	defer func() { _ = conn.Close(context.WithoutCancel(ctx)) }()
-	_, err = db.New(conn).ConfigureQueue(ctx, db.ConfigureQueueParams{Queue: benchQueue, Options: benchQueueOptions(o), TenantID: client.OwnTenant()})
+	queries := db.New(conn)
+	tenant, err := queries.GetTenant(ctx)
+	if err == nil {
+		_, err = queries.ConfigureQueue(ctx, db.ConfigureQueueParams{Queue: benchQueue, Options: benchQueueOptions(o), TenantID: tenant})
+	}
 	if err != nil {
 		return nil, fmt.Errorf("configure the queue: %w", err)
 	}

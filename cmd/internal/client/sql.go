@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
@@ -290,6 +289,3 @@ type ReadRequest struct {
 	Since            *time.Time
 	Limit            int
 }
-
-// OwnTenant returns the default tenant, which is that of a role without a mapping.
-func OwnTenant() uuid.UUID { return uuid.MustParse("00000000-0000-0000-0000-000000000001") }

@@ -87,6 +87,10 @@ BEGIN
     FROM (SELECT DISTINCT ON (x.state) x.id, x.key FROM queen.jobs x WHERE x.task = 'keys') j,
         queen.get_job_v2(queen.find_job_v1('keys', j.id)) s;
     ASSERT queen.find_job_v1('keys', 'first') IS NULL AND queen.find_job_v1('a', 'first') IS NOT NULL, 'only in its task';
+    -- Release 8 could unsubscribe the group of a task.
+    DELETE FROM queen.consumer_groups_metadata m USING queen.queues q WHERE q.id = m.queue_id AND q.name = 'keys';
+    PERFORM pg_temp.is((SELECT (count(*), count(DISTINCT j.key))::text FROM queen.jobs j WHERE j.task = 'keys'), '(160,160)',
+        'without a subscription');
 END $$;
 
 -- Children name their parent in every state.

@@ -18,7 +18,8 @@ DECLARE
 BEGIN
     IF p_after IS NULL AND p_first_partition IS NOT NULL THEN
         r_from := queen._job_position(CASE WHEN p_state IN ('dead_letter', 'canceled', 'completed') THEN 3 ELSE 2 END, p_queue,
-            queen._task_group((SELECT q.id FROM queen._named_queue(f.tenant_id, p_queue) q)));
+            (SELECT (queen._job_groups(f, q))[1] FROM queen.queues q
+             WHERE q.id = (SELECT n.id FROM queen._named_queue(f.tenant_id, p_queue) n)));
         r_from.name := p_first_partition;
     END IF;
     f.last_partition := p_last_partition;
