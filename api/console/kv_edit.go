@@ -38,7 +38,6 @@ func editKey(r *request) (outcome, error) {
 	case result.Reason == "absent":
 		return outcome{}, conflict("Nothing was saved, because the key has been deleted or has expired.")
 	default:
-		return outcome{}, conflict("Nothing was saved, because the value has changed to " +
-			wire.Clip(string(result.Value), excerptBytes) + " in the meantime. Open the dialog again to edit that.")
+		return outcome{}, conflict("Nothing was saved, because the value has changed in the meantime. Open the dialog again to edit the new one.")
 	}
 }

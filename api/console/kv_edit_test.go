@@ -20,7 +20,7 @@ func TestEditChecksTheVersionAndKeepsTheExpiry(t *testing.T) {
 		s.ok(s.submit(dialog, "value", `{"n": 9007199254740995, "a": "<b>"}`))
 		late := s.submit(other, "value", `{"n": 9007199254740996, "a": "<b>"}`)
 		require.Equal(t, http.StatusConflict, late.Code)
-		require.Contains(t, late.Body.String(), "9007199254740995")
+		require.NotContains(t, s.log.String(), "9007199254740995", "the server's log has no stored values")
 		require.Equal(t, `{"a": "<b>", "n": 9007199254740995}`, stored("value"))
 		require.Equal(t, expiry, stored("expires_at"))
 

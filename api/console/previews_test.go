@@ -315,6 +315,17 @@ func TestCancellationShowsTheChildrenThatItReaches(t *testing.T) {
 	}
 }
 
+func TestCancellationCountsAChildThatMatchesOnce(t *testing.T) {
+	s := newSite(t)
+	parent, _ := s.startFamily()
+	parent.suspend(object{"kind": "child_wait", "name": "pack"})
+	s.lease("pack")
+	dialog := s.get("cancel-jobs?state=pending,postponed")
+	require.Equal(t, 7, dialog.shown("Cancel # jobs"), "the parent, 5 descendants and another job")
+	require.Equal(t, 1, dialog.shown("also cancels #"), "only the running child does not match")
+	require.NotContains(t, s.text("cancel-jobs"), "also cancels")
+}
+
 func TestRewindShowsTheChildrenThatItCancelsOrRedrives(t *testing.T) {
 	for step, want := range map[string]struct{ canceled, redriven int }{"reserve": {6, 0}, "approve": {0, 1}} {
 		t.Run(step, func(t *testing.T) {

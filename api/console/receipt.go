@@ -31,6 +31,8 @@ const dialogLifetime = time.Hour
 // receiptPoll is the interval at which a repeated submission looks whether the first has ended.
 const receiptPoll = 200 * time.Millisecond
 
+const interrupted = "The previous attempt was interrupted and may have taken effect. "
+
 // submission identifies one use of a form.
 type submission struct {
 	dialog uuid.UUID // a UUIDv7 of the time at which the dialog was shown
@@ -87,8 +89,7 @@ func (a action) once(r *request) (reply, error) {
 	case earlier.State == "refused":
 		return reply{}, conflict("Another tab has continued this action.")
 	case earlier.State == "unknown" && !a.repeatable:
-		return reply{}, conflict("The previous attempt was interrupted and may have taken effect, so it was not repeated. " +
-			"Check its result before you start this action again.")
+		return reply{}, conflict(interrupted + "It was not repeated. Check its result before you start this action again.")
 	case earlier.State == "unknown":
 		r.isUncertain = true
 	}
@@ -96,6 +97,14 @@ func (a action) once(r *request) (reply, error) {
 	r.Request = r.WithContext(context.WithoutCancel(r.Context()))
 	result, err := a.change(r, s)
 	s.record(r, result, err)
+	switch { // the result of this attempt alone would say that nothing was changed
+	case mayHaveCommitted(err):
+		err = wire.NewError(statusOf(err), "", r.sentence(err)+" The action may have taken effect.")
+	case earlier.State == "unknown" && err != nil:
+		err = wire.NewError(statusOf(err), "", interrupted+"This attempt: "+r.sentence(err))
+	case earlier.State == "unknown":
+		result.Summary = interrupted + "This attempt: " + result.Summary
+	}
 	return result, err
 }
 

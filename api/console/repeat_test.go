@@ -69,7 +69,7 @@ func actionCases() map[string]actionCase {
 	deleteSchedule := api(http.MethodDelete, "schedules/orders/yearlyorders", object{})
 	scheduleChanges := map[string]func(site){
 		"schedule was changed":      setSchedule,
-		"schedule not found":        deleteSchedule,
+		"Schedule not found":        deleteSchedule,
 		"deleted and created again": func(s site) { deleteSchedule(s); setSchedule(s) },
 		"paused or resumed":         api(http.MethodPost, "schedules/orders/yearlyorders/pause", object{}),
 	}
@@ -77,6 +77,9 @@ func actionCases() map[string]actionCase {
 		s.call("dlq/"+s.deadLetterID()+"/replay", object{})
 		s.lease("orders").ack(object{"status": "dlq"})
 	}}
+	delayBy := func(ms int) func(site) {
+		return func(s site) { s.enqueue("orders", object{"transactionId": "reminder", "payload": 1, "delayMs": ms}) }
+	}
 	adopted := map[string]func(site){"became a task": api(http.MethodPost, "resources/queues/orders/adopt", object{})}
 	detached := map[string]func(site){"ceased to be one": api(http.MethodPost, "resources/queues/orders/detach", object{})}
 	putKey := api(http.MethodPost, "kv", []object{{"op": "put", "ns": "settings", "key": "orders", "value": 2, "forever": true}})
@@ -102,6 +105,11 @@ func actionCases() map[string]actionCase {
 		"limit-group":         {prepare: log("limit-group" + group), form: []string{"concurrency", "2"}, changes: controlChanges},
 		"dead-letter-message": {prepare: log("dead-letter-message" + group + "&partition=orders&offset=1"), changes: groupChanges},
 		"cancel-job":          {prepare: job("cancel-job?reference=REF", failed)},
+		"cancel-job that is scheduled": {changes: map[string]func(site){"moved to another time": delayBy(7_200_000)}, prepare: func(s site) string {
+			s.defineTask("orders")
+			delayBy(3_600_000)(s)
+			return "cancel-job?reference=" + s.value(`SELECT reference FROM queen.jobs`)
+		}},
 		"retry-job": {prepare: job("retry-job?reference=REF", failed), changes: map[string]func(site){"another attempt": func(s site) {
 			s.call("jobs/retry", object{"queue": "orders"})
 			s.lease("orders").ack(maps.Clone(failed))
@@ -137,7 +145,7 @@ func actionCases() map[string]actionCase {
 		"pause-schedule":            {prepare: log("pause-schedule" + schedule + "&paused=true"), changes: scheduleChanges},
 		"fire-schedule":             {prepare: log("fire-schedule" + schedule), changes: scheduleChanges},
 		"delete-schedule":           {prepare: log("delete-schedule" + schedule), changes: scheduleChanges},
-		"edit-key":                  {prepare: log("edit-key?namespace=settings&key=orders"), form: []string{"value", "3"}, changes: map[string]func(site){"changed to 2": putKey}},
+		"edit-key":                  {prepare: log("edit-key?namespace=settings&key=orders"), form: []string{"value", "3"}, changes: map[string]func(site){"value has changed": putKey}},
 		"delete-key":                {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
 		"delete-stream":             {prepare: log("delete-stream?name=orders")},
 		"pause": {prepare: log("pause?traffic=pops&paused=true"), independent: true,
@@ -198,6 +206,7 @@ func TestEveryActionIsAppliedOnce(t *testing.T) {
 			s.sql(`UPDATE queen.console_receipts SET state = 'running', outcome = NULL, updated_at = now() - interval '1 minute'`)
 			third := c.confirm(s, dialog)
 			require.Less(t, third.Code, http.StatusInternalServerError, third.text())
+			require.Regexp(t, "may have taken effect|Processed at least", third.result())
 			now := s.contents()
 			now["ended_attempts"] = after["ended_attempts"] // it also counts the steps of bulk actions
 			require.Equal(t, after, now, "the first server has stopped before it could complete the receipt")
@@ -332,7 +341,9 @@ func TestBulkTotalsAfterLostResponses(t *testing.T) {
 		})
 		t.Run(action+"/from the database", func(t *testing.T) {
 			s, progress := prepare(t)
-			require.Equal(t, http.StatusServiceUnavailable, s.loseResponse(c.route).submit(progress).Code)
+			lost := s.loseResponse(c.route).submit(progress)
+			require.Equal(t, http.StatusServiceUnavailable, lost.Code)
+			require.Contains(t, lost.text(), "may have taken effect")
 			for len(progress.elements("hx-post")) > 0 {
 				progress = s.submit(progress)
 			}

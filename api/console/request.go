@@ -100,8 +100,6 @@ func (r *request) fail(w http.ResponseWriter, err error) {
 		http.Error(w, r.sentence(err), status)
 	case status == http.StatusUnauthorized:
 		redirect(w, link("login", "next", r.here()))
-	case status == http.StatusNotFound:
-		r.render(w, status, ui.ErrorPage("Not found", err.Error()))
 	default:
 		r.render(w, status, ui.ErrorPage(errorTitle(status), r.sentence(err)))
 	}

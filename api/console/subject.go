@@ -71,7 +71,7 @@ func (r *request) hasChanged(traits []trait) *trait {
 func (a action) checkSubject(r *request) error {
 	traits, err := a.traits(r)
 	if statusOf(err) == http.StatusNotFound {
-		return conflict("Nothing was changed. " + err.Error())
+		return conflict("Nothing was changed. " + r.sentence(err))
 	}
 	if t := r.hasChanged(traits); t != nil {
 		return conflict("Nothing was changed, because " + t.change + " after this dialog was shown. Reload the page to see the current state.")

@@ -62,7 +62,7 @@ BEGIN
             'postponed', coalesce(sum(g.postponed), 0),
             'unaffected', CASE WHEN p_dry_run THEN coalesce(queen._count_unaffected(p_action, f, v_runs[:r.runs]), 0) ELSE 0 END,
             'children', CASE WHEN p_dry_run AND p_action = 'cancel'
-                THEN queen._count_following(f.tenant_id, queen._spawns_of_runs(v_runs[:r.runs])) ELSE 0 END,
+                THEN queen._count_following(f.tenant_id, queen._spawns_of_runs(v_runs[:r.runs]), v_runs[:r.runs]) ELSE 0 END,
             'queues', coalesce(json_strip_nulls(json_agg(g ORDER BY g.queue COLLATE "C", g.state COLLATE "C")), '[]'),
             'notes', queen._filter_notes(f, count(*) > 0), 'before', queen._utc(f.arrived_before),
             'next', queen._job_cursor(v_list, v_runs[r.runs + 1], f.arrived_before))

@@ -118,11 +118,12 @@ END $$;
 
 /*
  * Counts the unfinished jobs that a cancellation of the children of some spawns would reach, at any depth, as the latest checks
- * have found them.
+ * have found them. It leaves out those in p_counted.
  *
- * Bounds:    the children of each spawn that it reaches. It looks for further spawns in up to 100,000 of them.
+ * Bounds:    the children in p_counted and of each spawn that it reaches. It looks for further spawns in up to 100,000 of them.
  */
-CREATE OR REPLACE FUNCTION queen._count_following(p_tenant_id uuid, p_spawns queen.job_spawns[]) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._count_following(p_tenant_id uuid, p_spawns queen.job_spawns[], p_counted queen._job_run[] DEFAULT '{}')
+RETURNS bigint
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
@@ -143,9 +144,17 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT * FROM queen.job_spawns x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" OFFSET 0) n
         )
-        SELECT count(*) FROM spawn s CROSS JOIN LATERAL (
-            SELECT FROM queen.job_children c
-            WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
-              AND (c.follows AND c.state = 'unfinished') IS TRUE
-            OFFSET 0) c);
+        SELECT count(*) FROM (
+            SELECT s.partition_id, s."offset", s.name, c.item FROM spawn s CROSS JOIN LATERAL (
+                SELECT c.item FROM queen.job_children c
+                WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
+                  AND (c.follows AND c.state = 'unfinished') IS TRUE
+                OFFSET 0) c
+            EXCEPT
+            SELECT w.* FROM unnest(p_counted) u CROSS JOIN LATERAL (
+                SELECT k.partition_id, k."offset", k.name, k.item FROM queen.job_checks k
+                WHERE k.watched_id = u.partition_id AND k.watched_offset >= lower(u.offsets) AND k.watched_offset < upper(u.offsets)
+                  AND k.watched_offset <@ u.offsets
+                OFFSET 0) w
+            WHERE cardinality(p_spawns) > 0) x);
 END $$;
