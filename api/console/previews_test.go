@@ -205,6 +205,19 @@ func TestDeletionOfATaskShowsItsJobs(t *testing.T) {
 	require.Zero(t, s.number(`SELECT (SELECT count(*) FROM queen.log_timers) + (SELECT count(*) FROM queen.schedules) + (SELECT count(*) FROM queen.jobs)`))
 }
 
+func TestPreviewsKeepToTheirTenant(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	other := s.as("admin", "00000000-0000-0000-0000-0000000000aa")
+	other.push(object{"queue": "orders", "payload": 1})
+	var preview wire.QueueDeletionPreview
+	require.NoError(t, json.NewDecoder(other.ok(other.get("/api/v1/resources/queues/orders/deletion-preview")).Body).Decode(&preview))
+	require.Equal(t, wire.QueueDeletionPreview{Queue: "orders", Partitions: 1, Messages: 1, Pending: 1, SizeBytes: preview.SizeBytes}, preview)
+	cancellation := "/api/v1/jobs/" + wire.Reference("orders", "orders", "secondorders", 1) + "/cancellation-preview"
+	s.ok(s.get(cancellation))
+	require.Equal(t, http.StatusNotFound, other.get(cancellation).Code)
+}
+
 func TestDeletionOfAGroupShowsCurrentCounts(t *testing.T) {
 	s := newSite(t)
 	s.populate("orders")

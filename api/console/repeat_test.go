@@ -147,7 +147,9 @@ func actionCases() map[string]actionCase {
 		"delete-schedule":           {prepare: log("delete-schedule" + schedule), changes: scheduleChanges},
 		"edit-key":                  {prepare: log("edit-key?namespace=settings&key=orders"), form: []string{"value", "3"}, changes: map[string]func(site){"value has changed": putKey}},
 		"delete-key":                {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
-		"delete-stream":             {prepare: log("delete-stream?name=orders")},
+		"delete-stream": {prepare: log("delete-stream?name=orders"), changes: map[string]func(site){"another version": func(s site) {
+			s.sql(`SELECT queen.register_stream_query_v1('orders', 'orders', 'second', p_reset => true)`)
+		}}},
 		"pause": {prepare: log("pause?traffic=pops&paused=true"), independent: true,
 			changes: map[string]func(site){"pops were paused": api(http.MethodPost, "system/maintenance/pop", object{"enabled": true})}},
 	}
