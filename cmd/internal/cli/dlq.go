@@ -99,8 +99,6 @@ func addRecipientFlags(cmd *cobra.Command, r *client.Recipients) {
 }
 
 func newDLQReplayCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	var to client.ReplayOptions
 	cmd := &cobra.Command{
 		Use:   "replay ID",
@@ -112,31 +110,23 @@ new message, whose header regent-original-transaction-id has the earlier id.
 --to-queue and --to-partition select another destination, which is created if
 needed. In another queue, every group receives the message.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			o, err := c.Replay(cmd.Context(), args[0], to)
-			if err != nil {
-				return err
-			}
-			if o.Result == "gone" {
-				return term.NothingToDo("there is no dead letter %q", args[0])
-			}
-			if err := format.Print(cmd, o, func() term.Table { return outcomeTable([]client.ReplayResult{o}) }); err != nil {
-				return err
-			}
-			return (&tally{}).add([]client.ReplayResult{o}).err()
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
 	cmd.Flags().StringVar(&to.Queue, "to-queue", "", "destination queue (default: the original)")
 	addRecipientFlags(cmd, &to.Recipients)
 	cmd.Flags().StringVar(&to.Partition, "to-partition", "", "destination partition (default: the original)")
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		o, err := c.Replay(cmd.Context(), args[0], to)
+		if err != nil {
+			return err
+		}
+		if o.Result == "gone" {
+			return term.NothingToDo("there is no dead letter %q", args[0])
+		}
+		if err := format.Print(cmd, o, func() term.Table { return outcomeTable([]client.ReplayResult{o}) }); err != nil {
+			return err
+		}
+		return (&tally{}).add([]client.ReplayResult{o}).err()
+	})
 }
 
 func newDLQDeleteCmd() *cobra.Command {

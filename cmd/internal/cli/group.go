@@ -43,38 +43,28 @@ type groupInfo struct {
 }
 
 func newGroupListCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List consumer groups with their state, pending messages and lag",
 		Long: `List shows each group once for each of its queues. A count marked ~ is from the
 last statistics refresh, because the queue is too large to count.`,
 		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			text, err := c.Groups(cmd.Context())
-			if err != nil {
-				return err
-			}
-			var groups []json.RawMessage
-			if err := client.Decode(text, &groups); err != nil {
-				return fmt.Errorf("list groups: %w", err)
-			}
-			items := make([]any, len(groups))
-			for i, g := range groups {
-				items[i] = g
-			}
-			return format.PrintList(cmd, text, items, func() term.Table { return groupTable(groups) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
+		text, err := c.Groups(cmd.Context())
+		if err != nil {
+			return err
+		}
+		var groups []json.RawMessage
+		if err := client.Decode(text, &groups); err != nil {
+			return fmt.Errorf("list groups: %w", err)
+		}
+		items := make([]any, len(groups))
+		for i, g := range groups {
+			items[i] = g
+		}
+		return format.PrintList(cmd, text, items, func() term.Table { return groupTable(groups) })
+	})
 }
 
 func groupTable(groups []json.RawMessage) term.Table {
@@ -182,8 +172,6 @@ func (d groupDetail) addControls(cmd *cobra.Command, c client.Client, group stri
 }
 
 func newGroupShowCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show GROUP",
 		Short: "Show a group's controls, and its lag, worker and last error in each partition",
@@ -191,47 +179,39 @@ func newGroupShowCmd() *cobra.Command {
 table also lists partitions that the group has not started; other formats print
 the API response, which omits them. Kafka consumers of the group are listed last.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			text, err := c.Group(cmd.Context(), args[0])
-			if err != nil {
-				return err
-			}
-			var detail groupDetail
-			if err := client.Decode(text, &detail); err != nil {
-				return fmt.Errorf("show group: %w", err)
-			}
-			if len(detail) == 0 || format.Resolve(cmd.OutOrStdout(), "json") == "table" {
-				lagging, err := c.Lagging(cmd.Context(), args[0])
-				if err != nil {
-					return err
-				}
-				if err := detail.addUnstarted(lagging, args[0]); err != nil {
-					return err
-				}
-				if err := detail.addControls(cmd, c, args[0]); err != nil {
-					return err
-				}
-			}
-			if len(detail) == 0 {
-				return term.NothingToDo("group %q has no cursor", args[0])
-			}
-			for _, queue := range slices.Sorted(maps.Keys(detail)) {
-				if detail[queue].PendingOnly {
-					fmt.Fprintf(cmd.ErrOrStderr(), "queue %q has too many partitions to list; showing %s with pending messages\n",
-						queue, humanize.Comma(int64(len(detail[queue].Partitions))))
-				}
-			}
-			return format.Print(cmd, text, func() term.Table { return groupDetailTable(detail) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		text, err := c.Group(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		var detail groupDetail
+		if err := client.Decode(text, &detail); err != nil {
+			return fmt.Errorf("show group: %w", err)
+		}
+		if len(detail) == 0 || format.Resolve(cmd.OutOrStdout(), "json") == "table" {
+			lagging, err := c.Lagging(cmd.Context(), args[0])
+			if err != nil {
+				return err
+			}
+			if err := detail.addUnstarted(lagging, args[0]); err != nil {
+				return err
+			}
+			if err := detail.addControls(cmd, c, args[0]); err != nil {
+				return err
+			}
+		}
+		if len(detail) == 0 {
+			return term.NothingToDo("group %q has no cursor", args[0])
+		}
+		for _, queue := range slices.Sorted(maps.Keys(detail)) {
+			if detail[queue].PendingOnly {
+				fmt.Fprintf(cmd.ErrOrStderr(), "queue %q has too many partitions to list; showing %s with pending messages\n",
+					queue, humanize.Comma(int64(len(detail[queue].Partitions))))
+			}
+		}
+		return format.Print(cmd, text, func() term.Table { return groupDetailTable(detail) })
+	})
 }
 
 func groupDetailTable(detail groupDetail) term.Table {
@@ -335,8 +315,6 @@ that would be skipped or repeated.`,
 }
 
 func newGroupDeleteCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	var dryRun, yes, keep bool
 	cmd := &cobra.Command{
 		Use:   "delete GROUP [QUEUE]",
@@ -346,27 +324,19 @@ group pops again it starts as a new group or, with --keep-subscription, from its
 original starting point. The group of a task cannot be deleted.
 Requires --yes; --dry-run previews the change.`,
 		Args: cobra.RangeArgs(1, 2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			queue := firstOf(args[1:])
-			if err := c.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil { // before the preview
-				return err
-			}
-			return changeGroup(cmd, c, format, args[0], queue, dryRun, yes, "delete", func() (json.RawMessage, error) {
-				return c.DeleteGroup(cmd.Context(), args[0], queue, keep)
-			})
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
 	cmd.Flags().BoolVar(&keep, "keep-subscription", false, "delete only the cursors")
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would be deleted and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		queue := firstOf(args[1:])
+		if err := c.CheckPathNames(append(client.NonEmpty(queue), args[0])...); err != nil { // before the preview
+			return err
+		}
+		return changeGroup(cmd, c, format, args[0], queue, dryRun, yes, "delete", func() (json.RawMessage, error) {
+			return c.DeleteGroup(cmd.Context(), args[0], queue, keep)
+		})
+	})
 }
 
 // changeGroup previews a seek or delete, or performs it if confirmed.

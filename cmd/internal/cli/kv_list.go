@@ -75,31 +75,21 @@ func listKV(ctx context.Context, c client.Client, request wire.KVListRequest, li
 }
 
 func newKVNamespacesCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "namespaces",
 		Short: "List the namespaces and count their keys",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			list, err := c.KVNamespaces(cmd.Context())
-			if err != nil {
-				return err
-			}
-			var items []any
-			table := term.Table{Header: []string{"NAMESPACE", "KEYS"}}
-			for _, n := range list.Namespaces {
-				items, table.Rows = append(items, n), append(table.Rows, []string{n.Namespace, humanize.Comma(n.Keys)})
-			}
-			return format.PrintList(cmd, list, items, func() term.Table { return table })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
+		list, err := c.KVNamespaces(cmd.Context())
+		if err != nil {
+			return err
+		}
+		var items []any
+		table := term.Table{Header: []string{"NAMESPACE", "KEYS"}}
+		for _, n := range list.Namespaces {
+			items, table.Rows = append(items, n), append(table.Rows, []string{n.Namespace, humanize.Comma(n.Keys)})
+		}
+		return format.PrintList(cmd, list, items, func() term.Table { return table })
+	})
 }

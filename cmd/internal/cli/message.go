@@ -9,7 +9,6 @@ import (
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
-	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
 
@@ -21,8 +20,6 @@ func newMessageCmd() *cobra.Command {
 const messageAddressText = `PARTITION-ID is the partitionId that pop, list and dlq list print.`
 
 func newMessageShowCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show PARTITION-ID TRANSACTION-ID",
 		Short: "Show a message and its state in each group",
@@ -30,22 +27,14 @@ func newMessageShowCmd() *cobra.Command {
 message is no longer in the log.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			m, err := c.Message(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]})
-			if err != nil {
-				return err
-			}
-			return format.Print(cmd, m, func() term.Table { return messageDetailTable(m) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		m, err := c.Message(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]})
+		if err != nil {
+			return err
+		}
+		return format.Print(cmd, m, func() term.Table { return messageDetailTable(m) })
+	})
 }
 
 func messageDetailTable(m client.BrowsedMessage) term.Table {
@@ -62,8 +51,6 @@ func messageDetailTable(m client.BrowsedMessage) term.Table {
 }
 
 func newMessageRetryCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	var recipients client.Recipients
 	cmd := &cobra.Command{
 		Use:   "retry PARTITION-ID TRANSACTION-ID",
@@ -72,34 +59,24 @@ func newMessageRetryCmd() *cobra.Command {
 Only the group that failed receives it, unless you give --all-groups.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, recipients)
-			if err != nil {
-				return err
-			}
-			if o.Result == "gone" {
-				return term.NothingToDo("message %q has no dead letter in partition %q", args[1], args[0])
-			}
-			if err := format.Print(cmd, o, func() term.Table { return outcomeTable([]client.ReplayResult{o}) }); err != nil {
-				return err
-			}
-			return (&tally{}).add([]client.ReplayResult{o}).err()
-		},
 	}
 	addRecipientFlags(cmd, &recipients)
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		o, err := c.RetryMessage(cmd.Context(), client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, recipients)
+		if err != nil {
+			return err
+		}
+		if o.Result == "gone" {
+			return term.NothingToDo("message %q has no dead letter in partition %q", args[1], args[0])
+		}
+		if err := format.Print(cmd, o, func() term.Table { return outcomeTable([]client.ReplayResult{o}) }); err != nil {
+			return err
+		}
+		return (&tally{}).add([]client.ReplayResult{o}).err()
+	})
 }
 
 func newMessageDeleteCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "delete PARTITION-ID TRANSACTION-ID",
@@ -108,20 +85,12 @@ func newMessageDeleteCmd() *cobra.Command {
 removes the message from the log. Requires --yes; --dry-run counts them.
 ` + messageAddressText,
 		Args: cobra.ExactArgs(2),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			return deleteMessage(cmd, c, format, client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, dryRun, yes)
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "count the dead letters and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		return deleteMessage(cmd, c, format, client.MessageAddress{PartitionID: args[0], TransactionID: args[1]}, dryRun, yes)
+	})
 }
 
 // messageDeletion is the output of message delete.

@@ -63,38 +63,28 @@ type partitionInfo struct {
 }
 
 func newQueueListCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List queues, newest first",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			text, err := c.Queues(cmd.Context())
-			if err != nil {
-				return err
-			}
-			var list struct {
-				Queues []json.RawMessage `json:"queues"`
-			}
-			if err := client.Decode(text, &list); err != nil {
-				return fmt.Errorf("list queues: %w", err)
-			}
-			items := make([]any, len(list.Queues))
-			for i, q := range list.Queues {
-				items[i] = q
-			}
-			return format.PrintList(cmd, text, items, func() term.Table { return queueTable(list.Queues) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
+		text, err := c.Queues(cmd.Context())
+		if err != nil {
+			return err
+		}
+		var list struct {
+			Queues []json.RawMessage `json:"queues"`
+		}
+		if err := client.Decode(text, &list); err != nil {
+			return fmt.Errorf("list queues: %w", err)
+		}
+		items := make([]any, len(list.Queues))
+		for i, q := range list.Queues {
+			items[i] = q
+		}
+		return format.PrintList(cmd, text, items, func() term.Table { return queueTable(list.Queues) })
+	})
 }
 
 func queueTable(queues []json.RawMessage) term.Table {
@@ -117,35 +107,25 @@ func queueTable(queues []json.RawMessage) term.Table {
 }
 
 func newQueueShowCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "show NAME",
 		Short: "Show a queue's options, partitions and message counts",
 		Args:  cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			text, err := c.Queue(cmd.Context(), args[0], client.ManyPartitions)
-			if err != nil {
-				return err
-			}
-			q, parts, err := readQueue(text)
-			if err != nil {
-				return err
-			}
-			if q.PartitionCount > len(parts) {
-				fmt.Fprintln(cmd.ErrOrStderr(), "the queue has too many partitions to list; its counts are from the last refresh")
-			}
-			return format.Print(cmd, text, func() term.Table { return detailTable(q, parts) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		text, err := c.Queue(cmd.Context(), args[0], client.ManyPartitions)
+		if err != nil {
+			return err
+		}
+		q, parts, err := readQueue(text)
+		if err != nil {
+			return err
+		}
+		if q.PartitionCount > len(parts) {
+			fmt.Fprintln(cmd.ErrOrStderr(), "the queue has too many partitions to list; its counts are from the last refresh")
+		}
+		return format.Print(cmd, text, func() term.Table { return detailTable(q, parts) })
+	})
 }
 
 func readQueue(text json.RawMessage) (q queueInfo, parts []partitionInfo, err error) {
@@ -308,8 +288,6 @@ func (d deletion) String() string {
 }
 
 func newQueueDeleteCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	var dryRun, yes bool
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
@@ -318,20 +296,12 @@ func newQueueDeleteCmd() *cobra.Command {
 dead letters. A task also loses its delayed jobs and schedules.
 Requires --yes; --dry-run previews the change.`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			return deleteQueue(cmd, c, format, args[0], dryRun, yes)
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
 	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show what would be deleted and change nothing")
 	cmd.Flags().BoolVar(&yes, "yes", false, "confirm the deletion")
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		return deleteQueue(cmd, c, format, args[0], dryRun, yes)
+	})
 }
 
 func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name string, dryRun, yes bool) error {

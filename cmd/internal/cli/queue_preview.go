@@ -9,39 +9,28 @@ import (
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
-	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 )
 
 func newQueuePreviewCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "retention-preview NAME",
 		Short: "Show what retention and compaction would delete now, and by which rule",
 		Long: `Retention-preview deletes nothing. To preview other options, run
 "regent queue configure NAME ... --dry-run".`,
 		Args: cobra.ExactArgs(1),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			text, err := c.RetentionPreview(cmd.Context(), args[0])
-			if err != nil {
-				return err
-			}
-			var p wire.RetentionPreview
-			if err := json.Unmarshal(text, &p); err != nil {
-				return fmt.Errorf("preview %q: %w", args[0], err)
-			}
-			return format.Print(cmd, text, func() term.Table { return previewTable(p) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
+		text, err := c.RetentionPreview(cmd.Context(), args[0])
+		if err != nil {
+			return err
+		}
+		var p wire.RetentionPreview
+		if err := json.Unmarshal(text, &p); err != nil {
+			return fmt.Errorf("preview %q: %w", args[0], err)
+		}
+		return format.Print(cmd, text, func() term.Table { return previewTable(p) })
+	})
 }
 
 // dryRunTable returns the heading of a configure dry run.

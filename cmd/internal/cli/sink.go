@@ -12,7 +12,6 @@ import (
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
-	"regent.local/regent/cmd/internal/target"
 	"regent.local/regent/cmd/internal/term"
 	"regent.local/regent/workers/s3sink"
 )
@@ -22,32 +21,22 @@ func newSinkCmd() *cobra.Command {
 }
 
 func newSinkStatusCmd() *cobra.Command {
-	var remote target.Flags
-	var format term.Format
 	cmd := &cobra.Command{
 		Use:   "status",
 		Short: "Show how far each queue is archived",
 		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			c, err := client.Open(cmd.Context(), cmd, &remote)
-			if err != nil {
-				return err
-			}
-			defer c.Close()
-			list, err := listSinks(cmd.Context(), c)
-			if err != nil {
-				return err
-			}
-			var items []any
-			for _, s := range list.Sinks {
-				items = append(items, s)
-			}
-			return format.PrintList(cmd, list, items, func() term.Table { return sinkTable(list.Sinks) })
-		},
 	}
-	remote.AddFlags(cmd, queryRetryFor)
-	format.AddFlag(cmd)
-	return cmd
+	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
+		list, err := listSinks(cmd.Context(), c)
+		if err != nil {
+			return err
+		}
+		var items []any
+		for _, s := range list.Sinks {
+			items = append(items, s)
+		}
+		return format.PrintList(cmd, list, items, func() term.Table { return sinkTable(list.Sinks) })
+	})
 }
 
 func listSinks(ctx context.Context, c client.Client) (list wire.SinkList, err error) {
