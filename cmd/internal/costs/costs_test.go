@@ -68,7 +68,7 @@ func countAll(t *testing.T, installation size) map[probe]cost {
 var withoutProbe = map[string][]string{
 	"page": {"create-queue", "push", "push-copy", "pause-queue", "pause-group", "limit-group", "dead-letter-message", "cancel-job",
 		"retry-job", "rewind-job", "signal-job", "replay", "delete-dead-letters", "cancel-timer", "create-schedule", "pause-schedule", "fire-schedule",
-		"delete-schedule", "delete-key", "delete-stream", "pause"},
+		"delete-schedule", "delete-key", "delete-stream", "pause", "enqueue", "detach-task", "edit-key"},
 	"command": {"ack", "bench", "context delete", "context list", "context set", "context show", "context use", "dev", "dlq replay",
 		"group dead-letter", "group limit", "group pause", "group resume", "help", "job enqueue", "job signal", "key create", "key revoke", "kv delete",
 		"kv incr", "kv put", "message delete", "message retry", "migrate print", "migrate up", "openapi", "pop", "push", "queue apply",
