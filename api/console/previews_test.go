@@ -213,7 +213,8 @@ func TestPreviewsKeepToTheirTenant(t *testing.T) {
 	var preview wire.QueueDeletionPreview
 	require.NoError(t, json.NewDecoder(other.ok(other.get("/api/v1/resources/queues/orders/deletion-preview")).Body).Decode(&preview))
 	require.Equal(t, wire.QueueDeletionPreview{Queue: "orders", Partitions: 1, Messages: 1, Pending: 1, SizeBytes: preview.SizeBytes}, preview)
-	cancellation := "/api/v1/jobs/" + wire.Reference("orders", "orders", "secondorders", 1) + "/cancellation-preview"
+	_, page := s.start("mail")
+	cancellation := "/api/v1/jobs/" + strings.TrimPrefix(page, "job?reference=") + "/cancellation-preview"
 	s.ok(s.get(cancellation))
 	require.Equal(t, http.StatusNotFound, other.get(cancellation).Code)
 }

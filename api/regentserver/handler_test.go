@@ -68,8 +68,10 @@ func TestConsoleUnderAPrefix(t *testing.T) {
 		body, err := io.ReadAll(response.Body)
 		require.NoError(t, err)
 		require.NoError(t, response.Body.Close())
-		// The target of a form answers 400 without the form's fields.
-		require.Contains(t, []int{http.StatusOK, http.StatusBadRequest}, response.StatusCode, pending[0])
+		// Without the form's fields, the target of a form answers 400, or the console's page for a damaged address.
+		if !strings.Contains(string(body), "The address is damaged") {
+			require.Contains(t, []int{http.StatusOK, http.StatusBadRequest}, response.StatusCode, pending[0])
+		}
 		if !strings.HasPrefix(response.Header.Get("Content-Type"), "text/html") {
 			continue
 		}

@@ -36,7 +36,7 @@ await test('no call and no worker sends anything else to a server of a lower rel
     (client) => client.commit(new Transaction().push('q', { value: 1 })),
     (client) => client.queue('a/b').pause(),
     (client) => client.task('q', {}, () => {}).enqueue(),
-    (client) => client.task('q', {}, () => {}).job(Buffer.from('q').toString('base64url')).wait(),
+    (client) => client.task('q', {}, () => {}).job(Buffer.from(['q', 'Default', 'id', ''].join('\x1f')).toString('base64url')).wait(),
     (client) => (client.task('a', { onFailure() {} }, () => {}), client.task('b', {}, () => {}), client.work(work)),
     (client) => client.worker().schedule('q', 's', '@daily', 1).handle('q', {}, () => {}).run(work),
     ...Object.values(loops).map((loop) => (client: Regent) => loop(client, 'q', { logger }, () => {})),

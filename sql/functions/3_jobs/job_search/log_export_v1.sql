@@ -59,11 +59,13 @@ BEGIN
     END IF;
 END $$;
 
--- The order is that of a redrive. Only an empty page ends the export.
+-- The order is that of a redrive. Only an empty page ends the export. With stale statistics, a materialized join would compare
+-- each dead letter with every partition.
 CREATE OR REPLACE FUNCTION queen._export_dead_letters(
     p_tenant_id uuid, p_filter jsonb, p_to timestamptz, p_after text, OUT records json[], OUT next text
 )
-LANGUAGE plpgsql STABLE AS $$
+LANGUAGE plpgsql STABLE
+SET enable_material = off AS $$
 DECLARE
     c_max_bytes CONSTANT integer := 4 * 1024 * 1024;
     v_queue text := p_filter ->> 'queue';

@@ -42,21 +42,19 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Reuses plans, where planning would cost more than execution, as in a function that is called for each
         -- partition.
         ('generic_plans', '{plan_cache_mode=force_generic_plan}', ARRAY[
-            '_affected_jobs', '_changed_ranges', '_count_endings', '_count_open', '_count_open_backlog', '_count_range', '_count_retrying',
-            '_count_task', '_count_written', '_estimate_retrying', '_first_open', '_fold_attempts', '_has_open_lease',
-            '_hash_row_versions', '_kv_execute', '_lag_limit', '_leased_cursors', '_limited_until', '_matching_offsets',
-            '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges', '_ready_priorities', '_refresh_range',
-            '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since', '_stored_groups', '_task_activity',
-            '_task_health', '_too_large_to_count', '_too_large_to_scan', '_unfinished_partitions', 'continue_group_reset_v1',
-            'count_jobs_v1', 'enqueue_v2', 'get_retention_preview_v1', 'get_stream_state_v1',
-            'list_limited_partitions_v1',
-            'list_stream_partitions_v1', 'log_advance_compaction_step_v1', 'log_cleanup_partitions_step_v1',
-            'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1', 'log_get_stream_state_v1',
-            'log_list_canceled_v1', 'log_push_v1', 'log_reclaim_step_v1',
-            'log_replay_spool_v1', 'log_restore_v1', 'log_search_messages_v1', 'log_touch_groups_v1',
-            'log_transaction_v2', 'pop_discovery_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
-            'put_stream_state_v1', 'read_v1', 'replay_dead_letter_v1', 'retry_message_v1', 'schedule_v1',
-            'verify_partitions_v1']),
+            '_affected_jobs', '_changed_ranges', '_count_endings', '_count_open', '_count_open_backlog', '_count_range',
+            '_count_retrying', '_count_task', '_count_written', '_estimate_retrying', '_exported_dead_letter', '_first_open',
+            '_fold_attempts', '_has_open_lease', '_hash_row_versions', '_kv_execute', '_lag_limit', '_leased_cursors',
+            '_limited_until', '_matching_offsets', '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges',
+            '_ready_priorities', '_refresh_range', '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since',
+            '_stored_groups', '_task_activity', '_task_health', '_too_large_to_count', '_too_large_to_scan',
+            '_unfinished_partitions', 'continue_group_reset_v1', 'count_jobs_v1', 'enqueue_v2', 'get_retention_preview_v1',
+            'get_stream_state_v1', 'list_limited_partitions_v1', 'list_stream_partitions_v1', 'log_advance_compaction_step_v1',
+            'log_cleanup_partitions_step_v1', 'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1',
+            'log_get_stream_state_v1', 'log_list_canceled_v1', 'log_push_v1', 'log_reclaim_step_v1', 'log_replay_spool_v1',
+            'log_restore_v1', 'log_search_messages_v1', 'log_touch_groups_v1', 'log_transaction_v2', 'pop_discovery_v1',
+            'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v1', 'replay_dead_letter_v1',
+            'retry_message_v1', 'schedule_v1', 'verify_partitions_v1']),
 
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
