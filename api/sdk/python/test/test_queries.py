@@ -153,7 +153,7 @@ class Queries(Case):
 
     def test_a_cursor_keeps_its_place_while_jobs_come_and_go(self) -> None:
         job = self.regent.task(self.name)(lambda number: None)
-        handles = job.enqueue_many(range(7))
+        handles = [job.enqueue(number) for number in range(7)]  # the jobs of one request have no order
         first = job.jobs(state="pending").page(3)
         job.enqueue(7), handles[5].cancel(), handles[3].cancel()
         last = job.jobs(state="pending").page(3, after=first.next)

@@ -97,7 +97,8 @@ for (const isCaptured of [false, true]) {
     void test('a cursor keeps its place, and a range of times limits a change', async () => {
       const { regent, name } = setUp();
       const task = regent.task<number>(name, {}, () => {});
-      const jobs = await task.enqueueMany(Array(7).keys());
+      const jobs = [];
+      for (const number of Array(7).keys()) jobs.push(await task.enqueue(number)); // the jobs of one request have no order
       const first = await task.jobs({ state: 'pending' }).page({ limit: 3, after: null });
       await sleep(2);
       const middle = new Date();
