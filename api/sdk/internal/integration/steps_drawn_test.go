@@ -206,10 +206,15 @@ func (j *drawnJob) journal() (entries []wire.JournalEntry) {
 	return page.Entries
 }
 
-// checkHook runs in the cancellation hook, which must find each step that has had an effect.
+func (j *drawnJob) isTransaction(name string) bool {
+	return slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.name == name && s.kind == "transaction" })
+}
+
+// checkHook runs in the cancellation hook, which must find each step that has had an effect. A transaction has one only if it
+// has committed.
 func (j *drawnJob) checkHook() {
 	entries := j.journal()
-	for _, name := range j.effectsSoFar() {
+	for _, name := range append(slices.DeleteFunc(j.effectsSoFar(), j.isTransaction), strings.Fields(j.effects())...) {
 		assert.True(j.c, slices.ContainsFunc(entries, func(e wire.JournalEntry) bool { return e.Name == name && (e.State == "completed" || e.Kind == "spawn") }),
 			"the hook does not find %s", name)
 	}
@@ -234,9 +239,7 @@ func (j *drawnJob) check() {
 		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
 	}
 	require.LessOrEqual(j.c, j.hooks.Load(), int32(1))
-	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool {
-		return !slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.name == name && s.kind == "transaction" })
-	})
+	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })
 	if job.State != "canceled" { // which can roll back a transaction whose function has returned
 		require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
 	}
