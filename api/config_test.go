@@ -31,7 +31,8 @@ func TestAnInvalidLimitOnDataIsAnError(t *testing.T) {
 	t.Parallel()
 	for name, value := range map[string]string{
 		"REGENT_TRACE_RETENTION_DAYS": "30d", "REGENT_FILE_BUFFER_MAX_BYTES": "1GB", "REGENT_MAX_ITEMS": "-1", "REGENT_MAX_INFLIGHT_BYTES": "1e9",
-		"METRICS_RETENTION_DAYS": "0", "PARTITION_CLEANUP_DAYS": "-1", "QUEEN_SWEEPER_MAX_ATTEMPTS": "99999999999999999999",
+		"METRICS_RETENTION_DAYS": "365d", "QUEEN_MAX_BODY_BYTES": "12x", "QUEEN_KV_MAX_KEY_BYTES": "0",
+		"PARTITION_CLEANUP_DAYS": "-1", "QUEEN_SWEEPER_MAX_ATTEMPTS": "99999999999999999999",
 	} {
 		_, err := api.ConfigFromEnv(apitest.Env(name, value))
 		require.ErrorContains(t, err, name+" must be a whole number from")
@@ -42,18 +43,17 @@ func TestAnInvalidLimitOnDataIsAnError(t *testing.T) {
 
 func TestEnvironmentVariablesAreParsedAndValidated(t *testing.T) {
 	t.Parallel()
-	cfg, err := api.ConfigFromEnv(apitest.Env("PORT", " 7000 ", "QUEEN_BIND_ADDR", "::1", "QUEEN_MAX_BODY_BYTES", "12x", "POP_DEFAULT_TIMEOUT_MS", "5", "DB_POOL_SIZE", "-3",
+	cfg, err := api.ConfigFromEnv(apitest.Env("PORT", " 7000 ", "QUEEN_BIND_ADDR", "::1", "POP_DEFAULT_TIMEOUT_MS", "5", "DB_POOL_SIZE", "-3",
 		"POP_WAIT_BACKOFF_MULTIPLIER", "1.5", "REGENT_ACK_REQUIRE_LEASE", " YES ", "REGENT_LISTEN", "off", "DEFAULT_SUBSCRIPTION_MODE", ""))
 	require.NoError(t, err)
 	require.Equal(t, "[::1]:7000", cfg.Addr())
-	require.Equal(t, int64(64<<20), cfg.MaxBodyBytes, "a number that does not parse is the default")
 	require.Equal(t, 5*time.Millisecond, cfg.PopTimeout)
 	require.Zero(t, cfg.PoolSize)
 	require.InEpsilon(t, 1.5, cfg.PopWaitFactor, 0.001)
 	require.True(t, cfg.AckRequireLease)
 	require.False(t, cfg.Listen)
 	require.Empty(t, cfg.SubscriptionMode, "an empty string is kept")
-	require.Equal(t, []api.Ignored{{"QUEEN_MAX_BODY_BYTES", "12x", "67108864"}, {"DB_POOL_SIZE", "-3", "automatic"}}, cfg.Ignored)
+	require.Equal(t, []api.Ignored{{"DB_POOL_SIZE", "-3", "automatic"}}, cfg.Ignored)
 
 	cfg, err = api.ConfigFromEnv(apitest.Env("PORT", "abc", "STATS_INTERVAL_MS", "5", "METRICS_FLUSH_MS", "9999999999", "JWT_CLOCK_SKEW", "-1",
 		"DEFAULT_SUBSCRIPTION_MODE", "foo", "POP_WAIT_BACKOFF_MULTIPLIER", "0.5", "REGENT_FLUSHERS", " "))

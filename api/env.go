@@ -164,7 +164,7 @@ func (e *environment) listen(cfg *Config) {
 }
 
 // dataLimits are the variables that decide when data is deleted, given up or refused, so that their default must not
-// replace an invalid value. Queen MQ specifies that for a value which is not a number, and only its variables do so.
+// replace an invalid value.
 var dataLimits = []string{
 	"METRICS_RETENTION_DAYS", "PARTITION_CLEANUP_DAYS", "QUEEN_KV_MAX_KEY_BYTES", "QUEEN_KV_MAX_VALUE_BYTES", "QUEEN_MAX_BODY_BYTES",
 	"QUEEN_SWEEPER_MAX_ATTEMPTS", "QUEEN_TIMERS_MAX_HORIZON_S", "QUEEN_TIMERS_MAX_PAYLOAD_BYTES",
@@ -178,8 +178,7 @@ func (e *environment) integer(name string, used, least, most int64) int64 {
 	if err == nil && n >= least && n <= most {
 		return n
 	}
-	fallsBack := errors.Is(err, strconv.ErrSyntax) && !strings.HasPrefix(name, "REGENT_")
-	if slices.Contains(dataLimits, name) && strings.TrimSpace(value) != "" && !fallsBack {
+	if slices.Contains(dataLimits, name) && strings.TrimSpace(value) != "" {
 		e.errs = append(e.errs, fmt.Errorf("%s must be a whole number from %d to %d, got %q", name, least, most, value))
 		return used
 	}
