@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/api/export"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
 )
 
@@ -30,4 +32,18 @@ func printExport(cmd *cobra.Command, format term.Format, readPage func(after str
 	}
 	cmd.PrintErrln("exported", term.Count(records, "record"))
 	return nil
+}
+
+// exportJobs fails for a misspelled task, whose empty export would pass for a backup. A name that no queue has can be that of a
+// Django task, so only the end of the export tells.
+func exportJobs(cmd *cobra.Command, c client.Client, format term.Format, filter wire.JobFilter) error {
+	isKnown := filter.Queue != ""
+	return printExport(cmd, format, func(after string) (wire.ExportPage, error) {
+		page, err := c.ExportJobs(cmd.Context(), filter, after)
+		isKnown = isKnown || len(page.Records) > 0
+		if err == nil && !isKnown && page.Next == "" && errors.Is(client.MissingQueue(cmd.Context(), c, filter.Task), client.ErrNoQueue) {
+			err = fmt.Errorf("no job matches, and no queue has the name %q", filter.Task)
+		}
+		return page, err
+	})
 }

@@ -174,7 +174,16 @@ func TestOnlyAServerWithTheKeyExportsEncryptedMessages(t *testing.T) {
 	require.Contains(t, refused.Err, "only a server with its key")
 
 	text := succeed(t, server, "", "message", "list", "secrets", "--export").Out
+	execAll(t, conn, `SELECT queen.configure_queue_v1('plain', '{}')`)
+	for _, queue := range []string{"plain", "misspelled"} {
+		refused = clitest.Call(t, text, clitest.With(server, "push", queue, "--yes", "--skip-bad")...)
+		require.NotZero(t, refused.Code)
+		require.Contains(t, refused.Err, "--set encryptionEnabled=true")
+		require.Empty(t, storedMessages(t, conn, queue))
+	}
+
 	succeed(t, server, "", "queue", "delete", "secrets", "--yes")
+	succeed(t, server, "", "queue", "configure", "secrets", "--set", "encryptionEnabled=true")
 	succeed(t, server, text, "push", "secrets")
 	require.NotContains(t, storedMessages(t, conn, "secrets")[0], `"card"`)
 	require.Contains(t, succeed(t, server, "", "pop", "secrets").Out, `{"card":  4711}`)
@@ -188,4 +197,14 @@ func TestExportOfATopicKeepsItsPartitions(t *testing.T) {
 		`SELECT queen.push_v2('topic', to_json(i), 'Default-' || i % 4, i::text, 'one key') FROM generate_series(1, 8) i`)
 	succeed(t, server, succeed(t, server, "", "message", "list", "topic", "--export").Out, "push", "copy")
 	require.Equal(t, storedMessages(t, conn, "topic"), storedMessages(t, conn, "copy"))
+}
+
+func TestExportOfAMisspelledTaskFails(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_misspelled")
+	execAll(t, conn, `SELECT queen.define_job_queue_v1('mail', '{"ordered": false}')`)
+	require.Empty(t, succeed(t, direct, "", "job", "list", "--task", "mail", "--export").Out)
+	refused := clitest.Call(t, "", clitest.With(direct, "job", "list", "--task", "mial", "--export")...)
+	require.NotZero(t, refused.Code)
+	require.Contains(t, refused.Err, `no queue has the name "mial"`)
 }

@@ -98,7 +98,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 			return err
 		}
 		if *export {
-			return printExport(cmd, format, func(after string) (wire.ExportPage, error) { return c.ExportJobs(cmd.Context(), filter, after) })
+			return exportJobs(cmd, c, format, filter)
 		}
 		if *limit < 1 {
 			return errors.New("--limit must be at least 1")

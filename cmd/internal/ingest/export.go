@@ -32,6 +32,8 @@ type exportReader struct {
 	found       bool   // a line of an export has been read
 	queue       string // of the records that have been accepted
 	accepted    bool
+	// requireEncryption fails unless the queue of the push is encrypted.
+	requireEncryption func() error
 }
 
 // read returns the line of an export, or nil for any other record. Its errors are errOmitted or a *records.Error.
@@ -73,6 +75,8 @@ func (e *exportReader) admit(line export.Line) error {
 	case line.State == "scheduled" && line.RunAt != nil && line.RunAt.After(time.Now()) && !e.runsDelayed:
 		return fmt.Errorf("job %.100q is scheduled for %s, but a push has no delay; use --yes to run such jobs at once",
 			line.TransactionID, line.RunAt.Format(time.RFC3339))
+	case line.IsEncrypted && e.requireEncryption() != nil:
+		return fmt.Errorf("the record is from an encrypted queue: %w", e.requireEncryption())
 	}
 	e.queue, e.accepted = line.Queue, true
 	return nil
@@ -87,6 +91,21 @@ func (e *exportReader) end() error {
 		return fmt.Errorf("--from-queue: the input has no exported record of queue %q", e.fromQueue)
 	}
 	return nil
+}
+
+// requireEncryption keeps what was encrypted from being stored as plaintext, also in a queue that the push would create.
+func (r *pushRun) requireEncryption() error {
+	var q struct {
+		Options struct{ EncryptionEnabled bool }
+	}
+	text, err := r.client.Queue(r.cmd.Context(), r.queue, client.OnePartition)
+	if err == nil {
+		err = client.Decode(text, &q)
+	}
+	if errors.Is(err, client.ErrNoQueue) || err == nil && !q.Options.EncryptionEnabled {
+		return fmt.Errorf("queue %q must be encrypted too; use regent queue configure with --set encryptionEnabled=true", r.queue)
+	}
+	return err
 }
 
 // checkExport reads a file that is an export to its end, so that nothing is sent if it cannot be loaded whole. Standard
