@@ -54,7 +54,8 @@ BEGIN
     RETURN NULL;
 END $$;
 CREATE TRIGGER soak AFTER UPDATE OF log_start ON queen.log_partitions FOR EACH ROW EXECUTE FUNCTION soak.note_share();
-CREATE VIEW soak.history AS SELECT * FROM queen.retention_history WHERE partition_ids IS NULL UNION ALL SELECT * FROM soak.shares;
+CREATE VIEW soak.history AS SELECT * FROM queen.retention_history WHERE partition_ids IS NULL AND retention_type <> 'dead_letter_retention'
+    UNION ALL SELECT * FROM soak.shares;
 -- What is there for readers.
 CREATE VIEW soak.present AS
 SELECT s.* FROM queen.log_segments s JOIN queen.log_partitions p ON p.id = s.partition_id AND s.base_offset >= p.log_start;
@@ -133,6 +134,10 @@ var accountChecks = []struct{ name, query string }{
 		CROSS JOIN LATERAL (SELECT count(*) AS n FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id WHERE p.queue_id = q.id) s
 		LEFT JOIN queen.dead_letter_removals r ON r.queue_id = q.id
 		WHERE f.n <> s.n + coalesce(r.removed, 0) OR r.newest_failed_at >= r.last_removed_at - make_interval(secs => q.dead_letter_retention_seconds)`},
+	{"the history has the dead letters that were removed", `
+		SELECT concat_ws(' ', r.queue_id, r.removed, sum(h.rows_deleted)) FROM queen.dead_letter_removals r
+		LEFT JOIN queen.retention_history h ON h.queue_id = r.queue_id AND h.retention_type = 'dead_letter_retention'
+		GROUP BY r.queue_id, r.removed HAVING r.removed IS DISTINCT FROM sum(h.rows_deleted)`},
 	{"the sink held what it had not copied", `
 		SELECT concat_ws(' ', f.partition_id, f.base, f.created_at, f.executed_at) FROM soak.fate f
 		WHERE f.queue = 'hold' AND f.rule IS NOT NULL

@@ -297,7 +297,8 @@ func (h *history) names(err string, c *call) bool {
 	words := regexp.MustCompile(`[\w-]+`).FindAllString(err, -1)
 	return slices.ContainsFunc(c.messages, func(n int) bool {
 		partition, id := h.plan.names(n)
-		return slices.Contains(words, partition) && slices.Contains(words, id)
+		isPartition := func(word string) bool { return word == partition || strings.HasPrefix(word, partition+"-") }
+		return slices.ContainsFunc(words, isPartition) && slices.Contains(words, id)
 	})
 }
 

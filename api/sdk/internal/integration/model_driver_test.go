@@ -184,10 +184,10 @@ func (d *driver) pushMore() {
 func (d *driver) push(messages []int) {
 	var tasks, partitions, ids, headers []string
 	for _, n := range messages {
-		partition, id := d.plan.names(n)
+		partition, id := d.plan.pushedAs(n)
 		header := "{}"
 		if d.Priorities {
-			partition, header = "Default", fmt.Sprintf(`{"regent-priority":%q}`, []string{"low", "normal", "high"}[d.partitionOf(n)])
+			header = fmt.Sprintf(`{"regent-priority":%q}`, []string{"low", "normal", "high"}[d.partitionOf(n)])
 		}
 		headers = append(headers, header)
 		tasks = append(tasks, string(must(json.Marshal(d.task(n)))))
@@ -388,12 +388,16 @@ func (d *driver) poll() {
 	}
 }
 
+// plannedName is the name that the plan has for the partition p. It lacks the number of a spread partition, which a task chooses.
+const plannedName = `regexp_replace(p.name, '^(Default.*)-\d+$', '\1')`
+
 func (d *driver) readUnfinished() {
 	d.queried, d.unfinished = time.Now(), nil
-	for _, n := range d.sql.query(`SELECT ((array_position($2::text[], p.name::text) - 1) * $1 + o)::text
-		FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id
+	for _, n := range d.sql.query(`SELECT ((array_position($2::text[], n.name) - 1) * $1 + o)::text
+		FROM queen.partition_head p JOIN queen.queues q ON q.id = p.queue_id
+		CROSS JOIN `+plannedName+` n (name)
 		LEFT JOIN queen.log_consumers c ON c.partition_id = p.id, generate_series(0, $1::int - 1) o
-		WHERE q.name = 'q' AND p.name = ANY ($2::text[]) AND (o > coalesce(c.committed, -1)
+		WHERE q.name = 'q' AND n.name = ANY ($2::text[]) AND (p.head_offset >= 0 OR n.name NOT LIKE 'Default%') AND (o > coalesce(c.committed, -1)
 			OR EXISTS (SELECT FROM queen.log_open_messages m WHERE m.partition_id = p.id AND m."offset" = o))`, d.PerPartition, d.partitionNames()) {
 		d.unfinished = append(d.unfinished, must(strconv.Atoi(n)))
 	}

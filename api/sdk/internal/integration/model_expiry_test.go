@@ -41,7 +41,7 @@ const recordExpiries = `
 func (d *driver) readExpiries() {
 	rows, _ := d.sql.db.Pool.Query(d.Context(), `SELECT DISTINCT ON (p.id, e.first, e.since) e.worker, e.lease, base + e.first, base + e.last, e.at
 		FROM public.expiries e JOIN queen.log_partitions p ON p.id = e.partition_id,
-			LATERAL (SELECT (array_position($2::text[], p.name::text) - 1) * $1::int AS base) b
+			LATERAL (SELECT (array_position($2::text[], `+plannedName+`) - 1) * $1::int AS base) b
 		WHERE base IS NOT NULL ORDER BY p.id, e.first, e.since, e.at`, d.PerPartition, d.partitionNames())
 	var err error
 	d.expiries, err = pgx.CollectRows(rows, func(row pgx.CollectableRow) (e expiry, err error) {

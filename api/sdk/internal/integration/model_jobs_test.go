@@ -90,7 +90,7 @@ func (d *driver) inBackoff(c *call) []int {
 }
 
 func (d *driver) reference(n int) string {
-	partition, id := d.plan.names(n)
+	partition, id := d.plan.pushedAs(n)
 	return d.sql.query(`SELECT queen.reference_v1('q', $1, $2)`, partition, id)[0]
 }
 
@@ -131,7 +131,7 @@ func (d *driver) seek(partition int) {
 func (d *driver) readStatuses() {
 	var partitions, ids []string
 	for n := range d.size() {
-		partition, id := d.plan.names(n)
+		partition, id := d.plan.pushedAs(n)
 		partitions, ids = append(partitions, partition), append(ids, id)
 	}
 	for _, row := range d.sql.query(`SELECT concat(j.state, ' ', j.output) FROM unnest($1::text[], $2::text[]) WITH ORDINALITY u (p, id, n),

@@ -338,9 +338,17 @@ func (p plan) all() (messages []int) {
 
 func (p plan) names(n int) (partition, id string) {
 	if p.Priorities {
-		return []string{"Default-low-0", "Default-0", "Default-high-0"}[p.partitionOf(n)], fmt.Sprint("m", n)
+		return []string{"Default-low", "Default", "Default-high"}[p.partitionOf(n)], fmt.Sprint("m", n)
 	}
 	return fmt.Sprint("p", p.partitionOf(n)), fmt.Sprint("m", n)
+}
+
+// pushedAs returns the partition and the id with which a message is pushed.
+func (p plan) pushedAs(n int) (partition, id string) {
+	if partition, id = p.names(n); p.Priorities {
+		partition = "Default"
+	}
+	return partition, id
 }
 
 func (p plan) partitionNames() (names []string) {
