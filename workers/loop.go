@@ -52,6 +52,8 @@ type Loop struct {
 	// Unchanged, if set, lets the loops of this package rest between runs while nothing changes. It returns a channel
 	// that is closed at the next change to messages, queues, timers or schedules, or nil if changes are not announced.
 	Unchanged func() <-chan struct{}
+	// Due, if set, ends a pause early when it receives a value.
+	Due <-chan struct{}
 	// Failed, if set, receives the error of each run that fails.
 	Failed func(error)
 

@@ -13,6 +13,10 @@ const longestRest = 10 * time.Second
 // is open and has its plans, instead of competing with the loops for new ones.
 const popsFirst = 100 * time.Millisecond
 
+// restPerRun is how many times the duration of its last run a loop pauses at least, even if Due reports work. Under load,
+// each run then still has a batch.
+const restPerRun = 3
+
 // run describes a run of a loop that has succeeded.
 type run struct {
 	began   time.Time
@@ -42,6 +46,12 @@ func (l *Loop) unchanged() <-chan struct{} {
 // pause waits between two runs: for Every, and then until the loop's rest ends or something changes. The channel must
 // have been obtained before the last run.
 func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
+	if l.Due != nil {
+		var end context.CancelFunc
+		ctx, end = context.WithCancel(ctx)
+		defer end()
+		go l.endWhenDue(ctx, end, min(restPerRun*time.Since(last.began), l.Every))
+	}
 	if !wait(ctx, l.Every+l.jitter()) || unchanged == nil {
 		return
 	}
@@ -61,4 +71,16 @@ func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
 	case <-time.After(rest):
 	}
 	wait(ctx, l.jitter()) // a change ends the rests of all loops, which would otherwise each take a connection
+}
+
+// endWhenDue calls end when Due reports work, but not before least has passed.
+func (l *Loop) endWhenDue(ctx context.Context, end context.CancelFunc, least time.Duration) {
+	if !wait(ctx, least) {
+		return
+	}
+	select {
+	case <-l.Due:
+		end()
+	case <-ctx.Done():
+	}
 }

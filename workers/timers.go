@@ -15,9 +15,10 @@ import (
 // TimerConfig configures the Timers loop. Except for Every, 0 selects the default.
 type TimerConfig struct {
 	Every                  time.Duration
-	BatchSize              int           // timers per transaction
-	MaxAttempts            int           // rejected pushes after which a timer becomes a dead letter
-	BackoffMin, BackoffMax time.Duration // the delay between attempts doubles from the first to the second
+	BatchSize              int             // timers per transaction
+	MaxAttempts            int             // rejected pushes after which a timer becomes a dead letter
+	BackoffMin, BackoffMax time.Duration   // the delay between attempts doubles from the first to the second
+	ChecksDue              <-chan struct{} // see Loop.Due; may be nil
 }
 
 // checkBatch is the number of children, and of other jobs with steps, that one transaction checks.
@@ -51,7 +52,7 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 		return step, errors.Join(err, checkErr)
 	})
 	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
-	loop.restUntil = untilTimerOrCheck(q)
+	loop.restUntil, loop.Due = untilTimerOrCheck(q), cfg.ChecksDue
 	return loop
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"regent.local/regent/api"
+	"regent.local/regent/api/internal/components"
 	"regent.local/regent/db"
 	"regent.local/regent/workers"
 )
@@ -30,7 +31,7 @@ func sweeperLoops(pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *s
 		s.phase("usage", 1, workers.KVUsage(q, kv.UsageEvery, kv.Quota.Refresh, kv.Quota.HotPercent, log)),
 		s.phase("fire", 0, workers.Timers(q, workers.TimerConfig{
 			Every: cfg.TimerEvery, BatchSize: cfg.TimerBatch, MaxAttempts: cfg.TimerMaxAttempts,
-			BackoffMin: cfg.TimerBackoffMin, BackoffMax: cfg.TimerBackoffMax,
+			BackoffMin: cfg.TimerBackoffMin, BackoffMax: cfg.TimerBackoffMax, ChecksDue: components.Of(server).Waiting.ChecksDue(),
 		}, server.TimersFired, log)),
 	}
 }

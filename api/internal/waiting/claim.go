@@ -110,11 +110,15 @@ func (g *Group) awaitClaims() {
 // Claim leases messages from the group's ready partitions, of which it offers the database up to the given number.
 // Without a complete list, the database searches. If the list has no ready partition, there is no database call.
 //
-// A waiting pop is woken for the partitions that other claims give back. An immediate one has to wait for them here.
+// A waiting pop is woken for the partitions that other claims give back, and at the end of a pause. An immediate one has
+// to wait for those partitions here, and is not paced.
 func (s *Subscription) Claim(ctx context.Context, args db.ClaimParams, candidates int, immediate bool) ([]db.SliceRow, error) {
 	g := s.group
 	g.tracker.mu.Lock()
 	defer g.tracker.mu.Unlock()
+	if !immediate && g.isPaused(time.Now()) {
+		return nil, nil
+	}
 	for overtaken := 0; ; overtaken++ {
 		rows, err := s.claim(ctx, args, candidates)
 		mayBeTaken := g.state == listed && len(g.claims) > 0 && g.list.ready(time.Now(), 1) == 0
@@ -140,13 +144,15 @@ func (s *Subscription) claim(ctx context.Context, args db.ClaimParams, candidate
 		if g.state != listed {
 			return s.search(ctx, args)
 		}
-		l := g.list
-		tried := l.take(min(candidates, maxCandidates), time.Now())
+		l, began := g.list, time.Now()
+		tried := l.take(min(candidates, maxCandidates), began)
 		if len(tried) == 0 {
 			break
 		}
 		rows, refused, err := s.call(ctx, withCandidates(args, tried))
 		missed := l.claimed(tried, rows, err != nil || refused, time.Now())
+		// What was ready when the claim began must be gone. The partitions that it has not reached keep their earlier time.
+		l.pacing.claimed(Messages(rows), s.leftNothing(args, rows) && l.ready(began, 1) == 0, began, time.Now())
 		if err != nil || len(rows) > 0 || refused {
 			return rows, err // the partitions that it missed are checked in the background
 		}

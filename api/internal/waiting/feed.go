@@ -20,6 +20,8 @@ const (
 	// minInterval is the least time between reads. It applies after a Poke, and after a read that found a push from
 	// elsewhere without a hint, because more are then likely. With each read that finds none, it doubles up to PollInterval.
 	minInterval = 4 * time.Millisecond
+	// intervalPerRead keeps those frequent reads from loading a database that is already slow to answer them.
+	intervalPerRead = 8
 	// restInterval applies while changes are announced and there is none. It matters only if the listening connection
 	// has failed and that has not been noticed yet.
 	restInterval = 2 * time.Second
@@ -40,6 +42,7 @@ type feed struct {
 	running           chan struct{} // closed at the end of the read that is running, or nil
 	started, finished int           // count the reads
 	startedAt         time.Time     // start of the last read
+	took              time.Duration // duration of the last read
 	readAt            time.Time     // start of the last read that succeeded
 	foundAt           time.Time     // start of the last read that found a push from elsewhere to a queue in use, without a hint
 	hintedAt          time.Time     // the same for a push with a hint
@@ -169,7 +172,7 @@ func (f *feed) interval(popsWait bool) (_ time.Duration, unchanged <-chan struct
 	case f.hintsSuffice():
 		return hintedInterval, nil
 	}
-	return minInterval + min(f.startedAt.Sub(f.foundAt), PollInterval-minInterval), nil
+	return min(max(minInterval+f.startedAt.Sub(f.foundAt), intervalPerRead*f.took), PollInterval), nil
 }
 
 // sync returns after a read of the feed that began during the call. Concurrent callers share one.
@@ -191,6 +194,7 @@ func (t *Tracker) sync(ctx context.Context) error {
 			changes, err = q.ListChangesV2(ctx, position, maxChanges)
 			return err
 		})
+		f.took = time.Since(f.startedAt)
 		// After a failure the position and the lists stay. The database says whether the position is still valid.
 		if t.logFirst(err, f.err); err == nil {
 			var found foundPushes
@@ -253,6 +257,9 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 					g.leaseEnded(func(l *list) { l.leaseChanged(id, time.Now()) })
 				}
 			}
+		case "check":
+			t.checksTimer.Reset(time.Duration(end) * time.Millisecond)
+			t.feed.foundAt, t.feed.onlyFound = t.feed.startedAt, hint{} // the check is likely to make a job ready
 		case "queue":
 			t.resetReaders(queue)
 			t.resetAll(t.byQueue[queue])

@@ -147,6 +147,9 @@ func (g *Group) step() error {
 // wakeWaiters wakes as many idle pops as may find messages. It returns when it has to look again.
 func (g *Group) wakeWaiters(now time.Time) (next time.Time) {
 	next, wanted := never, g.changes
+	if g.isPaused(now) {
+		return g.list.pacing.until
+	}
 	if g.state == listed && g.idle.Len() > 0 {
 		// The pops that are on their way to a claim will take ready partitions, and advance when they are done.
 		coming := max(len(g.waiters)-g.idle.Len()-len(g.claims), 0)

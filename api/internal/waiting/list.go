@@ -92,6 +92,7 @@ type list struct {
 	unfinished []candidate
 	horizon    time.Time // when the first of the partitions that did not fit is due
 	partial    bool      // pending partitions may be missing, because of the horizon or before the first listing
+	pacing     pacing
 }
 
 func newList() *list { return &list{entries: map[uuid.UUID]*entry{}, horizon: never, partial: true} }
@@ -107,6 +108,9 @@ func (l *list) heapOf(e *entry) *entryHeap {
 func (l *list) move(e *entry, to entryState, at time.Time) {
 	if e.state != taken {
 		heap.Remove(l.heapOf(e), e.index)
+	}
+	if e.state == leased && to == queued { // its messages have waited for the lease, and must not also wait for a pause
+		l.pacing.until = time.Time{}
 	}
 	e.state, e.at = to, at
 	e.version++

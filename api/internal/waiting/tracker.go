@@ -87,6 +87,9 @@ type Tracker struct {
 
 	createdAt time.Time
 
+	checksDue   chan struct{} // see ChecksDue
+	checksTimer *time.Timer   // sends to it
+
 	// mu guards the rest of the Tracker and all its groups, lists and waiters. Unexported methods expect it to be held,
 	// and only unlocked releases it in between.
 	mu           sync.Mutex
@@ -111,14 +114,25 @@ func New(cfg Config, deps Deps) *Tracker {
 	}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.jobs = t.newJobs()
+	t.checksDue = make(chan struct{}, 1)
+	t.checksTimer = time.AfterFunc(time.Until(never), func() {
+		select {
+		case t.checksDue <- struct{}{}:
+		default:
+		}
+	})
 	return t
 }
+
+// ChecksDue receives a value when the feed has shown that the check of a job is due, as after a signal or a child's end.
+func (t *Tracker) ChecksDue() <-chan struct{} { return t.checksDue }
 
 // Close ends the background work. Pops that do not wait are still served correctly.
 func (t *Tracker) Close() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.cancel()
+	t.checksTimer.Stop()
 	for _, g := range t.groups {
 		g.timer.Stop()
 	}

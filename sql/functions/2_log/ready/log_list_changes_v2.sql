@@ -1,6 +1,7 @@
 /*
  * Returns what the transactions that were not visible at p_position have committed in any queue. A position holds a
  * snapshot, so the result does not depend on clocks or on the order of commits, and each change is reported once.
+ * After any commit, it also reports the first check of a job that is due about now.
  *
  * The result is incomplete if there are more than p_max_rows segments, if the position is so old that changes may have
  * been deleted, or if transaction ids may have been used again. That happens after a failover, a restart or a crash.
@@ -17,7 +18,10 @@ SET search_path = queen, pg_catalog, pg_temp
 SET enable_memoize = off
 AS $$
 DECLARE
-    v_second bigint := date_part('epoch', clock_timestamp());
+    v_nil CONSTANT uuid := '00000000-0000-0000-0000-000000000000';
+    v_near CONSTANT interval := '250 ms';
+    v_now timestamptz := clock_timestamp();
+    v_second bigint := date_part('epoch', v_now);
     v_server text := concat_ws('/', queen.get_timeline_v1(), date_part('epoch', pg_postmaster_start_time()),
         date_part('epoch', pg_stat_get_bgwriter_stat_reset_time()));
     v_seen pg_snapshot := CASE WHEN split_part(p_position, ' ', 1) = v_server THEN
@@ -64,7 +68,7 @@ BEGIN
             OFFSET 0
         ) q
         UNION ALL
-        SELECT 'queue', c.tenant_id, c.queue, q.namespace, q.task, '00000000-0000-0000-0000-000000000000', '', 0, ''
+        SELECT 'queue', c.tenant_id, c.queue, q.namespace, q.task, v_nil, '', 0, ''
         FROM (
             SELECT x.tenant_id, x.queue FROM queen.queue_changes x WHERE x.xid = ANY (v_open)
             UNION ALL
@@ -76,6 +80,16 @@ BEGIN
             WHERE x.tenant_id = c.tenant_id AND x.name = c.queue AND x.deleted_at IS NULL
             OFFSET 0
         ) q ON true
+        UNION ALL
+        -- Older checks are left to the loop's own schedule, so that the dead rows of an old snapshot are not read here.
+        SELECT 'check', v_nil, '', '', '', v_nil, '', ceil(1000 * date_part('epoch', greatest(k.due_at, v_now) - v_now))::bigint, ''
+        FROM (
+            SELECT least(
+                (SELECT min(x.due_at) FROM queen.job_checks x WHERE x.item = 0 AND x.due_at BETWEEN v_now - v_near AND v_now + v_near),
+                (SELECT min(x.due_at) FROM queen.job_checks x WHERE x.item > 0 AND x.due_at BETWEEN v_now - v_near AND v_now + v_near))
+            OFFSET 0
+        ) k (due_at)
+        WHERE k.due_at IS NOT NULL
     )
     SELECT v_prefix || pg_current_snapshot(),
            (v_from <= pg_snapshot_xmax(pg_current_snapshot()) AND (SELECT count(*) FROM segments) <= p_max_rows) IS TRUE,

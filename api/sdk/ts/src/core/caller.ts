@@ -6,6 +6,7 @@ import type { MiddlewareOptions } from './middleware.js';
 import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
+import { dispatching } from './transport.js';
 
 export interface RegentOptions extends MiddlewareOptions {
   /** A JWT or an API key, sent with every call. */
@@ -32,6 +33,8 @@ export class Caller {
   ensureSchema?: (exists: () => Promise<boolean>) => Promise<void>;
   /** While a test captures the client's jobs, this returns the store of a task. */
   captured?: (queue: string) => JobStore;
+  /** The client for this library's own requests. The first go through fetch, which checks the URL and the token. */
+  readonly transport: Client;
 
   constructor(
     readonly client: Client,
@@ -42,7 +45,9 @@ export class Caller {
     /** Interrupts every attempt. */
     private readonly signal?: AbortSignal,
     readonly checks = new Checks(),
-  ) {}
+  ) {
+    this.transport = dispatching(client, () => this.checks.release.passed);
+  }
 
   /** Returns a caller for a loop that does its own retries, and that ends with the signal. */
   singleAttempts(signal: AbortSignal): Caller {
@@ -82,7 +87,7 @@ export class Caller {
   /** Returns the client for one attempt, whose requests end with the signal. */
   private limited(signal: AbortSignal): Client {
     const limit = (method: 'get' | 'post' | 'put' | 'delete') => (options: Parameters<Client['get']>[0]) =>
-      this.guarded<{ response?: Response }>(options.path, signal, () => this.client[method]({ ...options, signal }));
+      this.guarded<{ response?: Response }>(options.path, signal, () => this.transport[method]({ ...options, signal }));
     return { ...this.client, get: limit('get'), post: limit('post'), put: limit('put'), delete: limit('delete') } as Client;
   }
 

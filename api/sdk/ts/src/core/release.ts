@@ -11,7 +11,7 @@ const RELEASE = Number(VERSION.split('.')[1]);
  * attempt until a response has passed. A refusal is not remembered, because an upgrade ends it.
  */
 export class ReleaseCheck {
-  private passed = false;
+  passed = false;
   /** The request that concurrent callers share. It ends with the signal of the caller that has sent it. */
   private running?: Promise<'ended' | 'interrupted'>;
 

@@ -2,6 +2,7 @@
 import type { Caller, Checks } from '../core/caller.js';
 import { throughMiddleware } from '../core/headers.js';
 import { transient } from '../core/retry.js';
+import { isIntercepted } from '../core/transport.js';
 import type { Item } from '../core/types.js';
 import type { PushItem, PushResult } from '../gen/types.gen.js';
 import { Collector, itemLength, type Collected } from './collector.js';
@@ -35,8 +36,7 @@ export function pushMessages<T>(caller: Caller, queue: string, items: Item<T>[],
 /** Reports whether a request passes through code of the application, which may take credentials from an AsyncLocalStorage. */
 function mayUseContext({ client }: Caller): boolean {
   const { fetch = globalThis.fetch, auth } = client.getConfig();
-  const { request, response, error } = client.interceptors;
-  return !plainFetches.has(fetch) || typeof auth === 'function' || [request, response, error].some(({ fns }) => fns.some(Boolean));
+  return !plainFetches.has(fetch) || typeof auth === 'function' || isIntercepted(client);
 }
 
 /** Makes one attempt at a push of one message. */

@@ -97,7 +97,7 @@ export class Supervisor {
     const limit = toNumber('maxRunning', options.maxRunning ?? Infinity, { least: 1 });
     if (Number.isInteger(limit)) this.slots = new Slots(limit);
     else if (limit !== Infinity) throw new RangeError(`maxRunning must be a whole number, not ${limit}`);
-    if (consumers.filter(({ calls }) => calls.task).length > 1) this.idleTasks = new IdleTasks(caller.client, this.stopping.signal);
+    if (consumers.filter(({ calls }) => calls.task).length > 1) this.idleTasks = new IdleTasks(caller.transport, this.stopping.signal);
   }
 
   async run(): Promise<void> {

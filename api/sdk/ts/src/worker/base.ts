@@ -49,7 +49,7 @@ export class WorkerBase {
     readonly batches: boolean,
   ) {
     this.options = toSettings(options);
-    this.client = caller.client;
+    this.client = caller.transport;
     this.plain = this.options.timeoutMs === Infinity && !caller.middleware.handlerMiddleware?.length;
     setMaxListeners(0, this.stopping.signal, this.canceled.signal);
   }

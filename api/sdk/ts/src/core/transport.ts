@@ -1,0 +1,113 @@
+// Sends the generated client's requests to the dispatcher beneath Node's fetch. The Request, Response and streams of fetch
+// cost more than everything else in a small request. The dispatcher is still the application's, with its proxy, its
+// certificates and its instrumentation.
+import type { Client } from '../gen/client/index.js';
+
+/** The part of undici's Dispatcher that all its versions provide under this symbol. */
+const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+interface Dispatcher {
+  dispatch(request: { origin: string; path: string; method: string; headers: Record<string, string>; body?: string }, handler: {
+    onConnect(abort: (reason: unknown) => void): void;
+    onHeaders(status: number, headers: unknown[], resume: unknown, statusText: string): boolean;
+    onData(chunk: Buffer): boolean;
+    onComplete(): void;
+    onError(error: Error): void;
+  }): unknown;
+}
+
+type Method = 'get' | 'post' | 'put' | 'delete';
+type Options = Parameters<Client['get']>[0];
+/** What this library reads of a response. */
+type Head = Pick<Response, 'ok' | 'status' | 'statusText'> & { headers: Pick<Headers, 'get' | 'has'> };
+
+/** The settings of the generated client that send applies. Any other is meant for fetch. */
+const SETTINGS = new Set(['baseUrl', 'headers', 'querySerializer', 'bodySerializer', 'parseAs']);
+const REDIRECTS = [301, 302, 303, 307, 308];
+
+/** Undefined in another runtime, or if a mock or a framework has already replaced it. */
+const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? globalThis.fetch : undefined;
+
+/** Returns a client whose requests bypass fetch whenever that is allowed and no code of the application would see them there. */
+export function dispatching(client: Client, isAllowed: () => boolean): Client {
+  const route = (method: Method) => (options: Options) => {
+    const dispatcher = (globalThis as { [DISPATCHER]?: Dispatcher })[DISPATCHER];
+    return dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : client[method](options);
+  };
+  return { ...client, get: route('get'), post: route('post'), put: route('put'), delete: route('delete') } as Client;
+}
+
+/** Reports whether the client has an interceptor. */
+export function isIntercepted({ interceptors: { request, response, error } }: Client): boolean {
+  return [request, response, error].some(({ fns }) => fns.some(Boolean));
+}
+
+function isPlain(client: Client): boolean {
+  const hasOnlySettings = Object.entries(client.getConfig()).every(([name, value]) => value === undefined || SETTINGS.has(name));
+  return globalThis.fetch === nodeFetch && hasOnlySettings && !isIntercepted(client);
+}
+
+/** Has the results of the generated client's request, which also resolves with its errors. */
+async function send(dispatcher: Dispatcher, client: Client, method: Method, options: Options): Promise<unknown> {
+  let response: Head | undefined;
+  try {
+    const config = client.getConfig();
+    const body = options.body === undefined ? undefined : (config.bodySerializer!(options.body) as string);
+    const headers = Object.fromEntries(config.headers as Iterable<[string, string]>);
+    for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = String(value);
+    const { origin, pathname, search } = new URL(client.buildUrl(options));
+    const request = { origin, path: pathname + search, method: method.toUpperCase(), headers, body };
+    let text: string;
+    [response, text] = await exchange(dispatcher, request, options.signal ?? undefined);
+    if (REDIRECTS.includes(response.status)) return await client[method](options); // fetch knows how to follow it
+    if (!response.ok) return { response, error: parseError(text) };
+    const isJSON = options.parseAs !== 'text' && response.headers.get('Content-Type')?.includes('json');
+    return { response, data: text === '' && options.parseAs !== 'text' ? {} : isJSON ? (JSON.parse(text) as unknown) : text };
+  } catch (error) {
+    return { response, error };
+  }
+}
+
+function parseError(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Resolves when the whole response has arrived. It fails as fetch does. */
+function exchange(dispatcher: Dispatcher, request: Parameters<Dispatcher['dispatch']>[0], signal?: AbortSignal): Promise<[Head, string]> {
+  signal?.throwIfAborted();
+  let abort: ((reason: unknown) => void) | undefined;
+  let interrupt!: () => void;
+  return new Promise<[Head, string]>((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let head: Head;
+    interrupt = () => {
+      reject(signal!.reason as Error);
+      abort?.(signal!.reason);
+    };
+    signal?.addEventListener('abort', interrupt);
+    dispatcher.dispatch(request, {
+      onConnect(abortRequest) {
+        abort = abortRequest;
+        if (signal?.aborted) interrupt(); // while it was waiting for a connection
+      },
+      onHeaders(status, headers, _resume, statusText) {
+        head = toHead(status, statusText, headers);
+        return true;
+      },
+      onData: (chunk) => chunks.push(chunk) > 0,
+      onComplete: () => resolve([head, Buffer.concat(chunks).toString()]),
+      onError: (cause) => reject(new TypeError('fetch failed', { cause })),
+    });
+  }).finally(() => signal?.removeEventListener('abort', interrupt));
+}
+
+/** headers has names and values in turn. */
+function toHead(status: number, statusText: string, headers: unknown[]): Head {
+  const values = new Map<string, string>();
+  for (let i = 0; i < headers.length; i += 2) values.set(String(headers[i]).toLowerCase(), String(headers[i + 1]));
+  const get = (name: string) => values.get(name.toLowerCase()) ?? null;
+  return { ok: status >= 200 && status < 300, status, statusText, headers: { get, has: (name) => get(name) !== null } };
+}
