@@ -64,6 +64,7 @@ DECLARE
     r_segment record;
     r queen.job_row_v2 := queen._message_status(r_part, p_offset, p_group, p_now);
     v_end timestamptz := CASE WHEN r.state IN ('running', 'canceling') THEN p_now WHEN r.state <> 'canceled' THEN r.finished_at END;
+    v_is_postponed boolean := false;
 BEGIN
     SELECT s.created_at, s.only_group INTO r_segment FROM queen._segment_at(r_part.id, p_offset) s
     WHERE p_offset >= r_part.log_start;
@@ -72,19 +73,22 @@ BEGIN
         SELECT d.transaction_id FROM queen.log_dlq d
         WHERE d.partition_id = r_part.id AND d."offset" = p_offset AND d.consumer_group = p_group AND r.dead_letter_id IS NOT NULL LIMIT 1),
         CASE WHEN (r_segment.only_group <> p_group) IS NOT TRUE THEN queen._id_at(r_part.id, r_part.log_start, p_offset) END);
-    RETURN QUERY
-    SELECT json_build_object(
-        'reference', queen.reference_v1(p_queue, r_part.name, r.transaction_id, p_offset), 'state', queen._job_word(r.state),
+    IF (r.transaction_id <> '') IS NOT TRUE THEN
+        RETURN;
+    ELSIF r.state = 'retrying' THEN
+        SELECT queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now) INTO v_is_postponed
+        FROM queen._job_delivery(r_part.id, p_group, p_offset) c;
+    END IF;
+    -- Without a subquery, this expression is prepared once for a whole page.
+    RETURN NEXT json_build_object(
+        'reference', queen._encode_reference(p_queue, r_part.name, r.transaction_id, p_offset, NULL), 'state', queen._job_word(r.state),
         'queue', p_queue, 'partition', r_part.name, 'partitionId', r_part.id,
         'transactionId', queen._job_id(r.transaction_id, r_part.id, p_group, r.state, p_offset),
-        'postponed', CASE WHEN r.state = 'retrying' THEN (
-            SELECT queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, p_now)
-            FROM queen._job_delivery(r_part.id, p_group, p_offset) c) ELSE false END,
+        'postponed', v_is_postponed,
         'offset', p_offset, 'consumerGroup', p_group, 'attempts', r.attempts, 'lastError', queen._clip_error(r.last_error, 1000),
         'worker', r.worker, 'runAt', queen._utc_ms(r.run_at), 'limited', r.limited, 'deadLetterId', r.dead_letter_id,
         'startedAt', queen._utc_ms(r.started_at), 'finishedAt', queen._utc_ms(r.finished_at), 'replacedBy', r.replaced_by,
         'expired', r.expired IS TRUE, 'expiresAt', queen._utc_ms(r.expires_at), 'createdAt', queen._utc_ms(r_segment.created_at),
         'parent', queen._job_headers(r_part.id, p_group, r.state, p_offset)::json ->> 'regent-parent',
-        'durationMs', CASE WHEN r.started_at <= v_end THEN round(extract(epoch FROM v_end - r.started_at) * 1000) END)
-    WHERE r.transaction_id <> '';
+        'durationMs', CASE WHEN r.started_at <= v_end THEN round(extract(epoch FROM v_end - r.started_at) * 1000) END);
 END $$;

@@ -47,7 +47,7 @@ CREATE OR REPLACE FUNCTION queen._referenced_jobs(f queen._job_filter, p_referen
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN ARRAY(
-        SELECT queen._whole_job(j.job)
+        SELECT queen._whole_job(f.tenant_id, j.job)
         FROM (
             SELECT DISTINCT s.consumer_group, s.partition_id, s."offset", s.state,
                 CASE WHEN s.state = 'scheduled' THEN ((queen._find_job(f.tenant_id, queen._parse_reference(u.reference))).timer).timer_key END AS timer_key

@@ -11,12 +11,14 @@ CREATE OR REPLACE FUNCTION queen.log_query_jobs_v1(
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
+    f queen._job_filter;
     v_page json;
 BEGIN
     PERFORM queen._parse_page('newest', '{newest}', p_limit, NULL);
-    v_page := queen._newest_jobs(queen._parse_query(p_tenant_id, p_filter), least(p_limit, 200), p_after);
+    f := queen._parse_query(p_tenant_id, p_filter);
+    v_page := queen._newest_jobs(f, least(p_limit, 200), p_after);
     RETURN json_build_object('next', v_page -> 'next',
-        'jobs', ARRAY(SELECT queen._whole_job(j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
+        'jobs', ARRAY(SELECT queen._whole_job(f.tenant_id, j.job::jsonb) FROM json_array_elements(v_page -> 'jobs') j (job)));
 END $$;
 COMMENT ON FUNCTION queen.log_query_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the matching jobs of tasks for the clients, newest first, with their stored payloads, progress and outputs as strings.';
@@ -33,14 +35,19 @@ END $$;
 
 -- Gives an element of a list the names and states of the view jobs, and the progress and output of its status. If those are
 -- encrypted, they have other names, so that a client which calls SQL does not take the envelope for the value.
-CREATE OR REPLACE FUNCTION queen._whole_job(j jsonb) RETURNS json
+CREATE OR REPLACE FUNCTION queen._whole_job(p_tenant_id uuid, j jsonb) RETURNS json
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    v_partition_id uuid := j ->> 'partitionId';
+    v_offset bigint := j ->> 'offset';
+    v_group text := j ->> 'consumerGroup';
     r queen.job_row_v2;
 BEGIN
-    IF j ->> 'state' <> 'scheduled' THEN
-        SELECT * INTO r
-        FROM queen._message_jobs((j ->> 'partitionId')::uuid, (j ->> 'offset')::bigint, NULL, j ->> 'consumerGroup', clock_timestamp());
+    -- The status is needed only for an output or progress, which most jobs lack. Some have those of another message.
+    IF j ->> 'state' <> 'scheduled' AND (j ->> 'state' IN ('dead_letter', 'unknown') OR j ->> 'replacedBy' IS NOT NULL
+        OR queen._job_value(p_tenant_id, VARIADIC queen._output_keys(v_partition_id, v_offset, v_group)
+            || queen._progress_key(v_partition_id, v_offset, v_group)) IS NOT NULL) THEN
+        SELECT * INTO r FROM queen._message_jobs(v_partition_id, v_offset, NULL, v_group, clock_timestamp());
     END IF;
     RETURN json_build_object('task', j -> CASE WHEN queen._is_hook(j ->> 'queue') THEN 'queue' ELSE 'task' END, 'queue', j -> 'queue',
         'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
@@ -67,10 +74,14 @@ $$;
 
 -- Returns the id that a job shows, given that of its message. On a task, that is the one with which it was enqueued.
 CREATE OR REPLACE FUNCTION queen._job_id(p_id text, p_partition_id uuid, p_group text, p_state text, p_offset bigint) RETURNS text
-LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN starts_with(p_id, 'dlq:') AND (SELECT queen._records_completions(o.queue_id) FROM queen._owner(p_partition_id) o)
-        THEN queen._original_id(p_id, queen._job_headers(p_partition_id, p_group, p_state, p_offset)) ELSE p_id END
-$$;
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    IF starts_with(p_id, 'dlq:') IS NOT TRUE THEN
+        RETURN p_id;
+    END IF;
+    RETURN CASE WHEN (SELECT queen._records_completions(o.queue_id) FROM queen._owner(p_partition_id) o)
+        THEN queen._original_id(p_id, queen._job_headers(p_partition_id, p_group, p_state, p_offset)) ELSE p_id END;
+END $$;
 
 -- Returns the key of the jobs in a partition, or NULL. It is the inverse of _key_partition.
 CREATE OR REPLACE FUNCTION queen._job_key(p_partition text) RETURNS text

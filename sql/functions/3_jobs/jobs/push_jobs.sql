@@ -16,14 +16,19 @@ BEGIN
             RETURN;
         END IF;
     END IF;
-    SELECT array_agg(j.item) AS items, array_agg(j.payload) AS payloads, array_agg(j.id) AS ids, array_agg(j.headers) AS headers,
+    -- The payloads are looked up afterward, because each step of the sort would copy them, and large ones to disk.
+    SELECT array_agg(j.item) AS items, array_agg(p_jobs[j.place].payload) AS payloads, array_agg(j.id) AS ids, array_agg(j.headers) AS headers,
         array_agg(j.expires_at) AS expiries, array_agg(coalesce(j.producer_sub, p_producer_sub)) AS subs,
         array_agg(j.message_key) AS keys, array_agg(j.trace_id) AS trace_ids, array_agg(j.nonce) FILTER (WHERE j.is_first) AS nonces,
         array_agg(j.partition) FILTER (WHERE j.is_first) AS partitions, array_agg(j.size) FILTER (WHERE j.is_first) AS counts
     INTO r
     FROM (
         SELECT x.*, x.item = min(x.item) OVER w AS is_first, (count(*) OVER w)::integer AS size
-        FROM unnest(p_jobs) x WHERE x.deliver_at IS NULL
+        FROM (
+            SELECT u.place, (u.job).item, (u.job).partition, (u.job).id, (u.job).headers, (u.job).expires_at, (u.job).producer_sub,
+                (u.job).message_key, (u.job).trace_id, (u.job).nonce
+            FROM (SELECT unnest(p_jobs) AS job, generate_subscripts(p_jobs, 1) AS place) u WHERE (u.job).deliver_at IS NULL
+        ) x
         WINDOW w AS (PARTITION BY x.partition COLLATE "C")
         ORDER BY x.partition COLLATE "C", x.item
     ) j;

@@ -7,6 +7,7 @@ DECLARE
     v_request text := queen._debounce_request_key(p_queue, p_jobs[1].timer_key, p_jobs[1].id); -- such a job is alone
     v_reference text := CASE WHEN v_request IS NOT NULL THEN queen._job_value(p_tenant_id, v_request) #>> '{}' END;
     r_job queen._new_job;
+    v_own queen._new_job[];
 BEGIN
     IF v_reference IS NOT NULL THEN
         RETURN NEXT ROW(1, v_reference, true, (queen._parse_reference(v_reference)).transaction_id)::queen.enqueued_job;
@@ -26,25 +27,34 @@ BEGIN
         FROM queen._named_partition(q.id, t.name) p OFFSET 0) f
     WHERE f.at IS NOT NULL AND greatest(j.deliver_at, clock_timestamp())
         <= (SELECT s.created_at FROM queen._segment_at(f.id, f.at) s) + make_interval(secs => q.dedup_window_seconds);
-    -- A loop, because most of these jobs have a generated id, and then start no statement.
+    -- Most of these jobs have a generated id, and then the last statement is not started.
     FOREACH r_job IN ARRAY p_jobs LOOP
         CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key, r_job.timer_key) = 0;
         CONTINUE WHEN NOT queen._is_own_id(p_queue, r_job);
-        RETURN QUERY
-        SELECT r_job.item, queen._encode_reference(p_queue, t.partition, r_job.id, NULL, t.deliver_at), true, r_job.id
-        FROM queen._scheduled_with_id(p_tenant_id, p_queue, r_job.partition, r_job.id) t WHERE t.key_role IS NOT NULL
+        r_job.payload := NULL;
+        v_own := array_append(v_own, r_job);
+    END LOOP;
+    IF v_own IS NULL THEN
+        RETURN;
+    END IF;
+    RETURN QUERY
+    SELECT j.item, f.reference, true, j.id
+    FROM unnest(v_own) j CROSS JOIN LATERAL (
+        SELECT queen._encode_reference(p_queue, t.partition, j.id, NULL, t.deliver_at)
+        FROM queen._scheduled_with_id(p_tenant_id, p_queue, j.partition, j.id) t WHERE t.key_role IS NOT NULL
         UNION ALL
-        SELECT r_job.item, queen.reference_v1(p_queue, queen._partition_name(k.partition_id), r_job.id, k.at), true, r_job.id
+        SELECT queen.reference_v1(p_queue, queen._partition_name(k.partition_id), j.id, k.at)
         FROM queen._named_queue(p_tenant_id, p_queue) q
         CROSS JOIN LATERAL (
-            SELECT queen._id_hash(q.id, r_job.id) AS hash,
-                CASE WHEN r_job.partition = 'Default' THEN 0
-                    ELSE coalesce((SELECT queen._id_seed(p.id) FROM queen._named_partition(q.id, r_job.partition) p), -1) END AS scope,
-                queen._window_start(q.dedup_window_seconds) + greatest(r_job.deliver_at - clock_timestamp(), '0') AS since
+            SELECT queen._id_hash(q.id, j.id) AS hash,
+                CASE WHEN j.partition = 'Default' THEN 0
+                    ELSE coalesce((SELECT queen._id_seed(p.id) FROM queen._named_partition(q.id, j.partition) p), -1) END AS scope,
+                queen._window_start(q.dedup_window_seconds) + greatest(j.deliver_at - clock_timestamp(), '0') AS since
             OFFSET 0) i
         CROSS JOIN LATERAL queen._id_holder(i.hash, i.scope, i.since) k
-        WHERE queen._message_key(r_job.headers) IS NULL;
-    END LOOP;
+        WHERE queen._message_key(j.headers) IS NULL
+        OFFSET 0
+    ) f (reference);
 END $$;
 
 -- Reports whether a job has an id that an application has chosen; see 2_log/push/job_ids.sql. The function is inlined.

@@ -51,7 +51,7 @@ async function send(dispatcher: Dispatcher, client: Client, method: Method, opti
   let response: Head | undefined;
   try {
     const config = client.getConfig();
-    const body = options.body === undefined ? undefined : (config.bodySerializer!(options.body) as string);
+    const body = options.body === undefined ? undefined : ((options.bodySerializer ?? config.bodySerializer)!(options.body) as string);
     const headers = Object.fromEntries(config.headers as Iterable<[string, string]>);
     for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = String(value);
     const { origin, pathname, search } = new URL(client.buildUrl(options));
