@@ -58,13 +58,21 @@ def is_undecryptable(error: Exception) -> bool:
 
 
 class WorkerLink(Link):
-    """Uses the worker's connections, which lead to the server of the lease and cost less than those of httpx."""
+    """Uses the worker's connections, which lead to the server of the lease."""
 
     def __init__(self, worker: WorkerBase):
         self._worker, self.loop = worker, worker.loop
 
     def send(self, request: Request) -> Any:
-        return asyncio.run_coroutine_threadsafe(self._send(request), self._worker.loop).result()
+        worker = self._worker
+        if not worker.may_block():
+            return asyncio.run_coroutine_threadsafe(self._send(request), worker.loop).result()
+        for attempt in itertools.count(1):
+            try:
+                return _decode(worker.request_blocking(**_arguments(request)))
+            except (RegentError, httpx.TransportError) as error:
+                if not asyncio.run_coroutine_threadsafe(self._await_retry(attempt, error), worker.loop).result():
+                    raise
 
     async def send_async(self, request: Request) -> Any:
         if asyncio.get_running_loop() is self.loop:
@@ -72,19 +80,31 @@ class WorkerLink(Link):
         return await asyncio.wrap_future(asyncio.run_coroutine_threadsafe(self._send(request), self._worker.loop))
 
     async def _send(self, request: Request) -> Any:
-        worker, method = self._worker, request.method or ("GET" if request.body is None else "POST")
         for attempt in itertools.count(1):
             try:
-                response = await worker.request(method, request.path, params=request.params, json=request.body)
-                return json.loads(response.content) if response.content else None
+                return _decode(await self._worker.request(**_arguments(request)))
             except (RegentError, httpx.TransportError) as error:
-                may_repeat = _http.transient(error) and attempt < (worker.options.tries or _http.PUSH_TRIES)
-                may_repeat = may_repeat and not is_undecryptable(error)
-                if not (may_repeat and await worker.canceled.sleep(_http.retry_delay(attempt, error))):
+                if not await self._await_retry(attempt, error):
                     raise
+
+    async def _await_retry(self, attempt: int, error: RegentError | httpx.TransportError) -> bool:
+        """Wait until a failed attempt may be repeated, or return False if it may not."""
+        worker = self._worker
+        may_repeat = _http.transient(error) and attempt < (worker.options.tries or _http.PUSH_TRIES)
+        may_repeat = may_repeat and not is_undecryptable(error)
+        return may_repeat and await worker.canceled.sleep(_http.retry_delay(attempt, error))
 
     def is_stopping(self) -> bool:
         return self._worker.is_stopping()
 
     def note_cancellation(self, message: Message) -> None:
         note_cancellation(message.info)
+
+
+def _arguments(request: Request) -> dict[str, Any]:
+    method = request.method or ("GET" if request.body is None else "POST")
+    return {"method": method, "path": request.path, "params": request.params, "json": request.body}
+
+
+def _decode(response: httpx.Response) -> Any:
+    return json.loads(response.content) if response.content else None

@@ -1,6 +1,7 @@
 """Sends the requests of the workers on one event loop."""
 
 import functools
+from collections.abc import Callable
 from typing import Any
 
 import httpx
@@ -19,7 +20,18 @@ class Requests:
         self.client, self._threads = client, threads
         hide_requests(str(client.base_url))
 
-    async def send(
+    @property
+    def blocks(self) -> bool:
+        """The client is synchronous, so any thread can call the result of prepare."""
+        return self._threads is not None
+
+    async def send(self, method: str, path: str, **arguments: Any) -> httpx.Response:
+        """Make one request, with the arguments of prepare."""
+        request = self.prepare(method, path, **arguments)
+        response: httpx.Response = await (self._threads.run(request) if self._threads else request())
+        return response
+
+    def prepare(
         self,
         method: str,
         path: str,
@@ -28,14 +40,12 @@ class Requests:
         json: object = None,
         timeout: httpx.Timeout | float | None = None,
         hangup: Hangup | None = None,
-    ) -> httpx.Response:
-        """Make one request. If json is bytes, it is sent as it is."""
+    ) -> Callable[[], Any]:
+        """Return the call of the client that makes a request. If json is bytes, it is sent as it is."""
         client = self.client
         options: dict[str, Any] = {"params": params, "timeout": client.timeout if timeout is None else timeout}
         if json is not None:
             options["content"] = json if isinstance(json, bytes) else encode_json(json)
             options["headers"] = {"Content-Type": "application/json"}
         options["extensions"] = {WORKER: hangup or Hangup()}
-        request: Any = functools.partial(client.request, method, absolute_url(client.base_url, path), **options)
-        response: httpx.Response = await (self._threads.run(request) if self._threads else request())
-        return response
+        return functools.partial(client.request, method, absolute_url(client.base_url, path), **options)

@@ -162,7 +162,17 @@ class WorkerBase:
 
     async def request(self, method: str, path: str, **arguments: Any) -> httpx.Response:
         """Make one request and raise RegentError for an error response."""
-        response = await self._requests.send(method, path, **arguments)
+        return self._checked(await self._requests.send(method, path, **arguments))
+
+    def may_block(self) -> bool:
+        """Report whether a handler's thread can call request_blocking."""
+        return self._requests.blocks and not self.canceled.is_set()
+
+    def request_blocking(self, method: str, path: str, **arguments: Any) -> httpx.Response:
+        """Do the same as request in the calling thread, which saves four switches between threads."""
+        return self._checked(self._requests.prepare(method, path, **arguments)())
+
+    def _checked(self, response: httpx.Response) -> httpx.Response:
         _release.note(self._requests.client, response)
         raise_unless_result(response)
         self.has_reached_server = True
