@@ -17,9 +17,12 @@ import (
 // guardSetUp creates the queues, and a function that does the same kinds of work as Regent's but never changes.
 const guardSetUp = `
 SELECT queen.define_job_queue_v1('task', '{}'), queen.configure_queue_v1('ordered', '{}');
+SELECT queen.define_job_queue_v1('batches', '{}'), queen.define_job_queue_v1('listed', '{}');
+SELECT count(*) FROM queen.enqueue_many_v2('listed', array_fill('1'::json, '{50}'));
 SELECT queen.pop_v1(q, 1, '` + consumerGroup + `') FROM unnest('{task,ordered}'::text[]) q;
 CREATE TABLE public.reference (id integer PRIMARY KEY, n bigint NOT NULL, note text) WITH (fillfactor = 20);
 INSERT INTO public.reference SELECT i, 0, md5(i::text) FROM generate_series(1, 20) i;
+CREATE TABLE public.notes AS SELECT 'note ' || md5(i::text) AS note FROM generate_series(1, 2500) i;
 CREATE FUNCTION public.reference(p_id integer) RETURNS void LANGUAGE plpgsql
 SET plan_cache_mode = force_generic_plan SET enable_seqscan = off SET enable_bitmapscan = off AS $$
 DECLARE
@@ -32,6 +35,17 @@ BEGIN
         UPDATE public.reference x SET n = greatest(x.n, r.n) + 1, note = r.note WHERE x.id = i;
     END LOOP;
 END $$`
+
+// guardedStatements have many jobs or large ones. The names are those of their counts.
+var guardedStatements = [][2]string{
+	{"task: page of 50 jobs", `SELECT queen.log_query_jobs_v1('{"queue": "listed"}', 50)`},
+	{"task: 50 delayed jobs with ids", `
+		SELECT count(*) FROM queen.enqueue_many_v2('batches', array_fill('1'::json, '{50}'), (
+			SELECT jsonb_agg(jsonb_build_object('delayMs', 3600000, 'transactionId', 'order-' || gen_random_uuid()))
+			FROM generate_series(1, 50)))`},
+	{"task: delayed job of 100 KB", `
+		SELECT queen.enqueue_v2('batches', (SELECT json_agg(x.note) FROM public.notes x), '{"delayMs": 3600000}')`},
+}
 
 // counter runs a call, and may count its instructions.
 type counter func(name string, call func() error) error
@@ -94,8 +108,20 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 		if err := queues[0].consume(ctx); err != nil {
 			return err
 		}
+		for _, statement := range guardedStatements {
+			if err := count(statement[0], func() error {
+				_, err := conn.Exec(ctx, statement[1])
+				return err
+			}); err != nil {
+				return err
+			}
+		}
 		for _, q := range queues {
-			for _, step := range []func(context.Context) error{q.pushAsServer, q.consume, q.pushInTransaction, q.consume} {
+			steps := []func(context.Context) error{q.pushAsServer("push", nil), q.consume, q.pushInTransaction, q.consume}
+			if q.name == "task" { // a client library has applied the task's rules, which a plain push must look up
+				steps = append(steps, q.pushAsServer("enqueue", []bool{true}), q.consume)
+			}
+			for _, step := range steps {
 				if err := step(ctx); err != nil {
 					return fmt.Errorf("queue %s: %w", q.name, err)
 				}
@@ -105,19 +131,21 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 	return nil
 }
 
-func (q guardedQueue) pushAsServer(ctx context.Context) error {
-	id := uuid.Must(uuid.NewV7()).String()
-	if q.name == "task" {
-		id = generatedID(q.name)
-	}
-	return q.count(q.name+": push over HTTP", func() error {
-		_, err := db.New(q.conn).Push(ctx, db.PushParams{
-			Queues: []string{q.name}, Partitions: []string{q.partition}, Counts: []int32{1}, Payloads: []string{q.payload},
-			TransactionIds: []*string{&id}, Nonces: []int64{1}, Sealed: []bool{false},
-			SkipLocked: true, TenantID: uuid.MustParse(defaultTenant), CallID: new(int64(1)),
+func (q guardedQueue) pushAsServer(verb string, ownOptions []bool) func(context.Context) error {
+	return func(ctx context.Context) error {
+		id := uuid.Must(uuid.NewV7()).String()
+		if q.name == "task" {
+			id = generatedID(q.name)
+		}
+		return q.count(q.name+": "+verb+" over HTTP", func() error {
+			_, err := db.New(q.conn).Push(ctx, db.PushParams{
+				Queues: []string{q.name}, Partitions: []string{q.partition}, Counts: []int32{1}, Payloads: []string{q.payload},
+				TransactionIds: []*string{&id}, Nonces: []int64{1}, Sealed: []bool{false}, OwnOptions: ownOptions,
+				SkipLocked: true, TenantID: uuid.MustParse(defaultTenant), CallID: new(int64(1)),
+			})
+			return err
 		})
-		return err
-	})
+	}
 }
 
 func (q guardedQueue) pushInTransaction(ctx context.Context) error {
