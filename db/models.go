@@ -71,7 +71,7 @@ type ChangedRow struct {
 	Error            *string
 }
 
-// What was committed since an earlier position, with one element for each change. Its kind is write (a partition has messages up to an end offset), lease (a group's lease on a partition has ended or returned tokens) or queue (options, controls or groups have changed). If complete is false, anything may have changed.
+// What was committed since an earlier position, with one element for each change. Its kind is write (a partition has messages up to an end offset), lease (a group's lease on a partition has ended or returned tokens) or queue (options, controls or groups have changed). An element of the kind check says that a check of a job is due in as many milliseconds as its end offset. If complete is false, anything may have changed.
 type ChangesRowV2 struct {
 	Position       string
 	Complete       bool

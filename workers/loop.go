@@ -90,7 +90,10 @@ const (
 // returned; it never returns an error, since a failed step is retried later.
 func (l *Loop) Run(ctx context.Context) {
 	_ = l.Lease.register(ctx) // on failure, the first claim retries and reports the error
-	for wait(ctx, l.jitter()); ctx.Err() == nil; {
+	first, cancel := l.untilDue(ctx, 0)
+	wait(first, l.jitter())
+	cancel()
+	for ctx.Err() == nil {
 		unchanged := l.unchanged()
 		l.pause(ctx, l.runUntilSuccess(ctx), unchanged)
 	}

@@ -46,12 +46,8 @@ func (l *Loop) unchanged() <-chan struct{} {
 // pause waits between two runs: for Every, and then until the loop's rest ends or something changes. The channel must
 // have been obtained before the last run.
 func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
-	if l.Due != nil {
-		var end context.CancelFunc
-		ctx, end = context.WithCancel(ctx)
-		defer end()
-		go l.endWhenDue(ctx, end, min(restPerRun*time.Since(last.began), l.Every))
-	}
+	ctx, cancel := l.untilDue(ctx, min(restPerRun*time.Since(last.began), l.Every))
+	defer cancel()
 	if !wait(ctx, l.Every+l.jitter()) || unchanged == nil {
 		return
 	}
@@ -73,14 +69,19 @@ func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
 	wait(ctx, l.jitter()) // a change ends the rests of all loops, which would otherwise each take a connection
 }
 
-// endWhenDue calls end when Due reports work, but not before least has passed.
-func (l *Loop) endWhenDue(ctx context.Context, end context.CancelFunc, least time.Duration) {
-	if !wait(ctx, least) {
-		return
+// untilDue returns a context that ends when Due reports work, but not before least has passed.
+func (l *Loop) untilDue(parent context.Context, least time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(parent)
+	if l.Due != nil {
+		go func() {
+			defer cancel()
+			if wait(ctx, least) {
+				select {
+				case <-l.Due:
+				case <-ctx.Done():
+				}
+			}
+		}()
 	}
-	select {
-	case <-l.Due:
-		end()
-	case <-ctx.Done():
-	}
+	return ctx, cancel
 }

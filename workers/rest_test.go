@@ -2,6 +2,7 @@ package workers_test
 
 import (
 	"context"
+	"log/slog"
 	"math"
 	"sync"
 	"testing"
@@ -130,4 +131,29 @@ func TestARestingServerTakesOverWithinTwoPeriods(t *testing.T) {
 			d.locked(func() { require.WithinRange(t, d.claimedAt, d.heldUntil, stoppedAt.Add(2*period)) })
 		})
 	}
+}
+
+func TestDueWorkEndsAPauseButLeavesTimeForOtherWork(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		const runTime = 10 * time.Millisecond
+		due, started := make(chan struct{}, 1), make(chan time.Time, 1)
+		defer workers.Start(t.Context(), &workers.Loop{
+			Every: time.Hour, Jitter: time.Hour, Due: due, Log: slog.New(slog.DiscardHandler),
+			Step: func(context.Context) (workers.Result, error) {
+				started <- time.Now()
+				time.Sleep(runTime)
+				return workers.Result{Done: true}, nil
+			},
+		})()
+		delay := func() time.Duration {
+			now := time.Now()
+			due <- struct{}{}
+			return (<-started).Sub(now)
+		}
+		require.Zero(t, delay(), "before the first run")
+		time.Sleep(time.Second)
+		require.Zero(t, delay(), "during a pause")
+		require.Equal(t, 4*runTime, delay(), "during a run")
+	})
 }

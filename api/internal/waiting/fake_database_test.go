@@ -325,7 +325,7 @@ func (d *fakeDatabase) deliverOne(p *fakePartition, group string, leases bool) d
 	default:
 		c.leasedTo = c.committed + 1
 	}
-	row := db.SliceRow{PartitionID: p.id, Partition: p.name, HeadOffset: p.head, LastOffset: holder.leasedTo}
+	row := db.SliceRow{PartitionID: p.id, Partition: p.name, HeadOffset: p.head, LastOffset: holder.leasedTo, Payloads: []string{"1"}}
 	if holder != c {
 		lease = fmt.Sprintf("00000000-0000-8001-8000-%012d", d.writes)
 		if leases {

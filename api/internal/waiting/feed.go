@@ -172,7 +172,8 @@ func (f *feed) interval(popsWait bool) (_ time.Duration, unchanged <-chan struct
 	case f.hintsSuffice():
 		return hintedInterval, nil
 	}
-	return min(max(minInterval+f.startedAt.Sub(f.foundAt), intervalPerRead*f.took), PollInterval), nil
+	sinceFound := min(f.startedAt.Sub(f.foundAt), PollInterval)
+	return min(max(minInterval+sinceFound, intervalPerRead*f.took), PollInterval), nil
 }
 
 // sync returns after a read of the feed that began during the call. Concurrent callers share one.

@@ -1,6 +1,7 @@
 package waiting
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync"
@@ -25,10 +26,11 @@ type faults struct{}
 
 func (faults) Write(line []byte) (int, error) { panic(string(line)) }
 
-// testPop is a pop of up to two leases.
+// testPop is a pop of several leases.
 type testPop struct {
 	Key
 	autoAck        bool
+	leases         int32 // 0 means two
 	unorderedBatch int32
 	watches        bool // as the loop of an idle task does
 }
@@ -75,7 +77,7 @@ func (s *testServer) attempt(p testPop, immediate bool) (rows []db.SliceRow, err
 		})
 		return rows, err
 	}
-	args := db.ClaimParams{Queue: p.Queue, ConsumerGroup: p.Group, Batch: 9, MaxPartitions: 2, LeaseMode: SeparateLeases, UnorderedBatch: p.unorderedBatch}
+	args := db.ClaimParams{Queue: p.Queue, ConsumerGroup: p.Group, Batch: 9, MaxPartitions: cmp.Or(p.leases, 2), LeaseMode: SeparateLeases, UnorderedBatch: p.unorderedBatch}
 	if p.autoAck {
 		args.LeaseMode = NoLease
 	}
@@ -85,7 +87,7 @@ func (s *testServer) attempt(p testPop, immediate bool) (rows []db.SliceRow, err
 			return nil, err
 		}
 		if !catchUp {
-			return group.Claim(s.ctx, args, 3, immediate)
+			return group.Claim(s.ctx, args, int(args.MaxPartitions)+1, immediate)
 		}
 		if _, err := group.CatchUp(s.ctx); err != nil {
 			return nil, err

@@ -54,6 +54,7 @@ async function send(dispatcher: Dispatcher, client: Client, method: Method, opti
     const body = options.body === undefined ? undefined : ((options.bodySerializer ?? config.bodySerializer)!(options.body) as string);
     const headers = Object.fromEntries(config.headers as Iterable<[string, string]>);
     for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = String(value);
+    headers['accept-encoding'] = 'identity'; // only fetch decompresses
     const { origin, pathname, search } = new URL(client.buildUrl(options));
     const request = { origin, path: pathname + search, method: method.toUpperCase(), headers, body };
     let text: string;

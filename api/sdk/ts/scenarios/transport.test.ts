@@ -1,0 +1,122 @@
+// The requests that bypass fetch, against a server of this test.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { test, type TestContext } from 'node:test';
+import { promisify } from 'node:util';
+import { Regent, type RegentOptions } from '../src/index.js';
+
+const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+const QUEUED = JSON.stringify([{ index: 0, status: 'queued' }]);
+type Handler = (request: IncomingMessage, response: ServerResponse) => void;
+
+const queued: Handler = (_, response) => response.writeHead(201, { 'Content-Type': 'application/json' }).end(QUEUED);
+/** Only fetch adds this header. */
+const isFetch = (request: IncomingMessage) => 'sec-fetch-mode' in request.headers;
+
+/** Returns a client of a server that passes all requests but the check of its release to handle, and records them. */
+async function serve(t: TestContext, handle: Handler, options?: RegentOptions) {
+  const requests: (IncomingMessage & { body: string })[] = [];
+  const server = createServer((request, response) => {
+    if (request.url?.endsWith('/livez')) return void response.end();
+    void text(request).then((body) => {
+      requests.push(Object.assign(request, { body }));
+      handle(request, response);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => {
+    server.closeAllConnections();
+    server.close();
+  });
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/prefix`;
+  return { client: new Regent(url, { tries: 1, ...options }), requests, url };
+}
+
+await test('a request has the same path, headers and body with and without fetch', async (t) => {
+  const { client, requests } = await serve(t, queued, { token: 'secret' });
+  client.client.setConfig({ headers: { 'X-Tenant': 'a' } });
+  const push = () => client.push('q', { value: 'é\u{1F600}', id: 'one' });
+  const result = await push();
+  client.client.interceptors.request.use((request) => request);
+  assert.deepEqual(await push(), result);
+  assert.deepEqual(requests.map(isFetch), [false, true]);
+  const [direct, fetched] = requests.map(({ method, url, body, headers }) =>
+    [method, url, body, ...['authorization', 'content-type', 'content-length', 'x-tenant'].map((name) => headers[name])]);
+  assert.deepEqual(direct, fetched);
+});
+
+await test("the application's fetch, interceptors and options of fetch see every request", async (t) => {
+  const original = globalThis.fetch;
+  const changes: ((client: Regent) => unknown)[] = [
+    ({ client }) => client.setConfig({ fetch: (request) => original(request) }),
+    ({ client }) => client.setConfig({ redirect: 'error' }),
+    ({ client }) => client.interceptors.response.use((response) => response),
+    ({ client }) => client.interceptors.error.use((error) => error),
+    () => t.mock.method(globalThis, 'fetch', (request: Request) => original(request)),
+  ];
+  for (const change of changes) {
+    const { client, requests } = await serve(t, queued);
+    await client.push('q', { value: 1 });
+    change(client);
+    await client.push('q', { value: 1 });
+    assert.deepEqual(requests.map(isFetch), [false, true], String(change));
+  }
+});
+
+await test('a fetch that was replaced before the import sees every request', async (t) => {
+  const { requests, url } = await serve(t, queued);
+  const program = `
+    const original = fetch;
+    globalThis.fetch = (request) => original(request);
+    const { Regent } = await import(${JSON.stringify(new URL('../src/index.js', import.meta.url))});
+    await new Regent(${JSON.stringify(url)}).push('q', { value: 1 });`;
+  await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
+  assert.deepEqual(requests.map(isFetch), [true]);
+});
+
+await test("requests go through the application's global dispatcher, such as that of a proxy", async (t) => {
+  const [direct, proxy] = [await serve(t, queued), await serve(t, queued)];
+  await direct.client.push('q', { value: 1 });
+  const dispatcher = Reflect.get(globalThis, DISPATCHER) as { dispatch(request: object, handler: object): unknown };
+  const { origin } = new URL(proxy.url);
+  Reflect.set(globalThis, DISPATCHER, { dispatch: (request: object, handler: object) => dispatcher.dispatch({ ...request, origin }, handler) });
+  t.after(() => Reflect.set(globalThis, DISPATCHER, dispatcher));
+  await direct.client.push('q', { value: 2 });
+  assert.deepEqual([direct.requests.length, proxy.requests.map(isFetch)], [1, [false]]);
+});
+
+await test('a redirect is followed, and another origin does not receive the token', async (t) => {
+  const target = await serve(t, queued);
+  const { client } = await serve(t, (_, response) => response.writeHead(307, { Location: target.url }).end(), { token: 'secret' });
+  assert.equal((await client.push('q', { value: 1 }))[0].status, 'queued');
+  assert.deepEqual(target.requests.map(({ method, headers }) => [method, headers.authorization]), [['POST', undefined]]);
+});
+
+await test('failures are reported as with fetch', async (t) => {
+  const cases: [Handler, object][] = [
+    [(_, response) => response.writeHead(429, { 'Retry-After': '7' }).end('{"error": "wait", "code": "QN429"}'),
+      { name: 'RegentError', message: 'wait', status: 429, code: 'QN429', afterMs: 7000 }],
+    [(_, response) => response.writeHead(502).end('<html>'), { name: 'RegentError', message: 'Bad Gateway', status: 502 }],
+    [(request) => request.socket.destroy(), { name: 'TypeError', message: 'fetch failed' }],
+    [({ socket }, response) => response.writeHead(201).write(QUEUED, () => socket.destroy()), { name: 'TypeError' }],
+    [(_, response) => response.writeHead(201, { 'Content-Type': 'application/json' }).end('[{'), { name: 'SyntaxError' }],
+  ];
+  for (const [handle, expected] of cases) {
+    const { client, requests } = await serve(t, handle);
+    await assert.rejects(client.push('q', { value: 1 }), expected);
+    client.client.interceptors.request.use((request) => request);
+    await assert.rejects(client.push('q', { value: 1 }), expected);
+    assert.deepEqual(requests.map(isFetch), [false, true]);
+  }
+});
+
+await test('a timeout closes the connection, so that the server stops waiting', async (t) => {
+  let closed: Promise<unknown> | undefined;
+  const { client } = await serve(t, (_, response) => void (closed = once(response, 'close')), { timeoutMs: 2000 });
+  await assert.rejects(client.push('q', { value: 1 }), { message: 'the request timed out' });
+  await (closed ?? assert.fail('the request has not arrived'));
+});
