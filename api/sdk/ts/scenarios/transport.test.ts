@@ -9,7 +9,6 @@ import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { Regent, type RegentOptions } from '../src/index.js';
 
-const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
 const QUEUED = JSON.stringify([{ index: 0, status: 'queued' }]);
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
@@ -81,12 +80,13 @@ await test('a fetch that was replaced before the import sees every request', asy
 await test("requests go through the application's global dispatcher, such as that of a proxy", async (t) => {
   const [direct, proxy] = [await serve(t, queued), await serve(t, queued)];
   await direct.client.push('q', { value: 1 });
-  const dispatcher = Reflect.get(globalThis, DISPATCHER) as { dispatch(request: object, handler: object): unknown };
   const { origin } = new URL(proxy.url);
-  Reflect.set(globalThis, DISPATCHER, { dispatch: (request: object, handler: object) => dispatcher.dispatch({ ...request, origin }, handler) });
-  t.after(() => Reflect.set(globalThis, DISPATCHER, dispatcher));
+  const key = [2, 1].map((version) => Symbol.for(`undici.globalDispatcher.${version}`)).find((each) => each in globalThis)!;
+  const dispatcher = Reflect.get(globalThis, key) as { dispatch(request: object, handler: object): unknown };
+  Reflect.set(globalThis, key, { dispatch: (request: object, handler: object) => dispatcher.dispatch({ ...request, origin }, handler) });
+  t.after(() => Reflect.set(globalThis, key, dispatcher));
   await direct.client.push('q', { value: 2 });
-  assert.deepEqual([direct.requests.length, proxy.requests.map(isFetch)], [1, [false]]);
+  assert.deepEqual([direct.requests.length, proxy.requests.map(isFetch)], [1, [true]]);
 });
 
 await test('a redirect is followed, and another origin does not receive the token', async (t) => {

@@ -1,10 +1,11 @@
 // Sends the generated client's requests to the dispatcher beneath Node's fetch. The Request, Response and streams of fetch
-// cost more than everything else in a small request. The dispatcher is still the application's, with its proxy, its
-// certificates and its instrumentation.
+// cost more than everything else in a small request. The dispatcher still has the application's certificates, and reports
+// to its instrumentation.
 import type { Client } from '../gen/client/index.js';
 
-/** The part of undici's Dispatcher that all its versions provide under this symbol. */
-const DISPATCHER = Symbol.for('undici.globalDispatcher.1');
+/** The global dispatcher, by the version of its interface. If there is a second, the first is a wrapper of it. */
+const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+/** What is needed of the first version. */
 interface Dispatcher {
   dispatch(request: { origin: string; path: string; method: string; headers: Record<string, string>; body?: string }, handler: {
     onConnect(abort: (reason: unknown) => void): void;
@@ -30,7 +31,7 @@ const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? gl
 /** Returns a client whose requests bypass fetch whenever that is allowed and no code of the application would see them there. */
 export function dispatching(client: Client, isAllowed: () => boolean): Client {
   const route = (method: Method) => (options: Options) => {
-    const dispatcher = (globalThis as { [DISPATCHER]?: Dispatcher })[DISPATCHER];
+    const dispatcher = plainDispatcher();
     return dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : client[method](options);
   };
   return { ...client, get: route('get'), post: route('post'), put: route('put'), delete: route('delete') } as Client;
@@ -39,6 +40,17 @@ export function dispatching(client: Client, isAllowed: () => boolean): Client {
 /** Reports whether the client has an interceptor. */
 export function isIntercepted({ interceptors: { request, response, error } }: Client): boolean {
   return [request, response, error].some(({ fns }) => fns.some(Boolean));
+}
+
+/** Returns the global dispatcher, unless it is a proxy or a mock. Those can treat the older interface differently. */
+function plainDispatcher(): Dispatcher | undefined {
+  const [first, second] = DISPATCHERS.map((key) => Reflect.get(globalThis, key) as Dispatcher | undefined);
+  const isUsable = first?.constructor.name === 'Dispatcher1Wrapper' ? isAgent(second) : isAgent(first) && isAgent(second ?? first);
+  return isUsable ? first : undefined;
+}
+
+function isAgent(dispatcher: object | undefined): boolean {
+  return dispatcher?.constructor.name === 'Agent';
 }
 
 function isPlain(client: Client): boolean {
