@@ -144,15 +144,15 @@ func (s *Subscription) claim(ctx context.Context, args db.ClaimParams, candidate
 		if g.state != listed {
 			return s.search(ctx, args)
 		}
-		l, began := g.list, time.Now()
+		l, resumes, began := g.list, g.list.pacing.resumes, time.Now()
 		tried := l.take(min(candidates, maxCandidates), began)
 		if len(tried) == 0 {
 			break
 		}
 		rows, refused, err := s.call(ctx, withCandidates(args, tried))
 		missed := l.claimed(tried, rows, err != nil || refused, time.Now())
-		// What was ready when the claim began must be gone. The partitions that it has not reached keep their earlier time.
-		l.pacing.claimed(Messages(rows), s.leftNothing(args, rows) && l.ready(began, 1) == 0, began, time.Now())
+		// A partition that the claim has not reached keeps its earlier time, so it counts as ready at began.
+		l.pacing.claimed(Messages(rows), s.leftNothing(args, rows) && l.ready(began, 1) == 0, resumes, began, time.Now())
 		if err != nil || len(rows) > 0 || refused {
 			return rows, err // the partitions that it missed are checked in the background
 		}

@@ -20,7 +20,8 @@ const (
 	// minInterval is the least time between reads. It applies after a Poke, and after a read that found a push from
 	// elsewhere without a hint, because more are then likely. With each read that finds none, it doubles up to PollInterval.
 	minInterval = 4 * time.Millisecond
-	// intervalPerRead keeps those frequent reads from loading a database that is already slow to answer them.
+	// Those frequent reads are also intervalPerRead times the duration of the last one apart, up to PollInterval, so that
+	// they add little load to a database that is already slow.
 	intervalPerRead = 8
 	// restInterval applies while changes are announced and there is none. It matters only if the listening connection
 	// has failed and that has not been noticed yet.

@@ -110,7 +110,7 @@ func (l *list) move(e *entry, to entryState, at time.Time) {
 		heap.Remove(l.heapOf(e), e.index)
 	}
 	if e.state == leased && to == queued { // its messages have waited for the lease, and must not also wait for a pause
-		l.pacing.until = time.Time{}
+		l.pacing.resume()
 	}
 	e.state, e.at = to, at
 	e.version++

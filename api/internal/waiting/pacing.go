@@ -26,13 +26,22 @@ type pacing struct {
 	until     time.Time // waiting pops make no claim before this
 	recent    float64   // the delivered messages, each weighted by its age
 	countedAt time.Time
+	resumes   int // tells a claim whether a backlog has appeared while it ran
 }
 
-// claimed records a claim that began and ended at these times.
-func (p *pacing) claimed(messages int, leftNothing bool, began, now time.Time) {
+// resume ends the pause, and prevents those of the running claims, because there may be a backlog.
+func (p *pacing) resume() {
+	p.until = time.Time{}
+	p.resumes++
+}
+
+// claimed records a claim that began and ended at these times. resumes is the value of that field when it began.
+func (p *pacing) claimed(messages int, leftNothing bool, resumes int, began, now time.Time) {
 	p.recent = p.recent*math.Exp(-now.Sub(p.countedAt).Seconds()/rateWindow.Seconds()) + float64(messages)
 	p.countedAt, p.until = now, time.Time{}
-	if leftNothing && p.recent >= pacedRate*rateWindow.Seconds() {
+	if !leftNothing {
+		p.resume()
+	} else if p.resumes == resumes && p.recent >= pacedRate*rateWindow.Seconds() {
 		p.until = now.Add(min(pausesPerClaim*now.Sub(began), maxPause))
 	}
 }

@@ -162,6 +162,26 @@ func TestTheEndOfABusyKeysLeaseEndsAPause(t *testing.T) {
 	})
 }
 
+func TestABacklogThatAppearsDuringAClaimPreventsItsPause(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		var busy *fakePartition
+		s := newPacedServer(t, func(d *fakeDatabase) { busy = d.addPartition("a") })
+		s.keepUp(t)
+		for range 50 {
+			s.pushHere(busy)
+			s.pushHere(busy)
+			held, err := s.wait(wholeQueue("a", "g"), time.Second)
+			require.NoError(t, err)
+			s.pushHere(nil)
+			time.AfterFunc(time.Nanosecond, func() { s.complete(held) })
+			s.receive(t, 100)
+			_, took := s.receive(t, 100)
+			require.LessOrEqual(t, took, longestCall)
+		}
+	})
+}
+
 func TestAPopThatDoesNotWaitIsNotPaced(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
