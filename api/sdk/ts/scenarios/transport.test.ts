@@ -7,6 +7,8 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
+import type { Call } from '../src/core/caller.js';
+import { pauseSchedule, popQueue, push } from '../src/gen/sdk.gen.js';
 import { Regent, type RegentOptions } from '../src/index.js';
 
 const QUEUED = JSON.stringify([{ index: 0, status: 'queued' }]);
@@ -35,17 +37,26 @@ async function serve(t: TestContext, handle: Handler, options?: RegentOptions) {
   return { client: new Regent(url, { tries: 1, ...options }), requests, url };
 }
 
-await test('a request has the same path, headers and body with and without fetch', async (t) => {
-  const { client, requests } = await serve(t, queued, { token: 'secret' });
-  client.client.setConfig({ headers: { 'X-Tenant': 'a' } });
-  const push = () => client.push('q', { value: 'é\u{1F600}', id: 'one' });
-  const result = await push();
-  client.client.interceptors.request.use((request) => request);
-  assert.deepEqual(await push(), result);
-  assert.deepEqual(requests.map(isFetch), [false, true]);
-  const [direct, fetched] = requests.map(({ method, url, body, headers }) =>
-    [method, url, body, ...['authorization', 'content-type', 'content-length', 'x-tenant'].map((name) => headers[name])]);
-  assert.deepEqual(direct, fetched);
+await test('a request has the same path, headers, body and result with and without fetch', async (t) => {
+  const names = ['accept', 'authorization', 'content-type', 'content-length', 'user-agent', 'x-tenant'];
+  const path = { queue: 'é q' };
+  const calls: Call<unknown>[] = [
+    (client) => push({ client, body: { items: [{ queue: 'q', payload: 'é\u{1F600}' }] } }),
+    (client) => popQueue({ client, path, query: { consumerGroup: 'a&b' }, parseAs: 'text' }),
+    (client) => pauseSchedule({ client, path: { ...path, name: 'n' } }), // a POST without a body
+  ];
+  for (const headers of [{ 'X-Tenant': 'a' }, { 'User-Agent': 'shop' }]) {
+    for (const call of calls) {
+      const { client, requests } = await serve(t, queued, { token: 'secret' });
+      client.client.setConfig({ headers });
+      const result = await client['caller'].once(call);
+      client.client.interceptors.request.use((request) => request);
+      assert.deepEqual(await client['caller'].once(call), result);
+      assert.deepEqual(requests.map(isFetch), [false, true]);
+      const [direct, fetched] = requests.map(({ method, url, body, headers }) => [method, url, body, ...names.map((name) => headers[name])]);
+      assert.deepEqual(direct, fetched);
+    }
+  }
 });
 
 await test("the application's fetch, interceptors and options of fetch see every request", async (t) => {
@@ -53,6 +64,7 @@ await test("the application's fetch, interceptors and options of fetch see every
   const changes: ((client: Regent) => unknown)[] = [
     ({ client }) => client.setConfig({ fetch: (request) => original(request) }),
     ({ client }) => client.setConfig({ redirect: 'error' }),
+    ({ client }) => client.setConfig({ parseAs: 'json' }),
     ({ client }) => client.interceptors.response.use((response) => response),
     ({ client }) => client.interceptors.error.use((error) => error),
     () => t.mock.method(globalThis, 'fetch', (request: Request) => original(request)),

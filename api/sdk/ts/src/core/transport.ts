@@ -21,8 +21,10 @@ type Options = Parameters<Client['get']>[0];
 /** What this library reads of a response. */
 type Head = Pick<Response, 'ok' | 'status' | 'statusText'> & { headers: Pick<Headers, 'get' | 'has'> };
 
-/** The settings of the generated client that send applies. Any other is meant for fetch. */
+/** The settings of the generated client that send applies. Any other, or another parseAs, is left to that client. */
 const SETTINGS = new Set(['baseUrl', 'headers', 'querySerializer', 'bodySerializer', 'parseAs']);
+/** Those of fetch. Web application firewalls commonly refuse a request without them. */
+const DEFAULT_HEADERS = { accept: '*/*', 'user-agent': 'node' };
 const REDIRECTS = [301, 302, 303, 307, 308];
 
 /** Undefined in another runtime, or if a mock or a framework has already replaced it. */
@@ -54,18 +56,20 @@ function isAgent(dispatcher: object | undefined): boolean {
 }
 
 function isPlain(client: Client): boolean {
-  const hasOnlySettings = Object.entries(client.getConfig()).every(([name, value]) => value === undefined || SETTINGS.has(name));
-  return globalThis.fetch === nodeFetch && hasOnlySettings && !isIntercepted(client);
+  const config = client.getConfig();
+  const hasOnlySettings = Object.entries(config).every(([name, value]) => value === undefined || SETTINGS.has(name));
+  return globalThis.fetch === nodeFetch && hasOnlySettings && config.parseAs === 'auto' && !isIntercepted(client);
 }
 
-/** Has the results of the generated client's request, which also resolves with its errors. */
+/** Returns what the generated client's request would. Like that, it reports an error in its result and never rejects. */
 async function send(dispatcher: Dispatcher, client: Client, method: Method, options: Options): Promise<unknown> {
   let response: Head | undefined;
   try {
     const config = client.getConfig();
     const body = options.body === undefined ? undefined : ((options.bodySerializer ?? config.bodySerializer)!(options.body) as string);
-    const headers = Object.fromEntries(config.headers as Iterable<[string, string]>);
+    const headers: Record<string, string> = { ...DEFAULT_HEADERS, ...Object.fromEntries(config.headers as Iterable<[string, string]>) };
     for (const [name, value] of Object.entries(options.headers ?? {})) headers[name.toLowerCase()] = String(value);
+    if (body === undefined) delete headers['content-type'];
     headers['accept-encoding'] = 'identity'; // only fetch decompresses
     const { origin, pathname, search } = new URL(client.buildUrl(options));
     const request = { origin, path: pathname + search, method: method.toUpperCase(), headers, body };
