@@ -13,8 +13,8 @@ const longestRest = 10 * time.Second
 // is open and has its plans, instead of competing with the loops for new ones.
 const popsFirst = 100 * time.Millisecond
 
-// restPerRun is how many times the duration of its last run a loop pauses at least, even if Due reports work. Under load,
-// each run then still has a batch.
+// Even if Due reports work, a loop pauses for restPerRun times the duration of its last run, or for Every if that is
+// less. Under load, each run then still has a batch.
 const restPerRun = 3
 
 // run describes a run of a loop that has succeeded.
@@ -43,10 +43,10 @@ func (l *Loop) unchanged() <-chan struct{} {
 	return l.Unchanged()
 }
 
-// pause waits between two runs: for Every, and then until the loop's rest ends or something changes. The channel must
-// have been obtained before the last run.
-func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
-	ctx, cancel := l.untilDue(ctx, min(restPerRun*time.Since(last.began), l.Every))
+// pause waits between two runs: for Every, and then until the loop's rest ends or something changes. Due can end both
+// waits. The channel must have been obtained before the last run.
+func (l *Loop) pause(loopCtx context.Context, last run, unchanged <-chan struct{}) {
+	ctx, cancel := l.untilDue(loopCtx, min(restPerRun*time.Since(last.began), l.Every))
 	defer cancel()
 	if !wait(ctx, l.Every+l.jitter()) || unchanged == nil {
 		return
@@ -56,7 +56,7 @@ func (l *Loop) pause(ctx context.Context, last run, unchanged <-chan struct{}) {
 		return
 	default:
 	}
-	rest := time.Until(l.restUntil(ctx, last))
+	rest := time.Until(l.restUntil(loopCtx, last)) // Due must not cancel its query, which would close the connection
 	if rest <= 0 {
 		return
 	}
