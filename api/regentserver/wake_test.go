@@ -36,16 +36,22 @@ func TestAWaitingJobContinuesBeforeTheNextRunOfMaintenance(t *testing.T) {
 			require.NoError(t, <-done)
 		})
 	}
+	// The feed reports a check only within 250 ms of its due time, which a slow machine can miss.
+	await := func(condition string) {
+		t.Helper()
+		awaitTrue(t, db, `WITH missed AS (
+			UPDATE queen.job_checks SET due_at = clock_timestamp() WHERE due_at < clock_timestamp() - interval '250 ms') `+condition)
+	}
 	work(parent)
 	job, err := parent.Enqueue(t.Context(), s.Client(), 1)
 	require.NoError(t, err)
 	const isWaiting = `SELECT EXISTS (SELECT FROM queen.jobs WHERE task = 'parent' AND state = 'postponed')`
-	awaitTrue(t, db, isWaiting)
+	await(isWaiting)
 
 	_, err = db.Pool.Exec(t.Context(), `SELECT queen.signal_job_v1($1, 'go', '1')`, job.Reference())
 	require.NoError(t, err)
-	awaitTrue(t, db, isWaiting+` AND EXISTS (SELECT FROM queen.jobs WHERE task = 'child')`)
+	await(isWaiting + ` AND EXISTS (SELECT FROM queen.jobs WHERE task = 'child')`)
 
 	work(child)
-	awaitTrue(t, db, `SELECT EXISTS (SELECT FROM queen.jobs WHERE task = 'parent' AND state = 'completed')`)
+	await(`SELECT EXISTS (SELECT FROM queen.jobs WHERE task = 'parent' AND state = 'completed')`)
 }

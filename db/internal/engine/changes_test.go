@@ -136,3 +136,22 @@ func TestChangesNameTheQueuesOfPushesAndOfNewOptions(t *testing.T) {
 	require.Equal(t, []string{"q"}, row.Queues)
 	require.Empty(t, r.next(100).Kinds)
 }
+
+func TestChangesReportTheFirstCheckThatIsDueAboutNow(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	db.SlowClock(t)
+	r := newChangeReaderOn(t, db)
+	add := func(item, inMillis int) generated.ChangesRowV2 {
+		_, err := db.Pool.Exec(t.Context(), `INSERT INTO queen.job_checks (partition_id, "offset", item, due_at)
+			VALUES (gen_random_uuid(), 0, $1, clock_timestamp() + $2::integer * interval '1 ms')`, item, inMillis)
+		require.NoError(t, err)
+		return r.next(100)
+	}
+	require.Empty(t, add(0, -60_000).Kinds, "an overdue check would otherwise end every pause of the loop")
+	require.Empty(t, add(1, 60_000).Kinds)
+	child := add(1, 240)
+	require.Equal(t, []string{"check"}, child.Kinds)
+	require.InDelta(t, 140, child.EndOffsets[0], 100)
+	require.Equal(t, []int64{0}, add(0, -10).EndOffsets)
+}
