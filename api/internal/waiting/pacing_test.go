@@ -141,6 +141,49 @@ func TestPacingNeverDelaysABacklog(t *testing.T) {
 	}
 }
 
+// No message is left in these cases, but a pause would waste a slot, because the next claim could not take more.
+func TestPacingLeavesOutAFullOrLimitedConsumer(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		leases int32
+		limit  int
+	}{"a worker with one slot": {leases: 1}, "a limited task": {leases: 100, limit: 1}} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := newPacedServer(t, func(d *fakeDatabase) {
+					if c.limit > 0 {
+						d.controls[[2]string{"a", "g"}] = &fakeControls{slots: c.limit}
+					}
+				})
+				for range 500 {
+					s.pushHere(nil)
+					_, took := s.receive(t, c.leases)
+					require.LessOrEqual(t, took, longestCall)
+				}
+			})
+		})
+	}
+}
+
+func TestNoPauseFollowsAClaimThatHasNotTriedAllReadyPartitions(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := newPacedServer(t, func(*fakeDatabase) {})
+		s.keepUp(t)
+		time.Sleep(maxPause)
+		s.pushHere(nil)
+		s.pushHere(nil)
+		group, err := s.Subscribe(t.Context(), db.SubscribeParams{Queue: "a", ConsumerGroup: "g"})
+		require.NoError(t, err)
+		args := db.ClaimParams{Queue: "a", ConsumerGroup: "g", Batch: 1, MaxPartitions: 2, LeaseMode: SeparateLeases}
+		for range 2 {
+			rows, err := group.Claim(t.Context(), args, 1, false)
+			require.NoError(t, err)
+			require.Len(t, rows, 1)
+		}
+	})
+}
+
 // The claims of other keys leave nothing that is ready, because the busy key has a lease.
 func TestTheEndOfABusyKeysLeaseEndsAPause(t *testing.T) {
 	t.Parallel()

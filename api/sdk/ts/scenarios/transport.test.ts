@@ -126,6 +126,16 @@ await test('failures are reported as with fetch', async (t) => {
   }
 });
 
+await test('an empty response has the same result as with fetch', async (t) => {
+  const { client, requests } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end());
+  const results = () => Promise.all(([undefined, 'text'] as const).map((parseAs) =>
+    client['caller'].once((client) => popQueue({ client, path: { queue: 'q' }, ...(parseAs && { parseAs }) }))));
+  assert.deepEqual(await results(), [{}, '']);
+  client.client.interceptors.request.use((request) => request);
+  assert.deepEqual(await results(), [{}, '']);
+  assert.deepEqual(requests.map(isFetch), [false, false, true, true]);
+});
+
 await test('a timeout closes the connection, so that the server stops waiting', async (t) => {
   let closed: Promise<unknown> | undefined;
   const { client } = await serve(t, (_, response) => void (closed = once(response, 'close')), { timeoutMs: 2000 });
