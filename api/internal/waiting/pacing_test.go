@@ -185,44 +185,33 @@ func TestNoPauseFollowsAClaimThatHasNotTriedAllReadyPartitions(t *testing.T) {
 }
 
 // The claims of other keys leave nothing that is ready, because the busy key has a lease.
-func TestTheEndOfABusyKeysLeaseEndsAPause(t *testing.T) {
+func TestTheEndOfABusyKeysLeaseIsNotFollowedByAPause(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		var busy *fakePartition
-		s := newPacedServer(t, func(d *fakeDatabase) { busy = d.addPartition("a") })
-		s.keepUp(t)
-		for range 50 {
-			s.pushHere(busy)
-			s.pushHere(busy)
-			held, err := s.wait(wholeQueue("a", "g"), time.Second)
-			require.NoError(t, err)
-			s.pushHere(nil)
-			s.receive(t, 100)
-			s.complete(held)
-			_, took := s.receive(t, 100)
-			require.LessOrEqual(t, took, longestCall)
-		}
-	})
-}
-
-func TestABacklogThatAppearsDuringAClaimPreventsItsPause(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		var busy *fakePartition
-		s := newPacedServer(t, func(d *fakeDatabase) { busy = d.addPartition("a") })
-		s.keepUp(t)
-		for range 50 {
-			s.pushHere(busy)
-			s.pushHere(busy)
-			held, err := s.wait(wholeQueue("a", "g"), time.Second)
-			require.NoError(t, err)
-			s.pushHere(nil)
-			time.AfterFunc(time.Nanosecond, func() { s.complete(held) })
-			s.receive(t, 100)
-			_, took := s.receive(t, 100)
-			require.LessOrEqual(t, took, longestCall)
-		}
-	})
+	for name, endsDuringClaim := range map[string]bool{"it ends during a pause": false, "it ends during a claim": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var busy *fakePartition
+				s := newPacedServer(t, func(d *fakeDatabase) { busy = d.addPartition("a") })
+				s.keepUp(t)
+				for range 50 {
+					s.pushHere(busy)
+					s.pushHere(busy)
+					held, err := s.wait(wholeQueue("a", "g"), time.Second)
+					require.NoError(t, err)
+					s.pushHere(nil)
+					if endsDuringClaim {
+						time.AfterFunc(time.Nanosecond, func() { s.complete(held) })
+					}
+					s.receive(t, 100)
+					if !endsDuringClaim {
+						s.complete(held)
+					}
+					_, took := s.receive(t, 100)
+					require.LessOrEqual(t, took, longestCall)
+				}
+			})
+		})
+	}
 }
 
 func TestAPopThatDoesNotWaitIsNotPaced(t *testing.T) {

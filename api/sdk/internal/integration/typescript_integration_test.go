@@ -166,7 +166,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 		for _, program := range examplesWith(t, "within") {
 			p.run(program)
 			require.Equal(t, []string{"17"}, p.query(`DELETE FROM orders RETURNING id::text`), program)
-			require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders', 1, 'copy', p_auto_ack => true, p_subscription_mode => 'all')`), program)
+			require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('shipments', 1, 'copy', p_auto_ack => true, p_subscription_mode => 'all')`), program)
 		}
 	})
 
@@ -174,7 +174,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 		p := newNodeProject(t)
 		p.query(`CREATE TABLE orders (id bigint PRIMARY KEY, customer text)`)
 		p.run("../drizzle1/build/example")
-		require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('orders')`))
+		require.Equal(t, []string{`{"id":17}`}, p.query(`SELECT payload::text FROM queen.pop_v1('shipments')`))
 	})
 
 	t.Run("TasksInTransactions", func(t *testing.T) { newNodeProject(t).run("task-transactions.test") })

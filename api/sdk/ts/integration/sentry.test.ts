@@ -31,3 +31,25 @@ await test('Sentry receives only the last failure, with its exception and the sc
   const found = events.map(({ tags, user, exception }) => [tags?.['regent.job'], tags?.['regent.task'], user?.id ?? 'nobody', exception?.values?.[0].value]);
   assert.deepEqual(found.sort(), users.map((user) => [user, task.name, user, 'attempt 3']));
 });
+
+await test("Sentry records the client's requests in the span of their caller", async () => {
+  const spans: { op: unknown; name: string; parent?: string }[] = [];
+  const sentry = Sentry.init({
+    dsn: 'http://key@127.0.0.1/1',
+    tracesSampleRate: 1,
+    defaultIntegrations: false,
+    integrations: [Sentry.nativeNodeFetchIntegration()],
+    transport: () => ({ send: () => Promise.resolve({}), flush: () => Promise.resolve(true) }),
+  });
+  sentry!.on('spanEnd', (span) => {
+    const { attributes, parent_span_id: parent } = Sentry.spanToJSON(span);
+    spans.push({ op: attributes['sentry.op'], name: String(attributes['url.path']), parent });
+  });
+  const regent = new Regent(process.env.REGENT_URL ?? '');
+  const parent = await Sentry.startSpan({ name: 'checkout' }, async (span) => {
+    await regent.push(randomUUID(), { value: 1 });
+    return span.spanContext().spanId;
+  });
+  await Sentry.close();
+  assert.deepEqual(spans.filter(({ name }) => name === '/api/v1/push'), [{ op: 'http.client', name: '/api/v1/push', parent }]);
+});

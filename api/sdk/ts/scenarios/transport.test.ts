@@ -108,6 +108,12 @@ await test('a redirect is followed, and another origin does not receive the toke
   assert.deepEqual(target.requests.map(({ method, headers }) => [method, headers.authorization]), [['POST', undefined]]);
 });
 
+await test('a request that has been answered with See Other is not sent again', async (t) => {
+  const { client, requests } = await serve(t, (_, response) => response.writeHead(303, { Location: '/result' }).end());
+  await assert.rejects(client.push('q', { value: 1 }), { name: 'RegentError', status: 303 });
+  assert.equal(requests.length, 1);
+});
+
 await test('failures are reported as with fetch', async (t) => {
   const cases: [Handler, object][] = [
     [(_, response) => response.writeHead(429, { 'Retry-After': '7' }).end('{"error": "wait", "code": "QN429"}'),

@@ -25,7 +25,8 @@ type Head = Pick<Response, 'ok' | 'status' | 'statusText'> & { headers: Pick<Hea
 const SETTINGS = new Set(['baseUrl', 'headers', 'querySerializer', 'bodySerializer', 'parseAs']);
 /** Those of fetch. Web application firewalls commonly refuse a request without them. */
 const DEFAULT_HEADERS = { accept: '*/*', 'user-agent': 'node' };
-const REDIRECTS = [301, 302, 303, 307, 308];
+/** After these, the request is sent again. 303 is not among them, because it says that the request has been processed. */
+const REDIRECTS = [301, 302, 307, 308];
 
 /** Undefined in another runtime, or if a mock or a framework has already replaced it. */
 const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? globalThis.fetch : undefined;
