@@ -106,8 +106,8 @@ func deadLetterCells(letter wire.DeadLetter, ofTask bool) []ui.Node {
 	return []ui.Node{
 		ui.Link(link("dead-letter", "id", letter.ID), idExcerpt(wire.FirstID(letter.TransactionID, letter.Headers))), errorExcerpt(letter.ErrorMessage),
 		ui.Join(ui.Name(letter.Queue), ui.If(function != "" && !letter.IsEncrypted, ui.Note(wire.Clip(function, excerptBytes)))),
-		ui.Unless(ofTask && isInternalPartition(letter.Partition), ui.Name(letter.Partition)),
-		ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), ui.Name(groupLabel(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
+		ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), ui.Name(letter.Partition)),
+		ui.Unless(ofTask && wire.IsInternalGroup(letter.ConsumerGroup), ui.Name(groupLabel(letter.ConsumerGroup))), ui.Time(letter.FailedAt),
 	}
 }
 
@@ -145,8 +145,8 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 	return recordDetails(record,
 		ui.Labeled("Transaction id", ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ownerFact(letter.Queue, ofTask),
-		ui.Labeled("Group", ui.Unless(ofTask && isInternalGroup(letter.ConsumerGroup), groupLink(letter.Queue, letter.ConsumerGroup))),
-		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
+		ui.Labeled("Group", ui.Unless(ofTask && wire.IsInternalGroup(letter.ConsumerGroup), groupLink(letter.Queue, letter.ConsumerGroup))),
+		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
 		ui.Labeled("Failed", ui.Time(letter.FailedAt)),
 		ui.Labeled("Offset", ui.Unless(ofTask, ui.Optional(letter.Offset, original))), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Key", record),
 		ui.Labeled("Job", ui.Unless(!ofTask || letter.Offset == nil, ui.Link(withQuery("job", letterJob(letter)), ui.Text("Show its status and steps")))),

@@ -150,8 +150,8 @@ func jobDetails(r *request, j wire.Job) (ui.Node, error) {
 	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
 		ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
 		ui.Labeled("Waits for", awaited(j)), ui.Labeled("Parent", parentLink(j)),
-		ui.Labeled("Partition", ui.Unless(ofTask && isInternalPartition(j.Partition), ui.Name(j.Partition))),
-		ui.Labeled("Group", ui.Unless(group == "" || ofTask && isInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupLabel(group))))),
+		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(j.Partition), ui.Name(j.Partition))),
+		ui.Labeled("Group", ui.Unless(group == "" || ofTask && wire.IsInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupLabel(group))))),
 		ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))), ui.Labeled("Duration", jobDuration(j)),
 	), ui.If(orZero(j.Details).HasJournal, ui.Reveal(journalPanel))), err
 }
@@ -226,7 +226,7 @@ func cancelJobDialog(r *request) (ui.Dialog, error) {
 	}
 	others, err := previewCancellation(r, j.Reference, r.group())
 	effect := "It will not run again."
-	if !isInternalGroup(r.group()) && j.State != "scheduled" {
+	if !wire.IsInternalGroup(r.group()) && j.State != "scheduled" {
 		effect = "Group " + groupName(r.group()) + " does not receive it again. Other groups are not affected."
 	}
 	return ui.Dialog{Title: "Cancel job " + ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), Submit: "Cancel the job", Danger: true,

@@ -29,8 +29,8 @@ func jobName(j wire.FoundJob) ui.Node {
 	id, group := ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), orZero(j.ConsumerGroup)
 	label := ui.Join(ui.Name(j.Task), ui.If(uuid.Validate(id) != nil, ui.Note(id)))
 	return ui.Line(j.Task+" "+id, ui.Link(withQuery("job", jobAddress(j.Reference, j.ConsumerGroup)), label),
-		ui.If(!isInternalGroup(group), ui.Note("Group "+groupName(group))),
-		ui.If(!isInternalPartition(j.Partition), ui.Note("Key "+ui.DisplayName(j.Partition))))
+		ui.If(!wire.IsInternalGroup(group), ui.Note("Group "+groupName(group))),
+		ui.If(!wire.IsInternalPartition(j.Partition), ui.Note("Key "+ui.DisplayName(j.Partition))))
 }
 
 func jobArguments(j wire.FoundJob) ui.Node {

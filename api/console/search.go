@@ -71,7 +71,7 @@ func searchJobsByID(r *request) (ui.Node, error) {
 		if isReference && j.State == "unknown" {
 			return ui.Empty("No job", "This is the reference of a job, but retention may have deleted it."), nil
 		}
-		if d := j.Details; d != nil && (isReference || isInternalGroup(orZero(j.ConsumerGroup))) {
+		if d := j.Details; d != nil && (isReference || wire.IsInternalGroup(orZero(j.ConsumerGroup))) {
 			table.Add(reference, ui.Link(link("job", "reference", reference), ui.Name(d.Task)), jobBadge(j, d.Postponed), ui.Optional(d.CreatedAt, ui.Time))
 		}
 	}

@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"net/url"
-	"regexp"
 
 	"github.com/dustin/go-humanize"
 
@@ -13,18 +12,6 @@ import (
 
 // recentSeconds is the period for which the list of tasks shows their activity.
 const recentSeconds = "300"
-
-// conflatingGroup is the group of the workers of a task that has one run for each key.
-const conflatingGroup = "tasks"
-
-func isInternalGroup(group string) bool {
-	return group == "" || group == queueMode || group == conflatingGroup
-}
-
-var internalPartition = regexp.MustCompile(`^Default(-high|-low)?(-[0-9]{1,4})?$`)
-
-// isInternalPartition reports whether Regent has chosen a partition, and not the producer.
-func isInternalPartition(name string) bool { return internalPartition.MatchString(name) }
 
 // findTask returns nil if the queue is not that of a task.
 func findTask(r *request, queue string) (*wire.TaskStats, error) {

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"encoding/json"
+	"regexp"
 	"time"
 )
 
@@ -53,6 +54,16 @@ type JobDetails struct {
 func (j Job) Waits() bool {
 	return j.State == "scheduled" || j.State == "pending" || j.State == "retrying"
 }
+
+// IsInternalGroup reports whether no user has named a group. It is then queue mode, or that of a task with one run for each key.
+func IsInternalGroup(group string) bool {
+	return group == "" || group == "__QUEUE_MODE__" || group == "tasks"
+}
+
+var internalPartition = regexp.MustCompile(`^Default(-high|-low)?(-[0-9]{1,4})?$`)
+
+// IsInternalPartition reports whether Regent has chosen a partition, and not the producer.
+func IsInternalPartition(name string) bool { return internalPartition.MatchString(name) }
 
 // OutputRequest stores the output of a leased message.
 type OutputRequest struct {

@@ -149,9 +149,13 @@ func jobTable(job wire.Job) term.Table {
 		row("task", details.Task)
 	}
 	row("queue", job.Queue)
-	row("partition", job.Partition)
+	if !wire.IsInternalPartition(job.Partition) {
+		row("partition", job.Partition)
+	}
 	row("id", job.TransactionID)
-	row("group", client.Deref(job.ConsumerGroup))
+	if group := client.Deref(job.ConsumerGroup); !wire.IsInternalGroup(group) {
+		row("group", group)
+	}
 	if job.Attempts != nil {
 		row("attempts", fmt.Sprint(*job.Attempts))
 	}

@@ -126,7 +126,7 @@ Encrypted payloads match no filter, and with --dsn they are not shown.`,
 
 // namedGroup returns the group of a job, or "" if it is one that Regent uses for tasks.
 func namedGroup(job wire.FoundJob) string {
-	if group := client.Deref(job.ConsumerGroup); group != "__QUEUE_MODE__" && group != "tasks" {
+	if group := client.Deref(job.ConsumerGroup); !wire.IsInternalGroup(group) {
 		return group
 	}
 	return ""

@@ -163,3 +163,12 @@ func TestUniqueAndExpiringSchedule(t *testing.T) {
 		require.Contains(t, s.run(1, "schedule fire Q n"), "previous job is unfinished")
 	})
 }
+
+func TestJobStatusNamesOnlyTheGroupAndPartitionThatAUserHasChosen(t *testing.T) {
+	eachBackend(t, func(s session) {
+		s.run(0, "job enqueue Q 7 --id first")
+		require.NotRegexp(s.t, `partition:|group:`, s.run(0, "job status first --queue Q -o table"))
+		s.run(0, "pop Q --group G")
+		require.Regexp(s.t, `group: +\S`, s.run(0, "job status first --queue Q --group G -o table"))
+	})
+}
