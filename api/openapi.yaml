@@ -11157,7 +11157,7 @@ components:
           format: int32
           type: integer
         state:
-          description: The newest active definition is in force. One lapses after five minutes without a worker, in which another had one.
+          description: "The newest active definition is in force. lapsed: it has ended, because it had no worker for five minutes while another had one."
           enum:
             - in_force
             - active
@@ -34026,7 +34026,7 @@ paths:
         - jobs
       x-access-level: read-write
     put:
-      description: The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+      description: The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
       operationId: report-worker
       parameters:
         - description: A UUID that the worker has chosen at its start.

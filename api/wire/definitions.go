@@ -60,7 +60,7 @@ type DefineJobQueueResponse struct {
 // TaskDefinition is a definition that workers of a task have had.
 type TaskDefinition struct {
 	Number      int32           `json:"number" doc:"Counts the definitions in the order in which they were first seen."`
-	State       string          `json:"state" enum:"in_force,active,lapsed,retired" doc:"The newest active definition is in force. One lapses after five minutes without a worker, in which another had one."`
+	State       string          `json:"state" enum:"in_force,active,lapsed,retired" doc:"The newest active definition is in force. lapsed: it has ended, because it had no worker for five minutes while another had one."`
 	Definition  QueueDefinition `json:"definition"`
 	FirstSeenAt time.Time       `json:"firstSeenAt"`
 	LastSeenAt  time.Time       `json:"lastSeenAt"`

@@ -46,7 +46,7 @@ func (h *workerHandler) register(api *router) {
 	route(api, auth.ReadWrite, huma.Operation{
 		OperationID: "report-worker", Method: http.MethodPut, Path: path + "/{id}", Tags: tags,
 		Summary:     "Report that a worker is running",
-		Description: "The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.",
+		Description: "The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.",
 		RequestBody: requiredBody("The worker.", wire.WorkerReport{
 			Name: "web-1:42", Tasks: []wire.ReportedTask{{Queue: "emails", Running: 3}}, Schedules: []wire.ReportedSchedule{},
 		}),

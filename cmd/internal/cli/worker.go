@@ -93,8 +93,8 @@ func newWorkerShowCmd() *cobra.Command {
 func newDefinitionsCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "definitions QUEUE", Short: "List the definitions that the workers of a task have had", Args: cobra.ExactArgs(1),
-		Long: `Definitions lists them newest first. The newest active one is in force. One lapses
-after five minutes without a worker, in which another had one.`,
+		Long: `Definitions lists them newest first. The newest active one is in force. One that has
+had no worker for five minutes, while another had one, ends with the state lapsed.`,
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		text, err := c.Definitions(cmd.Context(), args[0])
@@ -109,7 +109,7 @@ func newRetireCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "retire QUEUE NUMBER", Short: "Stop using a definition of a task at once", Args: cobra.ExactArgs(2),
 		Long: `Retire gives the queue the options of the next definition, as after a rollback,
-without waiting for this one to lapse. Its workers keep running. If it needs
+without waiting for this one to end. Its workers keep running. If it needs
 order and the next does not, stop them first.`,
 		Example: `  regent worker retire emails 2`,
 	}

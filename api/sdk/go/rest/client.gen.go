@@ -7909,11 +7909,11 @@ type TaskDefinition struct {
 	// Number Counts the definitions in the order in which they were first seen.
 	Number int32 `json:"number"`
 
-	// State The newest active definition is in force. One lapses after five minutes without a worker, in which another had one.
+	// State The newest active definition is in force. lapsed: it has ended, because it had no worker for five minutes while another had one.
 	State TaskDefinitionState `json:"state"`
 }
 
-// TaskDefinitionState The newest active definition is in force. One lapses after five minutes without a worker, in which another had one.
+// TaskDefinitionState The newest active definition is in force. lapsed: it has ended, because it had no worker for five minutes while another had one.
 type TaskDefinitionState string
 
 // TaskDefinitions defines model for TaskDefinitions.
@@ -12472,7 +12472,7 @@ type ClientInterface interface {
 
 	// ReportWorkerWithBody Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -12481,7 +12481,7 @@ type ClientInterface interface {
 
 	// ReportWorker Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -16446,7 +16446,7 @@ func (c *Client) RemoveWorker(ctx context.Context, id string, reqEditors ...Requ
 
 // ReportWorkerWithBody Report that a worker is running
 //
-// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 //
 // Takes any type of body and a specified content type.
 //
@@ -16465,7 +16465,7 @@ func (c *Client) ReportWorkerWithBody(ctx context.Context, id string, contentTyp
 
 // ReportWorker Report that a worker is running
 //
-// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -29365,7 +29365,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReportWorkerWithBodyWithResponse Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -29374,7 +29374,7 @@ type ClientWithResponsesInterface interface {
 
 	// ReportWorkerWithResponse Report that a worker is running
 	//
-	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+	// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -50894,7 +50894,7 @@ func (c *ClientWithResponses) RemoveWorkerWithResponse(ctx context.Context, id s
 
 // ReportWorkerWithBodyWithResponse Report that a worker is running
 //
-// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -50909,7 +50909,7 @@ func (c *ClientWithResponses) ReportWorkerWithBodyWithResponse(ctx context.Conte
 
 // ReportWorkerWithResponse Report that a worker is running
 //
-// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+// The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

@@ -1964,7 +1964,7 @@ export const removeWorker = <ThrowOnError extends boolean = false>(options: Opti
 /**
  * Report that a worker is running
  *
- * The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and lets others lapse.
+ * The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the worker's definitions active, and ends those that no worker has any more.
  */
 export const reportWorker = <ThrowOnError extends boolean = false>(options: Options<ReportWorkerData, ThrowOnError>): RequestResult<ReportWorkerResponses, ReportWorkerErrors, ThrowOnError> => (options.client ?? client).put<ReportWorkerResponses, ReportWorkerErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

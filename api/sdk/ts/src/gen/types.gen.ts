@@ -6802,7 +6802,7 @@ export type TaskDefinition = {
      */
     number: number;
     /**
-     * The newest active definition is in force. One lapses after five minutes without a worker, in which another had one.
+     * The newest active definition is in force. lapsed: it has ended, because it had no worker for five minutes while another had one.
      */
     state: 'in_force' | 'active' | 'lapsed' | 'retired';
 };

@@ -24,8 +24,8 @@ class TaskDefinition:
         first_seen_at (datetime.datetime):
         last_seen_at (datetime.datetime):
         number (int): Counts the definitions in the order in which they were first seen.
-        state (TaskDefinitionState): The newest active definition is in force. One lapses after five minutes without a
-            worker, in which another had one.
+        state (TaskDefinitionState): The newest active definition is in force. lapsed: it has ended, because it had no
+            worker for five minutes while another had one.
     """
 
     definition: QueueDefinition

@@ -108,7 +108,7 @@ def sync_detailed(
     """Report that a worker is running
 
      The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
-    worker's definitions active, and lets others lapse.
+    worker's definitions active, and ends those that no worker has any more.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -143,7 +143,7 @@ def sync(
     """Report that a worker is running
 
      The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
-    worker's definitions active, and lets others lapse.
+    worker's definitions active, and ends those that no worker has any more.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -173,7 +173,7 @@ async def asyncio_detailed(
     """Report that a worker is running
 
      The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
-    worker's definitions active, and lets others lapse.
+    worker's definitions active, and ends those that no worker has any more.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
@@ -206,7 +206,7 @@ async def asyncio(
     """Report that a worker is running
 
      The client libraries send this every 15 seconds, and sooner if a waitsFor changes. It keeps the
-    worker's definitions active, and lets others lapse.
+    worker's definitions active, and ends those that no worker has any more.
 
     Args:
         id (str): A UUID that the worker has chosen at its start.
