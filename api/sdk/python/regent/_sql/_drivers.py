@@ -105,9 +105,14 @@ def _sqlalchemy(connection: Any, statement: Statement) -> Any:
     # With this isolation level, begin() succeeds and in_transaction() is true although every statement commits.
     if getattr(connection.connection.dbapi_connection, "autocommit", False):
         raise _outside("its isolation level is AUTOCOMMIT; pass a Connection or Session with another one")
-    sql = sys.modules["sqlalchemy"].text(statement.sql_with(r":argument\1"))
+    sql = _sqlalchemy_text(statement.sql_with(r":argument\1"))
     arguments = {f"argument{number}": value for number, value in enumerate(statement.arguments, 1)}
     return connection.execute(sql, arguments).scalar_one()
+
+
+@functools.cache
+def _sqlalchemy_text(sql: str) -> Any:
+    return sys.modules["sqlalchemy"].text(sql)
 
 
 def _sqlalchemy_session(session: Any, statement: Statement) -> Any:
