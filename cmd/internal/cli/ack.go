@@ -169,11 +169,7 @@ func (f *ackFlags) itemOf(l records.Record) (group string, item client.AckItem, 
 }
 
 func printAckResults(cmd *cobra.Command, format term.Format, results []client.AckResult) error {
-	items := make([]any, len(results))
-	for i, v := range results {
-		items[i] = v
-	}
-	return format.PrintList(cmd, results, items, func() term.Table { return ackResultTable(results) })
+	return format.PrintList(cmd, results, term.Items(results), func() term.Table { return ackResultTable(results) })
 }
 
 func ackResultTable(results []client.AckResult) term.Table {

@@ -71,11 +71,11 @@ func newContextListCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			all, items := []contextView{}, []any{}
+			all := []contextView{}
 			for _, name := range slices.Sorted(maps.Keys(f.Contexts)) {
-				all, items = append(all, viewContext(f, name)), append(items, viewContext(f, name))
+				all = append(all, viewContext(f, name))
 			}
-			return format.PrintList(cmd, all, items, func() term.Table { return contextTable(all...) })
+			return format.PrintList(cmd, all, term.Items(all), func() term.Table { return contextTable(all...) })
 		},
 	}
 	format.AddFlag(cmd)

@@ -76,11 +76,7 @@ func firstOf(args []string) string {
 }
 
 func printLetters(cmd *cobra.Command, format term.Format, letters []client.DeadLetter) error {
-	items := make([]any, len(letters))
-	for i, l := range letters {
-		items[i] = l
-	}
-	return format.PrintList(cmd, letters, items, func() term.Table {
+	return format.PrintList(cmd, letters, term.Items(letters), func() term.Table {
 		t := term.Table{Header: []string{"ID", "FAILED", "QUEUE", "PARTITION", "GROUP", "TRANSACTION ID", "RETRIES", "REASON"}}
 		for _, l := range letters {
 			t.Rows = append(t.Rows, []string{l.ID, l.FailedAt.Format(client.TimestampLayout), l.Queue, l.Partition, l.ConsumerGroup,

@@ -59,11 +59,7 @@ last statistics refresh, because the queue is too large to count.`,
 		if err := client.Decode(text, &groups); err != nil {
 			return fmt.Errorf("list groups: %w", err)
 		}
-		items := make([]any, len(groups))
-		for i, g := range groups {
-			items[i] = g
-		}
-		return format.PrintList(cmd, text, items, func() term.Table { return groupTable(groups) })
+		return format.PrintList(cmd, text, term.Items(groups), func() term.Table { return groupTable(groups) })
 	})
 }
 
@@ -376,10 +372,7 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 	if !dryRun {
 		return fmt.Errorf("this would %s group %q on %s; use --yes to confirm", verb, group, term.Count(int64(len(own)), "queue"))
 	}
-	items := make([]any, len(own))
-	for i, one := range own {
-		items[i] = one
-	}
+	items := term.Items(own)
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
 }
 

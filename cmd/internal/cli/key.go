@@ -148,11 +148,7 @@ func newKeyListCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			items := make([]any, len(keys))
-			for i, k := range keys {
-				items[i] = k
-			}
-			return flags.format.PrintList(cmd, keys, items, func() term.Table { return keyTable(keys) })
+			return flags.format.PrintList(cmd, keys, term.Items(keys), func() term.Table { return keyTable(keys) })
 		},
 	}
 	flags.addFlags(cmd)

@@ -37,13 +37,11 @@ func newKVListCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var items []any
 			table := term.Table{Header: []string{"KEY", "VERSION", "EXPIRES", "VALUE"}}
 			for _, row := range page.Rows {
-				items = append(items, row)
 				table.Rows = append(table.Rows, []string{row.Key, fmt.Sprint(row.Version), kvExpiry(row.ExpiresAt), term.OneLine(string(row.Value), 60)})
 			}
-			err = format.PrintList(cmd, page, items, func() term.Table { return table })
+			err = format.PrintList(cmd, page, term.Items(page.Rows), func() term.Table { return table })
 			if page.NextAfter != nil {
 				fmt.Fprintf(cmd.ErrOrStderr(), "regent: there are more keys; raise --limit or continue with --after %q\n", *page.NextAfter)
 			}
@@ -85,11 +83,10 @@ func newKVNamespacesCmd() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var items []any
 		table := term.Table{Header: []string{"NAMESPACE", "KEYS"}}
 		for _, n := range list.Namespaces {
-			items, table.Rows = append(items, n), append(table.Rows, []string{n.Namespace, humanize.Comma(n.Keys)})
+			table.Rows = append(table.Rows, []string{n.Namespace, humanize.Comma(n.Keys)})
 		}
-		return format.PrintList(cmd, list, items, func() term.Table { return table })
+		return format.PrintList(cmd, list, term.Items(list.Namespaces), func() term.Table { return table })
 	})
 }

@@ -90,11 +90,7 @@ func listMessages(cmd *cobra.Command, c client.Client, format term.Format, r cli
 	if len(messages) < r.Limit && r.Queue != "" && r.Partition == "" && (r.State+r.Status != "" || r.To != nil) {
 		warnOfUnreadPartitions(cmd, c, r.Queue)
 	}
-	items := make([]any, len(messages))
-	for i, m := range messages {
-		items[i] = m
-	}
-	err = format.PrintList(cmd, messages, items, func() term.Table {
+	err = format.PrintList(cmd, messages, term.Items(messages), func() term.Table {
 		t := browsedTable(messages, r)
 		addColumn(&t, "HEADERS", func(i int) string { return headersCell(messages[i].Data, messages[i].Headers, 60) })
 		return t

@@ -46,11 +46,7 @@ func noteFullPage(cmd *cobra.Command, listed, limit, offset int) {
 
 // printPage prints a document with a list of items, and says how to continue that list.
 func printPage[T any](cmd *cobra.Command, format term.Format, doc any, list []T, next string, asTable func([]T) term.Table) error {
-	items := make([]any, len(list))
-	for i, item := range list {
-		items[i] = item
-	}
-	err := format.PrintList(cmd, doc, items, func() term.Table { return asTable(list) })
+	err := format.PrintList(cmd, doc, term.Items(list), func() term.Table { return asTable(list) })
 	if err == nil && next != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "there may be more; continue with --after", next)
 	}

@@ -129,11 +129,7 @@ func whyHeldBack(cmd *cobra.Command, c client.Client, req client.PopRequest) str
 // printMessages prints messages, as NDJSON in a pipe.
 func printMessages(cmd *cobra.Command, format term.Format, messages []client.Message) error {
 	format = format.Resolve(cmd.OutOrStdout(), "ndjson")
-	items := make([]any, len(messages))
-	for i, m := range messages {
-		items[i] = m
-	}
-	return format.PrintList(cmd, messages, items, func() term.Table { return messageTable(messages) })
+	return format.PrintList(cmd, messages, term.Items(messages), func() term.Table { return messageTable(messages) })
 }
 
 func messageTable(messages []client.Message) term.Table {

@@ -79,11 +79,7 @@ func newQueueListCmd() *cobra.Command {
 		if err := client.Decode(text, &list); err != nil {
 			return fmt.Errorf("list queues: %w", err)
 		}
-		items := make([]any, len(list.Queues))
-		for i, q := range list.Queues {
-			items[i] = q
-		}
-		return format.PrintList(cmd, text, items, func() term.Table { return queueTable(list.Queues) })
+		return format.PrintList(cmd, text, term.Items(list.Queues), func() term.Table { return queueTable(list.Queues) })
 	})
 }
 

@@ -306,11 +306,7 @@ func partialApplyNote(plan []applied, work []int, n int) string {
 }
 
 func (f *applyFlags) show(cmd *cobra.Command, plan []applied) error {
-	items := make([]any, len(plan))
-	for i, a := range plan {
-		items[i] = a
-	}
-	return f.format.PrintList(cmd, plan, items, func() term.Table { return appliedTable(plan) })
+	return f.format.PrintList(cmd, plan, term.Items(plan), func() term.Table { return appliedTable(plan) })
 }
 
 func appliedTable(plan []applied) term.Table {

@@ -32,17 +32,16 @@ that a task declares belongs to its code, and is left out.`,
 		Args:    cobra.MinimumNArgs(1),
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, names []string) (err error) {
-		queues, items := make([]exportedQueue, len(names)), make([]any, len(names))
+		queues := make([]exportedQueue, len(names))
 		for i, name := range names {
 			if queues[i], err = exportQueue(cmd, c, name); err != nil {
 				return err
 			}
-			items[i] = queues[i]
 		}
 		if format.Resolve(cmd.OutOrStdout(), "yaml") == "table" {
 			format = "yaml"
 		}
-		return format.PrintList(cmd, queues, items, nil)
+		return format.PrintList(cmd, queues, term.Items(queues), nil)
 	})
 }
 

@@ -162,11 +162,7 @@ func newScheduleListCmd() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		items := make([]any, len(schedules))
-		for i := range schedules {
-			items[i] = schedules[i]
-		}
-		return format.PrintList(cmd, schedules, items, func() term.Table { return scheduleTable(schedules...) })
+		return format.PrintList(cmd, schedules, term.Items(schedules), func() term.Table { return scheduleTable(schedules...) })
 	})
 }
 

@@ -31,11 +31,7 @@ func newSinkStatusCmd() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var items []any
-		for _, s := range list.Sinks {
-			items = append(items, s)
-		}
-		return format.PrintList(cmd, list, items, func() term.Table { return sinkTable(list.Sinks) })
+		return format.PrintList(cmd, list, term.Items(list.Sinks), func() term.Table { return sinkTable(list.Sinks) })
 	})
 }
 

@@ -63,16 +63,14 @@ func (f *sinkVerifyFlags) run(cmd *cobra.Command, queue string) error {
 	if err != nil {
 		return err
 	}
-	var items []any
 	var lines []string
 	for _, v := range results {
-		items = append(items, v)
 		lines = append(lines, verificationLines(v)...)
 		if !v.Intact() {
 			err = term.WithCode(term.ExitCheck, errors.New("the archive has missing, damaged, unavailable or stray objects"))
 		}
 	}
-	return errors.Join(f.format.PrintList(cmd, results, items, func() term.Table { return term.Lines(lines...) }), err)
+	return errors.Join(f.format.PrintList(cmd, results, term.Items(results), func() term.Table { return term.Lines(lines...) }), err)
 }
 
 // commits returns the last window of each queue that the database has written to the archive. An archive must be

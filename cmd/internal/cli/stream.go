@@ -67,11 +67,11 @@ func (f *streamPartitionsFlags) run(cmd *cobra.Command, query string) error {
 		partitions = partitions[:f.limit]
 		cmd.PrintErrf("more partitions follow; raise --limit or continue with --after %s\n", partitions[f.limit-1].PartitionID)
 	}
-	items, table := make([]any, len(partitions)), term.Table{Header: []string{"ID", "QUEUE", "PARTITION", "KEYS"}}
-	for i, p := range partitions {
-		items[i], table.Rows = p, append(table.Rows, []string{p.PartitionID, p.Queue, p.Partition, humanize.Comma(p.StateKeys)})
+	table := term.Table{Header: []string{"ID", "QUEUE", "PARTITION", "KEYS"}}
+	for _, p := range partitions {
+		table.Rows = append(table.Rows, []string{p.PartitionID, p.Queue, p.Partition, humanize.Comma(p.StateKeys)})
 	}
-	return f.format.PrintList(cmd, partitions, items, func() term.Table { return table })
+	return f.format.PrintList(cmd, partitions, term.Items(partitions), func() term.Table { return table })
 }
 
 func (f *streamPartitionsFlags) request(query string) (r client.StreamPartitionsRequest, err error) {

@@ -47,11 +47,7 @@ regent task history has the details.`,
 		if err != nil {
 			return err
 		}
-		items := []any{}
-		for _, t := range tasks {
-			items = append(items, t)
-		}
-		return format.PrintList(cmd, tasks, items, func() term.Table { return taskTable(tasks) })
+		return format.PrintList(cmd, tasks, term.Items(tasks), func() term.Table { return taskTable(tasks) })
 	})
 }
 

@@ -82,11 +82,7 @@ func newTimerListCmd() *cobra.Command {
 			timers = timers[:*limit]
 			cmd.PrintErrf("more timers follow; raise --limit or continue with --after %q\n", timers[*limit-1].Key)
 		}
-		items := make([]any, len(timers))
-		for i := range timers {
-			items[i] = timers[i]
-		}
-		return format.PrintList(cmd, timers, items, func() term.Table { return timerTable(timers...) })
+		return format.PrintList(cmd, timers, term.Items(timers), func() term.Table { return timerTable(timers...) })
 	})
 }
 

@@ -83,11 +83,7 @@ Exits with code 5 if it finds a violation.`,
 }
 
 func (v verifyReport) report(cmd *cobra.Command, format term.Format) error {
-	items := make([]any, len(v.Breaches))
-	for i, b := range v.Breaches {
-		items[i] = b
-	}
-	if err := format.PrintList(cmd, v, items, v.table); err != nil {
+	if err := format.PrintList(cmd, v, term.Items(v.Breaches), v.table); err != nil {
 		return err
 	}
 	if v.Sound {

@@ -20,22 +20,22 @@ func newWorkerCmd() *cobra.Command {
 }
 
 // workersWhere returns the running workers for which keep is true.
-func workersWhere(cmd *cobra.Command, c client.Client, keep func(wire.ListedWorker) bool) ([]wire.ListedWorker, []any, error) {
+func workersWhere(cmd *cobra.Command, c client.Client, keep func(wire.ListedWorker) bool) ([]wire.ListedWorker, error) {
 	var list wire.WorkerList
 	text, err := c.Workers(cmd.Context())
 	if err == nil {
 		err = client.Decode(text, &list)
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("list workers: %w", err)
+		return nil, fmt.Errorf("list workers: %w", err)
 	}
-	workers, items := []wire.ListedWorker{}, []any{}
+	workers := []wire.ListedWorker{}
 	for _, w := range list.Workers {
 		if keep(w) {
-			workers, items = append(workers, w), append(items, w)
+			workers = append(workers, w)
 		}
 	}
-	return workers, items, nil
+	return workers, nil
 }
 
 func newWorkerListCmd() *cobra.Command {
@@ -46,7 +46,7 @@ seconds. One that has crashed disappears after a minute.`,
 	}
 	queue := cmd.Flags().String("task", "", "only the workers that have the task with this queue")
 	return clientCmd(cmd, func(c client.Client, format term.Format, _ []string) error {
-		workers, items, err := workersWhere(cmd, c, func(w wire.ListedWorker) bool {
+		workers, err := workersWhere(cmd, c, func(w wire.ListedWorker) bool {
 			return *queue == "" || slices.ContainsFunc(w.Tasks, func(t wire.WorkerTask) bool { return t.Queue == *queue })
 		})
 		if err != nil {
@@ -63,7 +63,7 @@ seconds. One that has crashed disappears after a minute.`,
 			table.Rows = append(table.Rows, []string{w.Name, w.StartedAt.Format(time.RFC3339), w.LastSeenAt.Format(time.RFC3339),
 				strconv.Itoa(len(w.Tasks)), term.OneLine(strings.Join(running, ", "), 80)})
 		}
-		return format.PrintList(cmd, workers, items, func() term.Table { return table })
+		return format.PrintList(cmd, workers, term.Items(workers), func() term.Table { return table })
 	})
 }
 
@@ -73,7 +73,7 @@ func newWorkerShowCmd() *cobra.Command {
 		Long: `Show takes a worker's name or id. Several workers can have the same name.`,
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
-		workers, items, err := workersWhere(cmd, c, func(w wire.ListedWorker) bool { return w.Name == args[0] || w.ID == args[0] })
+		workers, err := workersWhere(cmd, c, func(w wire.ListedWorker) bool { return w.Name == args[0] || w.ID == args[0] })
 		if err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func newWorkerShowCmd() *cobra.Command {
 				table.Rows = append(table.Rows, []string{w.ID, w.LastSeenAt.Format(time.RFC3339), task.Queue, strconv.Itoa(int(task.Running))})
 			}
 		}
-		return format.PrintList(cmd, workers, items, func() term.Table { return table })
+		return format.PrintList(cmd, workers, term.Items(workers), func() term.Table { return table })
 	})
 }
 
@@ -131,11 +131,10 @@ func printDefinitions(cmd *cobra.Command, format term.Format, text json.RawMessa
 	if err := client.Decode(text, &list); err != nil {
 		return err
 	}
-	table, items := term.Table{Header: []string{"NUMBER", "STATE", "LAST SEEN", "DEFINITION"}}, []any{}
+	table := term.Table{Header: []string{"NUMBER", "STATE", "LAST SEEN", "DEFINITION"}}
 	for _, d := range list.Definitions {
 		definition, _ := json.Marshal(d.Definition) // numbers can always be encoded
-		items = append(items, d)
 		table.Rows = append(table.Rows, []string{strconv.Itoa(int(d.Number)), d.State, d.LastSeenAt.Format(time.RFC3339), string(definition)})
 	}
-	return format.PrintList(cmd, list.Definitions, items, func() term.Table { return table })
+	return format.PrintList(cmd, list.Definitions, term.Items(list.Definitions), func() term.Table { return table })
 }

@@ -79,6 +79,15 @@ func (f Format) PrintList(cmd *cobra.Command, doc any, items []any, asTable func
 	return WriteJSON(out, doc, "  ")
 }
 
+// Items converts a list for PrintList.
+func Items[T any](list []T) []any {
+	items := make([]any, len(list))
+	for i, item := range list {
+		items[i] = item
+	}
+	return items
+}
+
 // writeLine writes one NDJSON line, using the item's Line method if it has one.
 func writeLine(out io.Writer, item any) error {
 	own, ok := item.(interface{ Line() ([]byte, error) })
