@@ -83,7 +83,7 @@ func newURLTarget(ctx context.Context, url string, o benchkit.Options) (*restTar
 	return &restTarget{url: url, queue: queue, o: o, stop: func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), client.CallTimeout)
 		defer cancel()
-		_, _ = c.DeleteQueue(ctx, queue)
+		_ = c.DeleteQueue(ctx, queue)
 		c.Close()
 	}}, nil
 }

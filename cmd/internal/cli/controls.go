@@ -117,10 +117,7 @@ func changeControls(cmd *cobra.Command, c client.Client, format term.Format, g c
 	} else if err == nil {
 		text, err = c.Controls(cmd.Context(), g)
 	}
-	var controls wire.GroupControls
-	if err == nil {
-		err = client.Decode(text, &controls)
-	}
+	controls, err := client.Decoded[wire.GroupControls](text, err)
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", cmd.Name(), g, err)
 	}
@@ -135,12 +132,8 @@ func changeControls(cmd *cobra.Command, c client.Client, format term.Format, g c
 	})
 }
 
-func readControls(cmd *cobra.Command, c client.Client, g client.GroupOnQueue) (controls *wire.GroupControls, err error) {
-	text, err := c.Controls(cmd.Context(), g)
-	if err == nil {
-		err = client.Decode(text, &controls)
-	}
-	return controls, err
+func readControls(cmd *cobra.Command, c client.Client, g client.GroupOnQueue) (*wire.GroupControls, error) {
+	return client.Decoded[*wire.GroupControls](c.Controls(cmd.Context(), g))
 }
 
 // controlsCell describes the pauses and limits of a group. It is empty if there are none.
@@ -192,10 +185,7 @@ func queuePauseCmd(paused bool, cmd *cobra.Command) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		text, err := c.SetQueuePaused(cmd.Context(), args[0], paused)
-		var result wire.QueuePause
-		if err == nil {
-			err = client.Decode(text, &result)
-		}
+		result, err := client.Decoded[wire.QueuePause](text, err)
 		if err != nil {
 			return fmt.Errorf("%s queue %q: %w", cmd.Name(), args[0], err)
 		}

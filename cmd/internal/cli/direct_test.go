@@ -31,8 +31,7 @@ func TestDSNStartsNoPartOfAServer(t *testing.T) {
 	defer c.Close()
 	_, err = c.Configure(t.Context(), client.ConfigureRequest{Queue: t.Name()})
 	require.NoError(t, err)
-	_, err = c.DeleteQueue(t.Context(), t.Name())
-	require.NoError(t, err)
+	require.NoError(t, c.DeleteQueue(t.Context(), t.Name()))
 	stacks := make([]byte, 8<<20)
 	require.NotRegexp(t, `regent/(api|workers)`, string(stacks[:runtime.Stack(stacks, true)]))
 }

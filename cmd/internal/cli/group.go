@@ -420,10 +420,7 @@ func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error
 	if status, ok := errors.AsType[*client.StatusError](err); term.IsDenied(err) || ok && status.Status == http.StatusForbidden {
 		return seekable(cmd.Context(), c, s)
 	}
-	var response struct{ Preview wire.SeekPreview }
-	if err == nil {
-		err = client.Decode(text, &response)
-	}
+	response, err := client.Decoded[struct{ Preview wire.SeekPreview }](text, err)
 	if p := response.Preview; err == nil {
 		if p.Partial {
 			fmt.Fprintln(cmd.ErrOrStderr(), "the queue is too large to count, so these numbers are lower bounds:")

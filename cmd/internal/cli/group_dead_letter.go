@@ -136,11 +136,7 @@ func readUnfinished(cmd *cobra.Command, c client.Client, g client.GroupOnQueue, 
 	if err != nil {
 		return nil, fmt.Errorf("read partition %q: %w", p.Name, err)
 	}
-	var state wire.MessageState
-	text, err := c.MessageState(cmd.Context(), id, offset)
-	if err == nil {
-		err = client.Decode(text, &state)
-	}
+	state, err := client.Decoded[wire.MessageState](c.MessageState(cmd.Context(), id, offset))
 	if err != nil {
 		return nil, fmt.Errorf("read offset %d of partition %q: %w", offset, p.Name, err)
 	}
@@ -161,11 +157,7 @@ func readGroupOnQueue(cmd *cobra.Command, c client.Client, g client.GroupOnQueue
 	if _, err := c.Controls(cmd.Context(), g); err != nil {
 		return groupOnQueue{}, fmt.Errorf("read %s: %w", g, err)
 	}
-	var detail groupDetail
-	text, err := c.Group(cmd.Context(), g.Group)
-	if err == nil {
-		err = client.Decode(text, &detail)
-	}
+	detail, err := client.Decoded[groupDetail](c.Group(cmd.Context(), g.Group))
 	on, found := detail[g.Queue]
 	if err == nil && !found {
 		err = fmt.Errorf("%s has not read any partition", g)
@@ -191,11 +183,7 @@ func (on groupOnQueue) failingPartition(g client.GroupOnQueue) (string, error) {
 }
 
 func readPosition(cmd *cobra.Command, c client.Client, g client.GroupOnQueue, partition string) (wire.PartitionState, error) {
-	var page wire.PartitionPage
-	text, err := c.Position(cmd.Context(), g, partition)
-	if err == nil {
-		err = client.Decode(text, &page)
-	}
+	page, err := client.Decoded[wire.PartitionPage](c.Position(cmd.Context(), g, partition))
 	switch {
 	case err != nil:
 		return wire.PartitionState{}, fmt.Errorf("read partition %q: %w", partition, err)

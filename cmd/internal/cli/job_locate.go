@@ -114,11 +114,7 @@ func locateJob(ctx context.Context, c client.Client, access jobAccess, id, queue
 // one that is only read.
 func searchID(ctx context.Context, c client.Client, access jobAccess, id, queue string) (all wire.LocatedJobs, err error) {
 	for {
-		var page wire.LocatedJobs
-		text, err := c.LocateJobs(ctx, id, queue, all.Next)
-		if err == nil {
-			err = client.Decode(text, &page)
-		}
+		page, err := client.Decoded[wire.LocatedJobs](c.LocateJobs(ctx, id, queue, all.Next))
 		if err != nil {
 			return all, err
 		}

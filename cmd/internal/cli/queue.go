@@ -53,7 +53,7 @@ type queueInfo struct {
 }
 
 // uncounted reports whether the stored counts of a listed queue are missing.
-func (q queueInfo) uncounted() bool { return value(q.StatsAge) < 0 }
+func (q queueInfo) uncounted() bool { return orZero(q.StatsAge) < 0 }
 
 type partitionInfo struct {
 	ID            string      `json:"id"`
@@ -313,19 +313,12 @@ func deleteQueue(cmd *cobra.Command, c client.Client, format term.Format, name s
 		return fmt.Errorf("%s; use --yes to confirm", d)
 	}
 	if !dryRun {
-		if _, err := c.DeleteQueue(cmd.Context(), name); err != nil {
+		if err := c.DeleteQueue(cmd.Context(), name); err != nil {
 			return err
 		}
 		d.Deleted = true
 	}
 	return format.Print(cmd, d, func() term.Table { return term.Lines(d.String()) })
-}
-
-func value(n *int64) int64 {
-	if n == nil {
-		return 0
-	}
-	return *n
 }
 
 // printWarnings writes the warnings of a configure result to standard error.

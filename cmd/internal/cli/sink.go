@@ -35,11 +35,8 @@ func newSinkStatusCmd() *cobra.Command {
 	})
 }
 
-func listSinks(ctx context.Context, c client.Client) (list wire.SinkList, err error) {
-	text, err := c.Sinks(ctx)
-	if err == nil {
-		err = client.Decode(text, &list)
-	}
+func listSinks(ctx context.Context, c client.Client) (wire.SinkList, error) {
+	list, err := client.Decoded[wire.SinkList](c.Sinks(ctx))
 	if err != nil {
 		return list, fmt.Errorf("list sinks: %w", err)
 	}

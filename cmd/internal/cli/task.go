@@ -91,11 +91,7 @@ numbers other than status codes. regent dlq summary does the same for the jobs
 that have failed for good.`,
 	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
-		var found wire.TaskErrors
-		text, err := c.TaskErrors(cmd.Context(), args[0])
-		if err == nil {
-			err = client.Decode(text, &found)
-		}
+		found, err := client.Decoded[wire.TaskErrors](c.TaskErrors(cmd.Context(), args[0]))
 		if err != nil {
 			return fmt.Errorf("list errors: %w", err)
 		}
@@ -111,11 +107,7 @@ that have failed for good.`,
 func listTasks(ctx context.Context, c client.Client, seconds int32) ([]wire.TaskStats, error) {
 	tasks := []wire.TaskStats{}
 	for after, more := "", true; more; more = after != "" {
-		var page wire.TaskStatsPage
-		text, err := c.Tasks(ctx, seconds, after)
-		if err == nil {
-			err = client.Decode(text, &page)
-		}
+		page, err := client.Decoded[wire.TaskStatsPage](c.Tasks(ctx, seconds, after))
 		if err != nil {
 			return nil, fmt.Errorf("list tasks: %w", err)
 		}
@@ -156,11 +148,7 @@ DELETED counts the jobs that retention has deleted before they had ended.`,
 		Example: `  regent task history emails --last 2h`,
 	}
 	return periodCmd(cmd, func(c client.Client, format term.Format, args []string, seconds int32) error {
-		var history wire.TaskHistory
-		text, err := c.TaskHistory(cmd.Context(), firstOf(args), seconds)
-		if err == nil {
-			err = client.Decode(text, &history)
-		}
+		history, err := client.Decoded[wire.TaskHistory](c.TaskHistory(cmd.Context(), firstOf(args), seconds))
 		if err != nil {
 			return fmt.Errorf("show history: %w", err)
 		}

@@ -67,11 +67,8 @@ func (k kindCommand) attach(cmd *cobra.Command) *cobra.Command {
 	})
 }
 
-func (k kindCommand) send(ctx context.Context, c client.Client, queue string, dryRun bool) (change wire.KindChange, err error) {
-	text, err := k.change(c, ctx, queue, dryRun)
-	if err == nil {
-		err = client.Decode(text, &change)
-	}
+func (k kindCommand) send(ctx context.Context, c client.Client, queue string, dryRun bool) (wire.KindChange, error) {
+	change, err := client.Decoded[wire.KindChange](k.change(c, ctx, queue, dryRun))
 	if err == nil && !change.Changed {
 		err = term.NothingToDo(k.unchanged, queue)
 	}

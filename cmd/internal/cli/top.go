@@ -219,8 +219,8 @@ func listedQueueRows(text json.RawMessage) ([]topQueue, error) {
 	}
 	rows := []topQueue{}
 	for _, q := range list.Queues {
-		row := topQueue{Queue: q.Name, Messages: value(q.Messages.Total), Pending: value(q.Messages.Pending), PausedAt: q.PausedAt,
-			Processing: value(q.Messages.Processing), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, Counted: !q.uncounted(), hold: q.hold,
+		row := topQueue{Queue: q.Name, Messages: orZero(q.Messages.Total), Pending: orZero(q.Messages.Pending), PausedAt: q.PausedAt,
+			Processing: orZero(q.Messages.Processing), Bytes: q.RetainedBytes, SizeBytes: q.SizeBytes, Counted: !q.uncounted(), hold: q.hold,
 			Approximate: q.Approximate}
 		_ = json.Unmarshal(q.Partitions, &row.Partitions)
 		rows = append(rows, row)

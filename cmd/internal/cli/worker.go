@@ -21,11 +21,7 @@ func newWorkerCmd() *cobra.Command {
 
 // workersWhere returns the running workers for which keep is true.
 func workersWhere(cmd *cobra.Command, c client.Client, keep func(wire.ListedWorker) bool) ([]wire.ListedWorker, error) {
-	var list wire.WorkerList
-	text, err := c.Workers(cmd.Context())
-	if err == nil {
-		err = client.Decode(text, &list)
-	}
+	list, err := client.Decoded[wire.WorkerList](c.Workers(cmd.Context()))
 	if err != nil {
 		return nil, fmt.Errorf("list workers: %w", err)
 	}

@@ -12,9 +12,9 @@ import (
 // ExportMessages returns a page of an export of messages. Empty arguments match all.
 func (c *Routes) ExportMessages(ctx context.Context, queue, partition string, from, to *time.Time, after string) (wire.ExportPage, error) {
 	params := &rest.ExportMessagesParams{Queue: Optional(queue), Partition: Optional(partition), From: formatTime(from), To: formatTime(to), After: Optional(after)}
-	return c.exportPage(ctx, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.ExportPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.ExportMessages(ctx, params)
-	})
+	}))
 }
 
 // ExportDeadLetters returns a page of an export of dead letters.
@@ -22,9 +22,9 @@ func (c *Routes) ExportDeadLetters(ctx context.Context, f DeadLetterFilter, afte
 	params := &rest.ExportDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		From: formatTime(f.Since), To: formatTime(f.Until), After: Optional(after)}
-	return c.exportPage(ctx, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.ExportPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.ExportDeadLetters(ctx, params)
-	})
+	}))
 }
 
 // ExportJobs returns a page of an export of jobs.
@@ -33,15 +33,7 @@ func (c *Routes) ExportJobs(ctx context.Context, f wire.JobFilter, after string)
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
 		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), ExcludePostponed: &f.ExcludePostponed,
 		After: Optional(after)}
-	return c.exportPage(ctx, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.ExportPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.ExportJobs(ctx, params)
-	})
-}
-
-func (c *Routes) exportPage(ctx context.Context, request send) (page wire.ExportPage, err error) {
-	body, err := c.Call(ctx, RetryIdempotent, request)
-	if err == nil {
-		err = Decode(body, &page)
-	}
-	return page, err
+	}))
 }

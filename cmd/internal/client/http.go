@@ -77,6 +77,18 @@ func (c *Routes) Call(ctx context.Context, policy RetryPolicy, send send) ([]byt
 	return c.callFor(ctx, CallTimeout, policy, send)
 }
 
+// request is Call for a request that has the given names in its path. An error of the call begins with what.
+func (c *Routes) request(ctx context.Context, what string, policy RetryPolicy, send send, names ...string) (json.RawMessage, error) {
+	if err := c.CheckPathNames(names...); err != nil {
+		return nil, err
+	}
+	body, err := c.Call(ctx, policy, send)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", what, err)
+	}
+	return body, nil
+}
+
 // callFor is Call with a custom timeout.
 func (c *Routes) callFor(ctx context.Context, timeout time.Duration, policy RetryPolicy, send send) (body []byte, err error) {
 	err = c.retry.do(ctx, policy, func() error {
@@ -139,6 +151,15 @@ func Decode(body []byte, into any) error {
 		return term.WithCode(term.ExitServer, fmt.Errorf("read response: %w", err))
 	}
 	return nil
+}
+
+// Decoded parses the response of a call, unless the call has failed.
+func Decoded[T any](body []byte, err error) (T, error) {
+	var value T
+	if err == nil {
+		err = Decode(body, &value)
+	}
+	return value, err
 }
 
 // Close implements Backend.

@@ -15,12 +15,10 @@ func (c *HTTP) Ack(ctx context.Context, group string, items []AckItem) ([]AckRes
 		request.Acknowledgments[i] = rest.AckItem{TransactionID: &it.TransactionID, PartitionID: &it.PartitionID,
 			Status: &it.Status, LeaseID: Optional(it.LeaseID), Error: it.Error, RetryAfterMs: it.RetryAfterMs}
 	}
-	body, err := c.Call(ctx, ackRetryPolicy(items), func(ctx context.Context) (*http.Response, error) { return c.AckBatch(ctx, request) })
+	results, err := Decoded[[]AckResult](c.Call(ctx, ackRetryPolicy(items), func(ctx context.Context) (*http.Response, error) {
+		return c.AckBatch(ctx, request)
+	}))
 	if err != nil {
-		return nil, fmt.Errorf("ack: %w", err)
-	}
-	var results []AckResult
-	if err := Decode(body, &results); err != nil {
 		return nil, fmt.Errorf("ack: %w", err)
 	}
 	return results, CheckResultCount(len(items), len(results))

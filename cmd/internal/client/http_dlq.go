@@ -70,27 +70,22 @@ func (c *Routes) MatchingDeadLetters(ctx context.Context, f DeadLetterFilter) (a
 }
 
 // DeadLetterSummary counts the matching dead letters by cause.
-func (c *Routes) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (summary wire.DeadLetterSummary, err error) {
+func (c *Routes) DeadLetterSummary(ctx context.Context, f DeadLetterFilter) (wire.DeadLetterSummary, error) {
 	params := &rest.SummarizeDeadLettersParams{Queue: Optional(f.Queue), ConsumerGroup: Optional(f.Group), Partition: Optional(f.Partition),
 		TransactionID: Optional(f.TransactionID), Error: Optional(f.Reason), Signature: Optional(f.Signature),
 		From: formatTime(f.Since), To: formatTime(f.Until)}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.SummarizeDeadLetters(ctx, params) })
-	if err != nil {
-		return summary, fmt.Errorf("count dead letters: %w", err)
-	}
-	err = Decode(body, &summary)
-	return summary, err
+	return Decoded[wire.DeadLetterSummary](c.request(ctx, "count dead letters", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.SummarizeDeadLetters(ctx, params)
+	}))
 }
 
 // DeleteDeadLetters deletes the matching dead letters and counts them.
 func (c *Routes) DeleteDeadLetters(ctx context.Context, f DeadLetterFilter) (total int, err error) {
 	request := letterBatch(f, MaxPage)
 	for {
-		var step wire.PurgeResponse
-		body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) { return c.PurgeDeadLetters(ctx, request) })
-		if err == nil {
-			err = Decode(body, &step)
-		}
+		step, err := Decoded[wire.PurgeResponse](c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+			return c.PurgeDeadLetters(ctx, request)
+		}))
 		if err != nil {
 			return total, fmt.Errorf("delete dead letters: %w", err)
 		}
@@ -109,7 +104,7 @@ func (c *Routes) Replay(ctx context.Context, id string, o ReplayOptions) (Replay
 	}
 	request := rest.ReplayRequest{Queue: Optional(o.Queue), Partition: Optional(o.Partition), OnlyGroup: &o.OnlyGroup, AllGroups: &o.AllGroups}
 	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-		return c.ReplayDeadLetter(withGrace(ctx, responseGrace), c.segment(id), request)
+		return c.ReplayDeadLetter(withGrace(ctx), c.segment(id), request)
 	})
 	return parseReplay(id, "replay "+id, body, err)
 }
@@ -150,7 +145,7 @@ func (c *Routes) Redrive(ctx context.Context, f DeadLetterFilter, o RedriveOptio
 			Next    string
 		}
 		body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
-			return c.RedriveDeadLetters(withGrace(ctx, responseGrace), request)
+			return c.RedriveDeadLetters(withGrace(ctx), request)
 		})
 		if err == nil {
 			err = Decode(body, &step)

@@ -17,37 +17,24 @@ const groupChangeTimeout = 30*time.Minute + CallTimeout
 
 // Groups lists consumer groups, with one entry per queue.
 func (c *Routes) Groups(ctx context.Context) (json.RawMessage, error) {
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListConsumerGroups(ctx) })
-	if err != nil {
-		return nil, fmt.Errorf("list groups: %w", err)
-	}
-	return body, nil
+	return c.request(ctx, "list groups", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ListConsumerGroups(ctx)
+	})
 }
 
 // Group returns a group's cursors by queue; beyond ManyPartitions, at most that many with pending messages.
 func (c *Routes) Group(ctx context.Context, name string) (json.RawMessage, error) {
-	if err := c.CheckPathNames(name); err != nil {
-		return nil, err
-	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return c.request(ctx, fmt.Sprintf("show group %q", name), RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.GetConsumerGroup(ctx, c.segment(name), upTo(ManyPartitions))
-	})
-	if err != nil {
-		return nil, fmt.Errorf("show group %q: %w", name, err)
-	}
-	return body, nil
+	}, name)
 }
 
 // Lagging lists a group's partitions with pending messages, up to ManyPartitions of each queue.
 func (c *Routes) Lagging(ctx context.Context, group string) (json.RawMessage, error) {
 	all := "0"
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return c.request(ctx, "list lagging partitions", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListLaggingPartitions(ctx, &rest.ListLaggingPartitionsParams{MinLagSeconds: &all, ConsumerGroup: &group, MaxPartitions: new(int32(ManyPartitions))})
 	})
-	if err != nil {
-		return nil, fmt.Errorf("list lagging partitions: %w", err)
-	}
-	return body, nil
 }
 
 // Seek moves the cursors of a group.

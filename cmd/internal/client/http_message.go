@@ -17,14 +17,9 @@ func (c *Routes) Messages(ctx context.Context, r BrowseRequest) ([]BrowsedMessag
 	params := &rest.ListMessagesParams{Queue: Optional(r.Queue), Partition: Optional(r.Partition), Status: Optional(r.Status),
 		ConsumerGroup: Optional(r.Group), State: Optional(r.State), From: formatTime(r.From), To: formatTime(r.To), Limit: &limit, Offset: &offset,
 		Preview: optionalTrue(r.Preview)}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListMessages(ctx, params) })
-	if err != nil {
-		return nil, fmt.Errorf("list messages: %w", err)
-	}
-	var list struct {
-		Messages []BrowsedMessage `json:"messages"`
-	}
-	err = Decode(body, &list)
+	list, err := Decoded[struct{ Messages []BrowsedMessage }](c.request(ctx, "list messages", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ListMessages(ctx, params)
+	}))
 	return list.Messages, err
 }
 

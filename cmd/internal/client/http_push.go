@@ -7,22 +7,13 @@ import (
 	"net/http"
 )
 
-// push encodes the body itself, because the generated client would compact and escape payloads.
-func (c *HTTP) push(ctx context.Context, policy RetryPolicy, items []PushItem) ([]byte, error) {
-	text := PushBody(items)
-	return c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
-		return c.PushWithBody(withGrace(ctx, responseGrace), JSONType, bytes.NewReader(text))
-	})
-}
-
-// Push implements Backend.
+// Push implements Backend. It encodes the body itself, because the generated client would compact and escape payloads.
 func (c *HTTP) Push(ctx context.Context, items []PushItem) ([]PushResult, error) {
-	body, err := c.push(ctx, pushRetryPolicy(items), items)
+	text := PushBody(items)
+	results, err := Decoded[[]PushResult](c.Call(ctx, pushRetryPolicy(items), func(ctx context.Context) (*http.Response, error) {
+		return c.PushWithBody(withGrace(ctx), JSONType, bytes.NewReader(text))
+	}))
 	if err != nil {
-		return nil, fmt.Errorf("push: %w", err)
-	}
-	var results []PushResult
-	if err := Decode(body, &results); err != nil {
 		return nil, fmt.Errorf("push: %w", err)
 	}
 	return results, CheckResultCount(len(items), len(results))

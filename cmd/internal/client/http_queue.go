@@ -12,11 +12,9 @@ import (
 
 // Queues returns a wire.QueueList.
 func (c *Routes) Queues(ctx context.Context) (json.RawMessage, error) {
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListQueues(ctx, &rest.ListQueuesParams{}) })
-	if err != nil {
-		return nil, fmt.Errorf("list queues: %w", err)
-	}
-	return body, nil
+	return c.request(ctx, "list queues", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ListQueues(ctx, &rest.ListQueuesParams{})
+	})
 }
 
 // Queue returns a queue in detail. If it has more than maxPartitions, they may be left out.
@@ -68,25 +66,15 @@ func (c *Routes) Configure(ctx context.Context, req ConfigureRequest) (json.RawM
 	if err != nil {
 		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return c.request(ctx, fmt.Sprintf("configure %q", req.Queue), RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ConfigureQueueWithBody(ctx, JSONType, bytes.NewReader(payload))
 	})
-	if err != nil {
-		return nil, fmt.Errorf("configure %q: %w", req.Queue, err)
-	}
-	return body, nil
 }
 
-// DeleteQueue returns a wire.DeleteQueueResponse.
-func (c *Routes) DeleteQueue(ctx context.Context, name string) (json.RawMessage, error) {
-	if err := c.CheckPathNames(name); err != nil {
-		return nil, err
-	}
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+// DeleteQueue deletes a queue with everything in it.
+func (c *Routes) DeleteQueue(ctx context.Context, name string) error {
+	_, err := c.request(ctx, fmt.Sprintf("delete %q", name), RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.DeleteQueue(ctx, c.segment(name))
-	})
-	if err != nil {
-		return nil, fmt.Errorf("delete %q: %w", name, err)
-	}
-	return body, nil
+	}, name)
+	return err
 }

@@ -37,17 +37,13 @@ func (c *HTTP) DeleteTimer(ctx context.Context, queue, key string) (TimerResult,
 }
 
 func (c *HTTP) applyTimer(ctx context.Context, op wire.TimerOperation) (TimerResult, error) {
-	body, err := c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+	response, err := Decoded[wire.TimersResponse](c.Call(ctx, RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		request, err := json.Marshal(wire.TimersRequest{Operations: []wire.TimerOperation{op}})
 		if err != nil {
 			return nil, err
 		}
 		return c.ApplyTimersWithBody(ctx, JSONType, bytes.NewReader(request))
-	})
-	var response wire.TimersResponse
-	if err == nil {
-		err = Decode(body, &response)
-	}
+	}))
 	if err == nil {
 		err = CheckResultCount(1, len(response.Results))
 	}
@@ -59,21 +55,15 @@ func (c *HTTP) applyTimer(ctx context.Context, op wire.TimerOperation) (TimerRes
 
 // Timer returns a pending timer with its payload and headers, or nil.
 func (c *Routes) Timer(ctx context.Context, queue, key string) (*Timer, error) {
-	if err := c.CheckPathNames(queue, key); err != nil {
-		return nil, err
-	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
-		return c.GetTimer(ctx, c.segment(queue), c.segment(key))
-	})
-	if err != nil {
-		return nil, fmt.Errorf("show timer: %w", err)
-	}
-	var response struct {
+	type timerResponse struct {
 		Timer
 		Found   bool
 		Payload []byte
 	}
-	if err := Decode(body, &response); err != nil || !response.Found {
+	response, err := Decoded[timerResponse](c.request(ctx, "show timer", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.GetTimer(ctx, c.segment(queue), c.segment(key))
+	}, queue, key))
+	if err != nil || !response.Found {
 		return nil, err
 	}
 	response.Data = response.Payload
@@ -82,15 +72,9 @@ func (c *Routes) Timer(ctx context.Context, queue, key string) (*Timer, error) {
 
 // Timers returns up to limit timers in key order, without payloads. limit is at most MaxPage.
 func (c *Routes) Timers(ctx context.Context, queue, prefix, after string, limit int) ([]Timer, error) {
-	if err := c.CheckPathNames(queue); err != nil {
-		return nil, err
-	}
 	params := &rest.ListTimersParams{Prefix: Optional(prefix), After: Optional(after), Limit: new(int64(limit))}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) { return c.ListTimers(ctx, c.segment(queue), params) })
-	if err != nil {
-		return nil, fmt.Errorf("list timers: %w", err)
-	}
-	var page struct{ Rows []Timer }
-	err = Decode(body, &page)
+	page, err := Decoded[struct{ Rows []Timer }](c.request(ctx, "list timers", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+		return c.ListTimers(ctx, c.segment(queue), params)
+	}, queue))
 	return page.Rows, err
 }

@@ -21,8 +21,8 @@ const (
 )
 
 // Job applies an action to a job and returns its status. An empty group means all groups.
-func (c *Routes) Job(ctx context.Context, action JobAction, reference, group string) (job wire.Job, err error) {
-	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+func (c *Routes) Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error) {
+	return Decoded[wire.Job](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		switch action {
 		case JobCancel:
 			return c.ClientWithResponses.CancelJob(ctx, c.segment(reference), &rest.CancelJobParams{ConsumerGroup: Optional(group)})
@@ -30,9 +30,5 @@ func (c *Routes) Job(ctx context.Context, action JobAction, reference, group str
 			return c.ClientWithResponses.RetryJob(ctx, c.segment(reference), &rest.RetryJobParams{ConsumerGroup: Optional(group)})
 		}
 		return c.GetJob(ctx, c.segment(reference), &rest.GetJobParams{ConsumerGroup: Optional(group), Explain: new(true)})
-	})
-	if err == nil {
-		err = Decode(body, &job)
-	}
-	return job, err
+	}))
 }

@@ -31,15 +31,10 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 	if len(members) > 0 {
 		members = append(members, ',')
 	}
-	name, _ := json.Marshal(task) // a string can always be encoded
-	request := fmt.Appendf(nil, `{"queue":%s,"jobs":[{%s"payload":%s}]}`, name, members, job.Payload)
-	body, err := c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
+	request := fmt.Appendf(nil, `{"queue":%s,"jobs":[{%s"payload":%s}]}`, JSONText(task), members, job.Payload)
+	response, err := Decoded[struct{ Jobs [1]wire.EnqueuedJob }](c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
 		return c.EnqueueTaskJobsWithBody(ctx, JSONType, bytes.NewReader(request))
-	})
-	var response struct{ Jobs [1]wire.EnqueuedJob }
-	if err == nil {
-		err = Decode(body, &response)
-	}
+	}))
 	return response.Jobs[0], err
 }
 

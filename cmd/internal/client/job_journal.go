@@ -31,38 +31,25 @@ func IsNotFound(err error) bool {
 }
 
 // Journal returns a page of a job's entries.
-func (c *Routes) Journal(ctx context.Context, reference string, limit int32, after string) (page wire.JournalPage, err error) {
-	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+func (c *Routes) Journal(ctx context.Context, reference string, limit int32, after string) (wire.JournalPage, error) {
+	return Decoded[wire.JournalPage](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.GetJournal(ctx, c.segment(reference), &rest.GetJournalParams{Limit: &limit, After: Optional(after)})
-	})
-	if err == nil {
-		err = Decode(body, &page)
-	}
-	return page, err
+	}))
 }
 
 // Children returns a page of the children of a spawn.
-func (c *Routes) Children(ctx context.Context, r ChildrenRequest) (page wire.ChildPage, err error) {
-	body, err := c.control(ctx, RetryIdempotent, []string{r.Reference}, func(ctx context.Context) (*http.Response, error) {
+func (c *Routes) Children(ctx context.Context, r ChildrenRequest) (wire.ChildPage, error) {
+	return Decoded[wire.ChildPage](c.control(ctx, RetryIdempotent, []string{r.Reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.ListChildren(ctx, c.segment(r.Reference), &rest.ListChildrenParams{Name: r.Name, Failed: &r.OnlyFailed, Limit: &r.Limit, After: Optional(r.After)})
-	})
-	if err == nil {
-		err = Decode(body, &page)
-	}
-	return page, err
+	}))
 }
 
 // Signal implements Backend. It inserts the value into the request as it is, because an encoder would reformat it.
-func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.RawMessage) (response wire.SignalResponse, err error) {
-	quoted, _ := json.Marshal(name) // a string can always be encoded
-	request := fmt.Appendf(nil, `{"name":%s,"value":%s}`, quoted, value)
-	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error) {
+	request := fmt.Appendf(nil, `{"name":%s,"value":%s}`, JSONText(name), value)
+	return Decoded[wire.SignalResponse](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.SignalJobWithBody(ctx, reference, JSONType, bytes.NewReader(request))
-	})
-	if err == nil {
-		err = Decode(body, &response)
-	}
-	return response, err
+	}))
 }
 
 // Signal implements Backend.
@@ -78,12 +65,8 @@ func (c *SQL) Signal(ctx context.Context, reference, name string, value json.Raw
 }
 
 // RedriveOne redrives or rewinds a job that is a dead letter.
-func (c *Routes) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (response wire.RedriveJobResponse, err error) {
-	body, err := c.control(ctx, RetryUnsent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+func (c *Routes) RedriveOne(ctx context.Context, reference string, r wire.RedriveJobRequest) (wire.RedriveJobResponse, error) {
+	return Decoded[wire.RedriveJobResponse](c.control(ctx, RetryUnsent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.RedriveJob(ctx, c.segment(reference), rest.RedriveJobRequest{FromStep: r.FromStep, DryRun: &r.DryRun})
-	})
-	if err == nil {
-		err = Decode(body, &response)
-	}
-	return response, err
+	}))
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // SearchJobs returns a page of the matching jobs, which can be empty although more follow.
-func (c *Routes) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (page wire.JobSearchPage, err error) {
+func (c *Routes) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, limit int32, after string) (wire.JobSearchPage, error) {
 	params := &rest.SearchJobsParams{Queue: Optional(f.Queue), Task: Optional(f.Task), State: Optional(f.State), Error: Optional(f.Error),
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
 		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), ExcludePostponed: &f.ExcludePostponed,
@@ -18,14 +18,9 @@ func (c *Routes) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, 
 	if newest {
 		params.Sort = new("newest")
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.JobSearchPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.SearchJobs(ctx, params)
-	})
-	if err != nil {
-		return page, err
-	}
-	err = Decode(body, &page)
-	return page, err
+	}))
 }
 
 // stepPolicy keeps a step of a rerun from being repeated, which would enqueue its jobs twice.
@@ -37,13 +32,13 @@ func stepPolicy(action JobAction, r wire.JobStepRequest) RetryPolicy {
 }
 
 // JobStep performs one step of an action on all matching jobs. An interruption waits for the response, so that the step is counted.
-func (c *Routes) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (step wire.JobStep, err error) {
+func (c *Routes) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (wire.JobStep, error) {
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
 		ExcludePostponed: &r.ExcludePostponed, IncludeCaught: &r.IncludeCaught, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
-	body, err := c.Call(ctx, stepPolicy(action, r), func(ctx context.Context) (*http.Response, error) {
-		ctx = withGrace(ctx, responseGrace)
+	return Decoded[wire.JobStep](c.Call(ctx, stepPolicy(action, r), func(ctx context.Context) (*http.Response, error) {
+		ctx = withGrace(ctx)
 		switch action {
 		case JobRetry:
 			return c.RetryJobs(ctx, request)
@@ -53,12 +48,7 @@ func (c *Routes) JobStep(ctx context.Context, action JobAction, r wire.JobStepRe
 			return c.RerunJobs(ctx, request)
 		}
 		return c.CancelJobs(ctx, request)
-	})
-	if err != nil {
-		return step, err
-	}
-	err = Decode(body, &step)
-	return step, err
+	}))
 }
 
 // LocateJobs returns the wire.LocatedJobs that have an id in a queue, or in any if that is empty. after continues

@@ -34,22 +34,13 @@ func onlyResult(results []wire.KVResult, err error) (wire.KVResult, error) {
 	return results[0], nil
 }
 
-// decodeKV parses the response of a call, unless the call failed.
-func decodeKV[T any](body []byte, err error) (T, error) {
-	var value T
-	if err == nil {
-		err = Decode(body, &value)
-	}
-	return value, err
-}
-
 // ApplyKV implements Backend.
 func (c *HTTP) ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error) {
 	body, err := json.Marshal([]KVOperation{op})
 	if err != nil {
 		return wire.KVResult{}, err
 	}
-	response, err := decodeKV[wire.KVResponse](c.Call(ctx, op.retryPolicy(), func(ctx context.Context) (*http.Response, error) {
+	response, err := Decoded[wire.KVResponse](c.Call(ctx, op.retryPolicy(), func(ctx context.Context) (*http.Response, error) {
 		return c.ApplyKvWithBody(ctx, JSONType, bytes.NewReader(body))
 	}))
 	return onlyResult(response.Results, err)
@@ -61,14 +52,14 @@ func (c *Routes) ListKV(ctx context.Context, r wire.KVListRequest) (wire.KVPage,
 	if err != nil {
 		return wire.KVPage{}, err
 	}
-	return decodeKV[wire.KVPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.KVPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListKvWithBody(ctx, JSONType, bytes.NewReader(body))
 	}))
 }
 
 // KVNamespaces lists the namespaces that have keys.
 func (c *Routes) KVNamespaces(ctx context.Context) (wire.KVNamespaceList, error) {
-	return decodeKV[wire.KVNamespaceList](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	return Decoded[wire.KVNamespaceList](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListKvNamespaces(ctx)
 	}))
 }
@@ -87,7 +78,7 @@ func (c *SQL) ApplyKV(ctx context.Context, op KVOperation) (wire.KVResult, error
 		results, err = c.Queries.ApplyKV(ctx, operations, nil)
 		return err
 	})
-	return onlyResult(decodeKV[[]wire.KVResult](results, err))
+	return onlyResult(Decoded[[]wire.KVResult](results, err))
 }
 
 // getKV reads a key as the first row of its own prefix, because queen_reader may not call kv_apply_v1.

@@ -117,9 +117,9 @@ func Sleep(ctx context.Context, d time.Duration) error {
 // reported.
 const responseGrace = 10 * time.Second
 
-// withGrace returns a context that ends the given time after ctx.
-func withGrace(ctx context.Context, while time.Duration) context.Context {
+// withGrace returns a context that ends responseGrace after ctx.
+func withGrace(ctx context.Context) context.Context {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	context.AfterFunc(ctx, func() { time.AfterFunc(while, cancel) })
+	context.AfterFunc(ctx, func() { time.AfterFunc(responseGrace, cancel) })
 	return longer
 }

@@ -173,7 +173,7 @@ func (c *SQL) Push(ctx context.Context, items []PushItem) ([]PushResult, error) 
 	err := c.write(ctx, pushRetryPolicy(items), func() (err error) {
 		ctx, done := context.WithCancel(ctx)
 		defer done()
-		rows, err = c.Queries.PushMany(withGrace(ctx, responseGrace), arg)
+		rows, err = c.Queries.PushMany(withGrace(ctx), arg)
 		return err
 	})
 	if err != nil {

@@ -21,20 +21,13 @@ type StreamPartitionsRequest struct {
 
 // StreamPartitions returns a page of the partitions in which a stream query has state, by id.
 func (c *Routes) StreamPartitions(ctx context.Context, r StreamPartitionsRequest) ([]wire.StreamPartition, error) {
-	if err := c.CheckPathNames(r.Query); err != nil {
-		return nil, err
-	}
 	params := &rest.ListStreamPartitionsParams{RipeAtOrBefore: r.RipeAtOrBefore, Limit: new(int32(r.Limit))}
 	if r.After != nil {
 		params.After = new(r.After.String())
 	}
-	body, err := c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	what := fmt.Sprintf("list the partitions of %q", r.Query)
+	page, err := Decoded[wire.StreamPartitionPage](c.request(ctx, what, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ListStreamPartitions(ctx, c.segment(r.Query), params)
-	})
-	if err != nil {
-		return nil, fmt.Errorf("list the partitions of %q: %w", r.Query, err)
-	}
-	var page wire.StreamPartitionPage
-	err = Decode(body, &page)
+	}, r.Query))
 	return page.Rows, err
 }
