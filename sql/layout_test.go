@@ -15,7 +15,7 @@ import (
 var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
-	call            = regexp.MustCompile(`queen\.(\w+)\s*\(`)
+	call            = regexp.MustCompile(`(\w+)\s*\(`) // with or without the schema, which is on the search path
 	loadOrderPrefix = regexp.MustCompile(`^\d+_`)
 )
 
