@@ -59,11 +59,7 @@ last statistics refresh, because the queue is too large to count.`,
 		if err := client.Decode(text, &groups); err != nil {
 			return fmt.Errorf("list groups: %w", err)
 		}
-		items := make([]any, len(groups))
-		for i, g := range groups {
-			items[i] = g
-		}
-		return format.PrintList(cmd, text, items, func() term.Table { return groupTable(groups) })
+		return format.PrintList(cmd, text, term.Items(groups), func() term.Table { return groupTable(groups) })
 	})
 }
 
@@ -376,10 +372,7 @@ func changeGroup(cmd *cobra.Command, c client.Client, format term.Format, group,
 	if !dryRun {
 		return fmt.Errorf("this would %s group %q on %s; use --yes to confirm", verb, group, term.Count(int64(len(own)), "queue"))
 	}
-	items := make([]any, len(own))
-	for i, one := range own {
-		items[i] = one
-	}
+	items := term.Items(own)
 	return format.PrintList(cmd, items, items, func() term.Table { return groupTable(own) })
 }
 
@@ -427,10 +420,7 @@ func previewSeek(cmd *cobra.Command, c client.Client, s client.SeekTarget) error
 	if status, ok := errors.AsType[*client.StatusError](err); term.IsDenied(err) || ok && status.Status == http.StatusForbidden {
 		return seekable(cmd.Context(), c, s)
 	}
-	var response struct{ Preview wire.SeekPreview }
-	if err == nil {
-		err = client.Decode(text, &response)
-	}
+	response, err := client.Decoded[struct{ Preview wire.SeekPreview }](text, err)
 	if p := response.Preview; err == nil {
 		if p.Partial {
 			fmt.Fprintln(cmd.ErrOrStderr(), "the queue is too large to count, so these numbers are lower bounds:")

@@ -31,19 +31,12 @@ func newSinkStatusCmd() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		var items []any
-		for _, s := range list.Sinks {
-			items = append(items, s)
-		}
-		return format.PrintList(cmd, list, items, func() term.Table { return sinkTable(list.Sinks) })
+		return format.PrintList(cmd, list, term.Items(list.Sinks), func() term.Table { return sinkTable(list.Sinks) })
 	})
 }
 
-func listSinks(ctx context.Context, c client.Client) (list wire.SinkList, err error) {
-	text, err := c.Sinks(ctx)
-	if err == nil {
-		err = client.Decode(text, &list)
-	}
+func listSinks(ctx context.Context, c client.Client) (wire.SinkList, error) {
+	list, err := client.Decoded[wire.SinkList](c.Sinks(ctx))
 	if err != nil {
 		return list, fmt.Errorf("list sinks: %w", err)
 	}
