@@ -98,7 +98,8 @@ var pairChanges = []pairChange{
 	{name: "changes of the kind", sql: `SELECT queen.adopt_task_v1('q'), queen.detach_task_v1('q', p_dry_run => true)`},
 	{name: "a seek of another group", sql: `SELECT queen.seek_consumer_group_v1('q', 'audit', true)`},
 	{name: "deleting another group", sql: `SELECT queen.delete_consumer_group_v1('audit')`},
-	{name: "a cancellation for another group", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "consumerGroup": "audit", "state": "pending"}')`},
+	{name: "a cancellation for another group", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "consumerGroup": "audit", "state": "pending"}')
+		FROM queen.group_status WHERE queue = 'q' AND consumer_group = 'audit'`}, // an earlier change may have deleted it
 	{name: "a stream", traits: mayBeRefused, sql: `SELECT queen.register_stream_query_v1('s', 'q', 'h'); SELECT queen.set_stream_expiry_v1('s', 1)`,
 		undo: `SELECT queen.delete_stream_query_v1('s')`},
 	{name: "deleting an archive", traits: mayBeRefused, sql: `SELECT queen.log_sink_due_v1('old', 'server', '{q}'); SELECT queen.delete_sink_v1('old', 'q')`},

@@ -30,10 +30,13 @@ var (
 func TestModelPairsOfChanges(t *testing.T) {
 	t.Parallel()
 	enginetest.ForSeeds(t, 1, func(t *testing.T, seed uint64) {
-		db := newPairsDatabase(t)
-		enginetest.ExecAll(t, db.conn, `CREATE TEMP TABLE jobs (name text, reference text)`, `CREATE TEMP VIEW letter AS
-			SELECT d.* FROM queen.log_dlq d JOIN queen.queues q ON q.id = d.queue_id WHERE q.name = 'q'`)
+		var db *pairsDatabase
 		for i, c := range sceneCases(rand.New(rand.NewPCG(seed, 0)), dbtest.IsExploring()) {
+			if i%1000 == 0 { // each case advances the database's clock by six weeks, and times must be before the year 2200
+				db = newPairsDatabase(t)
+				enginetest.ExecAll(t, db.conn, `CREATE TEMP TABLE jobs (name text, reference text)`, `CREATE TEMP VIEW letter AS
+					SELECT d.* FROM queen.log_dlq d JOIN queen.queues q ON q.id = d.queue_id WHERE q.name = 'q'`)
+			}
 			db.runCase(t, fmt.Sprint(i, ";", c), nil, func(r *modelRun) { (&scene{modelRun: r, sceneCase: c, db: db}).run() })
 		}
 	})
