@@ -305,7 +305,7 @@ func TestLargeGroupChangesRunInSteps(t *testing.T) {
 		_, err := database.Pool.Exec(t.Context(), sql)
 		require.NoError(t, err)
 	}
-	exec(`CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer LANGUAGE sql AS 'SELECT 3';
+	exec(`CREATE OR REPLACE FUNCTION queen._reset_batch_size() RETURNS integer LANGUAGE sql AS 'SELECT 3';
 		SELECT queen.push_v1('q', '1', 'p' || i) FROM generate_series(1, 10) i`)
 	ts := apitest.NewServerOn(t, database)
 	const group = "/api/v1/consumer-groups/g"

@@ -46,7 +46,7 @@ func FillPartitions(n int) string {
 
 // ResetStepSize returns a statement that sets how many partitions one step of a reset changes.
 func ResetStepSize(partitions int) string {
-	return fmt.Sprintf(`CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer LANGUAGE sql AS 'SELECT %d'`, partitions)
+	return fmt.Sprintf(`CREATE OR REPLACE FUNCTION queen._reset_batch_size() RETURNS integer LANGUAGE sql AS 'SELECT %d'`, partitions)
 }
 
 // ExecAll runs statements that must succeed.

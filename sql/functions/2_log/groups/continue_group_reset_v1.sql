@@ -1,9 +1,9 @@
 /*
  * Runs one step of a seek or deletion; see resets.sql.
  *
- * Locks:     as _reset_step. Waits up to 5 s for each.
+ * Locks:     as _continue_reset. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _reset_step, for _reset_step_size partitions.
+ * Bounds:    as _continue_reset, for _reset_batch_size partitions.
  * Raises:    QN400 if p_result is not such a result, or at another isolation level; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.continue_group_reset_v1(p_result json, p_tenant_id uuid DEFAULT NULL) RETURNS json
@@ -30,7 +30,7 @@ BEGIN
         FROM queen.queues q WHERE q.id = r.queue_id)
     LIMIT 1;
     IF FOUND THEN
-        v_count := v_count + queen._reset_step(v_queue_id, v_group, queen._reset_step_size());
+        v_count := v_count + queen._continue_reset(v_queue_id, v_group, queen._reset_batch_size());
         UPDATE queen.group_resets r SET continued_at = clock_timestamp()
         WHERE r.queue_id = v_queue_id AND r.consumer_group = v_group;
     ELSIF v_member = 'partitionsUpdated' THEN

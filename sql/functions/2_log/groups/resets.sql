@@ -5,7 +5,7 @@
 
 -- Returns the number of partitions that a step examines, and of open messages that it ends. A change that concerns no
 -- more partitions than that is made at once.
-CREATE OR REPLACE FUNCTION queen._reset_step_size() RETURNS integer
+CREATE OR REPLACE FUNCTION queen._reset_batch_size() RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
     SELECT 10000
 $$;
@@ -15,7 +15,7 @@ CREATE OR REPLACE FUNCTION queen._needs_steps(p_queue_id uuid, p_since timestamp
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM FROM queen.log_partitions p WHERE p.queue_id = p_queue_id AND p.last_write_at >= queen._watermark_bound(p_since)
-    ORDER BY p.last_write_at OFFSET queen._reset_step_size() LIMIT 1;
+    ORDER BY p.last_write_at OFFSET queen._reset_batch_size() LIMIT 1;
     RETURN FOUND;
 END $$;
 
@@ -57,9 +57,9 @@ END $$;
  *
  * Locks:     as _lock_group_cursors; then as _apply_seek, _delete_cursors or _end_reset.
  * Isolation: READ COMMITTED.
- * Bounds:    p_partitions partitions of any queue, with the group's cursors; _reset_step_size open messages.
+ * Bounds:    p_partitions partitions of any queue, with the group's cursors; _reset_batch_size open messages.
  */
-CREATE OR REPLACE FUNCTION queen._reset_step(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
+CREATE OR REPLACE FUNCTION queen._continue_reset(p_queue_id uuid, p_group text, p_partitions integer) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c_end CONSTANT uuid := 'ffffffff-ffff-ffff-ffff-ffffffffffff';
@@ -96,9 +96,9 @@ BEGIN
     FROM unnest(v_ids) WITH ORDINALITY u (id, n)
     CROSS JOIN LATERAL (
         SELECT x."offset" FROM queen.log_open_messages x WHERE x.partition_id = u.id AND x.consumer_group = p_group
-        ORDER BY x."offset" LIMIT queen._reset_step_size() + 1
+        ORDER BY x."offset" LIMIT queen._reset_batch_size() + 1
     ) m
-    OFFSET queen._reset_step_size() LIMIT 1;
+    OFFSET queen._reset_batch_size() LIMIT 1;
     IF r_excess.n = 1 THEN
         PERFORM queen._lock_cursors(p_queue_id, p_group, ARRAY[r_excess.id], r.since, NULL);
         v_target := least(queen._reset_target(r_excess.id, r.since), r_excess."offset" - 1);
@@ -145,9 +145,9 @@ END $$;
  * Runs a step of one reset that its caller has not continued for ten seconds. ran is false if there is none, or if all
  * are blocked or fail. error then describes one of the failures.
  *
- * Locks:     as _reset_step; waits up to 50 ms for each.
+ * Locks:     as _continue_reset; waits up to 50 ms for each.
  */
-CREATE OR REPLACE FUNCTION queen._step_abandoned_reset(p_partitions integer, OUT ran boolean, OUT error text)
+CREATE OR REPLACE FUNCTION queen._continue_abandoned_reset(p_partitions integer, OUT ran boolean, OUT error text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r record;
@@ -162,7 +162,7 @@ BEGIN
     LOOP
         BEGIN
             v_timeout := queen._limit_lock_wait('50ms');
-            PERFORM queen._reset_step(r.queue_id, r.consumer_group, p_partitions);
+            PERFORM queen._continue_reset(r.queue_id, r.consumer_group, p_partitions);
             v_timeout := set_config('lock_timeout', v_timeout, true);
             ran := true;
             RETURN;

@@ -48,7 +48,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_type text := 'tenant';
     v_key text := v_tenant::text;
-    v_step integer := (SELECT min(r.step_seconds) FROM queen._history_steps() r WHERE r.kept_seconds >= p_seconds);
+    v_step integer := (SELECT min(r.step_seconds) FROM queen._history_resolutions() r WHERE r.kept_seconds >= p_seconds);
     r_now queen.stats;
     r_group queen.group_stats;
 BEGIN

@@ -1,5 +1,5 @@
 -- Lists the resolutions of queen.stats_history and how long each is kept.
-CREATE OR REPLACE FUNCTION queen._history_steps() RETURNS TABLE (step_seconds integer, kept_seconds integer)
+CREATE OR REPLACE FUNCTION queen._history_resolutions() RETURNS TABLE (step_seconds integer, kept_seconds integer)
 LANGUAGE sql IMMUTABLE AS $$
     VALUES (10, 1200), (60, 7200), (900, 86400)
 $$;
@@ -17,7 +17,7 @@ BEGIN
     INSERT INTO queen.stats_history AS h
     SELECT 'system', 'global', r.step_seconds, b.at, p_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s',
         p_seconds, 0, 0, 0, 0, NULL
-    FROM queen._history_steps() r
+    FROM queen._history_resolutions() r
     CROSS JOIN LATERAL (SELECT date_bin(r.step_seconds * interval '1 s', p_at, 'epoch') AS at) b
     ON CONFLICT ON CONSTRAINT stats_history_pkey DO UPDATE SET counted_at = p_at, seconds = h.seconds + p_seconds;
 END $$;

@@ -6,7 +6,7 @@
 CREATE OR REPLACE FUNCTION queen._task_window(p_seconds integer, OUT step integer, OUT since timestamptz, OUT until timestamptz)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    step := (SELECT min(r.step_seconds) FROM queen._history_steps() r WHERE r.kept_seconds >= p_seconds);
+    step := (SELECT min(r.step_seconds) FROM queen._history_resolutions() r WHERE r.kept_seconds >= p_seconds);
     IF step IS NULL OR p_seconds < 1 THEN
         PERFORM queen._raise('QN400', 'seconds must be from 1 to 86400', 'seconds');
     END IF;

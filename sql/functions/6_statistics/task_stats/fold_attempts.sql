@@ -52,7 +52,7 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT r.step_seconds, b.at AS step_at, b.at + (r.kept_seconds + r.step_seconds) * interval '1 s' AS expires_at,
                 NULL::uuid AS queue_id, NULL AS name
-            FROM queen._history_steps() r, date_bin(r.step_seconds * interval '1 s', m.step_at, 'epoch') b (at)
+            FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', m.step_at, 'epoch') b (at)
             UNION ALL
             -- The totals start again after a month without a job. Prometheus takes that for a restart.
             SELECT 0, 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours', CASE WHEN m.name IS NOT NULL THEN m.queue_id END, m.name

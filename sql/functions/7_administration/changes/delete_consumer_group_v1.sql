@@ -6,7 +6,7 @@
  *            the cursors in partition id order. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
  * Bounds:    one index lookup per partition of p_queue, or of the queues that the group has used. With
- *            p_in_steps, _reset_step_size for each queue.
+ *            p_in_steps, _reset_batch_size for each queue.
  * Raises:    QN400 for an invalid name or another isolation level; QN409 for the group of a feed or a task; 55P03 if a
  *            cursor stays locked for 5 s.
  */

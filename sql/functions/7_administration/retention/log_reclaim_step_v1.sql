@@ -6,7 +6,7 @@
  * Locks:     tries advisory lock 737001 in shared mode (an exclusive holder stops this step); the queue FOR UPDATE,
  *            which excludes the creation of groups; its partitions FOR UPDATE; their cursors and dead letters; then
  *            _new_partition_lock. None waits, and what is locked is left for a later step. Or as
- *            _step_abandoned_reset.
+ *            _continue_abandoned_reset.
  * Isolation: READ COMMITTED only: remaining rows are checked after locking.
  * Bounds:    p_max_rows rows (at most 10000) across all tables, and 32 queues, each of which needs an advisory lock.
  * Raises:    QN403 unless the session may act for the default tenant; QN400 for p_max_rows below 1; QN503 if a reset
@@ -29,7 +29,7 @@ BEGIN
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
-    r_reset := queen._step_abandoned_reset(v_max);
+    r_reset := queen._continue_abandoned_reset(v_max);
     IF r_reset.ran THEN
         RETURN NEXT ROW(v_max, false)::queen.step_row;
         RETURN;
