@@ -35,11 +35,13 @@ BEGIN
         END LOOP;
     ELSE
         IF v_count = 1 AND lower(p_status COLLATE "C") = 'completed' AND p_transaction_ids[1] IS NOT NULL THEN
-            PERFORM queen._await_outputs(queen._current_tenant(), p_partition_id, v_group, p_lease_id, CASE WHEN c.worker_id = p_lease_id COLLATE "C"
+            PERFORM queen._await_outputs(queen._current_tenant(), p_partition_id, v_group, p_lease_id,
+                CASE WHEN c.worker_id = p_lease_id COLLATE "C"
                 THEN coalesce((queen._resolve_ids(p_partition_id, CASE WHEN c.lease_conflated THEN c.batch_end - 1 ELSE c.committed END,
                     c.batch_end, p_transaction_ids)).at[1], -1) END)
             FROM queen.log_consumers c
-            WHERE c.partition_id = p_partition_id AND c.consumer_group = v_group AND (queen._is_open_lease(p_lease_id) OR queen._may_be_worker(c.worker_name));
+            WHERE c.partition_id = p_partition_id AND c.consumer_group = v_group
+              AND (queen._is_open_lease(p_lease_id) OR queen._may_be_worker(c.worker_name));
         END IF;
         RETURN QUERY
         SELECT r.*

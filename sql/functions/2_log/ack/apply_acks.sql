@@ -52,7 +52,8 @@ BEGIN
         -- An ack for a later message of the batch would complete those before it.
         IF r_cursor.worker_id = r_ack.lease_id COLLATE "C" AND cardinality(v_ids) = 1
            AND (r_cursor.lease_conflated OR r_cursor.attempt_offset IN (r_cursor.batch_end, r_ack.offsets[1]))
-           AND queen._takes_back_start(r_ack.partition_id, r_cursor.committed + 1, r_cursor.batch_end, v_statuses[1], r_ack.retry_after_ms[1])
+           AND queen._takes_back_start(r_ack.partition_id, r_cursor.committed + 1, r_cursor.batch_end, v_statuses[1],
+               r_ack.retry_after_ms[1])
         THEN
             v_error := NULL;
         END IF;

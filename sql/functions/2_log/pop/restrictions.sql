@@ -25,7 +25,8 @@ BEGIN
         -- An open message is due at once, so one that delayedProcessing or windowBuffer holds back must not become one.
         PERFORM queen._pass_canceled(r_cursor, p_open_before => CASE WHEN r_pop.unordered
             AND queen._is_due(r_pop.window_seconds, 0, r_batch.partition_id, r_batch.log_start, r_cursor.committed)
-            THEN CASE WHEN r_pop.delay_seconds > 0 THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds) ELSE 'infinity' END END);
+            THEN CASE WHEN r_pop.delay_seconds > 0 THEN clock_timestamp() - make_interval(secs => r_pop.delay_seconds)
+                ELSE 'infinity' END END);
     END IF;
     r_batch.max_messages := floor(queen._partition_tokens(r_pop.partition_controls, r_cursor, clock_timestamp()));
     IF r_cursor.rate_counted_at > clock_timestamp() THEN

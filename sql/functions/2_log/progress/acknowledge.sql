@@ -64,7 +64,8 @@ BEGIN
         IF r.lease_conflated AND r.last_error IS NULL THEN
             r.last_error_offset := r_decision.stop_offset; -- see _last_tried
         END IF;
-        PERFORM queen._record_retries(ARRAY[queen._postponement(queen._run_outcome(r_cursor, r.committed + 1, r_decision.stop_offset, NULL), r.retry_at)])
+        PERFORM queen._record_retries(ARRAY[queen._postponement(queen._run_outcome(r_cursor, r.committed + 1,
+            r_decision.stop_offset, NULL), r.retry_at)])
         WHERE queen._deliveries(r_cursor, r.committed + 1) <= 1;
     END IF;
 

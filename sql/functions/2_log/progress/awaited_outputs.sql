@@ -44,7 +44,8 @@ BEGIN
     END IF;
     IF v_first <= v_last THEN
         SELECT q.tenant_id INTO v_tenant FROM queen.queues q
-        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id) AND (q.tenant_id <> p_tenant_id) IS NOT TRUE AND (
+        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
+          AND (q.tenant_id <> p_tenant_id) IS NOT TRUE AND (
             SELECT bool_or(d.definition ? 'jobs' AND queen._definition_group(d.definition) = p_group)
             FROM queen.task_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name);
     END IF;

@@ -30,7 +30,8 @@ BEGIN
     DELETE FROM queen.log_cancellations d WHERE d.ctid = ANY (ARRAY(
         SELECT k.ctid FROM unnest(p_runs) u
         CROSS JOIN LATERAL (
-            SELECT x.committed FROM queen.log_consumers x WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group OFFSET 0) c
+            SELECT x.committed FROM queen.log_consumers x
+            WHERE x.partition_id = u.partition_id AND x.consumer_group = u.consumer_group OFFSET 0) c
         CROSS JOIN LATERAL (
             SELECT x.ctid FROM queen.log_cancellations x
             WHERE x.partition_id = u.partition_id AND x."offset" BETWEEN lower(u.offsets) AND least(upper(u.offsets) - 1, c.committed)
@@ -65,11 +66,13 @@ BEGIN
               AND y."offset" <@ u.offsets AND y.consumer_group = u.consumer_group OFFSET 0) x
         UNION
         SELECT x.origin_partition_id, x.origin_offset, x.consumer_group FROM origins o CROSS JOIN LATERAL (
-            SELECT * FROM queen.log_redrives y WHERE y.partition_id = o.partition_id AND y."offset" = o.at AND y.consumer_group = o.consumer_group OFFSET 0) x
+            SELECT * FROM queen.log_redrives y
+            WHERE y.partition_id = o.partition_id AND y."offset" = o.at AND y.consumer_group = o.consumer_group OFFSET 0) x
     )
     INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
     SELECT o.partition_id, o.at, p.queue_id, o.consumer_group, p_at
-    FROM origins o CROSS JOIN LATERAL (SELECT x.queue_id FROM queen.log_partitions x WHERE x.id = o.partition_id AND x.log_start <= o.at OFFSET 0) p
+    FROM origins o CROSS JOIN LATERAL (SELECT x.queue_id FROM queen.log_partitions x
+        WHERE x.id = o.partition_id AND x.log_start <= o.at OFFSET 0) p
     ON CONFLICT DO NOTHING;
     PERFORM set_config('regent.bulk_cancellation', '', true);
 END $$;
@@ -110,7 +113,8 @@ BEGIN
     FOR r IN
         SELECT x.cursor, p.log_start, p.removed_frames > 0 OR (p.restricted_to > (x.cursor).committed) IS TRUE AS has_gaps, u.offsets
         FROM (SELECT y.partition_id, range_agg(y.offsets) AS offsets FROM unnest(p_runs) y GROUP BY 1) u
-        CROSS JOIN LATERAL (SELECT y AS cursor FROM queen.log_consumers y WHERE y.partition_id = u.partition_id AND y.consumer_group = v_group OFFSET 0) x
+        CROSS JOIN LATERAL (SELECT y AS cursor FROM queen.log_consumers y
+            WHERE y.partition_id = u.partition_id AND y.consumer_group = v_group OFFSET 0) x
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions y WHERE y.id = u.partition_id OFFSET 0) p
     LOOP
         c := r.cursor;
@@ -118,7 +122,8 @@ BEGIN
         r.offsets := r.offsets * queen._offsets(c.committed + 1, upper(r.offsets));
         CONTINUE WHEN isempty(r.offsets);
         IF c.lease_expires_at > v_now THEN
-            v_leased := v_leased + queen._count_offsets(r.offsets * queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end ELSE 0 END, c.batch_end));
+            v_leased := v_leased + queen._count_offsets(r.offsets * queen._offsets(CASE WHEN c.lease_conflated THEN c.batch_end
+                ELSE 0 END, c.batch_end));
         ELSIF r.has_gaps OR c.lease_conflated OR lower(r.offsets) <> greatest(c.committed + 1, r.log_start) THEN
             PERFORM queen._pass_canceled(c, p_open_before => NULL);
         ELSE

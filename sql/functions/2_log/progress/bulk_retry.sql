@@ -83,5 +83,6 @@ BEGIN
         SELECT coalesce(range_agg(queen._just(o.at)), '{}')
         FROM queen._each_offset(queen._postponed_offsets(r.partition_id, r.consumer_group, r.offsets, p_now)) o
         CROSS JOIN LATERAL queen._journal_of(r.partition_id, o.at) k
-        WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.state = 'waiting' LIMIT 1));
+        WHERE (SELECT true FROM queen.job_journal e
+            WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.state = 'waiting' LIMIT 1));
 END $$;

@@ -135,7 +135,8 @@ BEGIN
     SELECT x.partition_id, x."offset", x.queue_id, c.consumer_group, x.expires_at FROM queen.log_cancellations x
     WHERE x.partition_id = c.partition_id AND x."offset" BETWEEN c.committed + 1 AND p_last AND x.expires_at <= clock_timestamp()
       AND NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
-      AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset") AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
+      AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset")
+      AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
       AND NOT queen._is_being_canceled(x.queue_id, c.partition_id, x."offset") -- the insert would wait for that transaction
     ON CONFLICT DO NOTHING;
 END $$;

@@ -21,7 +21,8 @@ BEGIN
     -- Most jobs are neither a child nor a parent. For a single one, this lookup costs less than the statement below.
     IF cardinality(p_outcomes) = 1 THEN
         r := p_outcomes[1];
-        PERFORM FROM queen.job_checks k WHERE k.watched_id = r.partition_id AND k.watched_offset >= r.first_offset AND k.watched_offset <= r.last_offset;
+        PERFORM FROM queen.job_checks k
+        WHERE k.watched_id = r.partition_id AND k.watched_offset >= r.first_offset AND k.watched_offset <= r.last_offset;
         IF NOT FOUND THEN
             RETURN;
         END IF;
@@ -114,7 +115,8 @@ CREATE OR REPLACE FUNCTION queen._record_failure(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen._job_outcome := queen._run_outcome(r_cursor,
-        CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1 ELSE p_offset END, p_offset, 'dead_letter', r_cursor.lease_conflated);
+        CASE WHEN r_cursor.lease_conflated THEN r_cursor.committed + 1 ELSE p_offset END, p_offset, 'dead_letter',
+            r_cursor.lease_conflated);
 BEGIN
     r.last_error := coalesce(queen._clip_error(p_error, 1000), r.last_error);
     PERFORM queen._record_outcomes(ARRAY[r]);

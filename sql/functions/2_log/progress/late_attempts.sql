@@ -22,7 +22,8 @@ DECLARE
 BEGIN
     -- A loop, because a conflating group falls back on an earlier message if the latest one is canceled.
     WHILE r.attempt_count > 0 AND v_offset >= r.attempt_offset AND v_offset > r.committed LOOP
-        IF NOT (queen._is_being_canceled(p_queue_id, r.partition_id, v_offset) OR queen._is_canceled(r.partition_id, r.consumer_group, v_offset)) THEN
+        IF NOT (queen._is_being_canceled(p_queue_id, r.partition_id, v_offset)
+            OR queen._is_canceled(r.partition_id, r.consumer_group, v_offset)) THEN
             EXIT WHEN NOT queen._is_too_late(r.partition_id, r.consumer_group, v_offset, clock_timestamp());
             IF r.worker_id IS NOT NULL THEN
                 r := queen._expire_lease(r, p_queue_id, p_single => false); -- without blame, so that the job ends only once
@@ -54,10 +55,12 @@ BEGIN
 END $$;
 
 -- Does the same for a locked cursor, and stores and returns it.
-CREATE OR REPLACE FUNCTION queen._end_late_batch(r_cursor queen.log_consumers, p_queue_id uuid, p_log_start bigint) RETURNS queen.log_consumers
+CREATE OR REPLACE FUNCTION queen._end_late_batch(r_cursor queen.log_consumers, p_queue_id uuid, p_log_start bigint)
+RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_consumers := CASE WHEN greatest(r_cursor.attempt_offset, CASE WHEN r_cursor.lease_conflated THEN r_cursor.attempt_end END) >= p_log_start
+    r queen.log_consumers := CASE WHEN greatest(r_cursor.attempt_offset,
+        CASE WHEN r_cursor.lease_conflated THEN r_cursor.attempt_end END) >= p_log_start
         THEN queen._end_late_job(r_cursor, p_queue_id) ELSE r_cursor END;
 BEGIN
     IF r.committed > r_cursor.committed THEN

@@ -28,7 +28,8 @@ LANGUAGE sql STABLE AS $$
         'attempts', greatest(queen._deliveries(c, p_offset), CASE WHEN c.lease_conflated THEN c.attempt_count END)), c.lease_expires_at
     FROM queen.log_consumers c
     WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group
-      AND (c.worker_id = p_lease_id COLLATE "C" AND c.lease_expires_at > p_now AND p_offset > c.committed AND p_offset <= c.batch_end) IS TRUE
+      AND (c.worker_id = p_lease_id COLLATE "C" AND c.lease_expires_at > p_now AND p_offset > c.committed
+          AND p_offset <= c.batch_end) IS TRUE
     LIMIT 1
 $$;
 
@@ -80,7 +81,8 @@ BEGIN
     PERFORM queen._check_surrogates(ARRAY[p_value]);
     PERFORM queen._kv_put(v_tenant, 'regent.jobs', CASE p_kind WHEN 'output' THEN queen._output_key(p_partition_id, p_offset, v_group)
         ELSE queen._progress_key(p_partition_id, p_offset, v_group) END,
-        v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END, coalesce(queen._clip_error(p_error, 1000), p_value::text)),
+        v_delivery || jsonb_build_object(CASE WHEN p_error IS NULL THEN p_kind ELSE 'error' END,
+            coalesce(queen._clip_error(p_error, 1000), p_value::text)),
         CASE WHEN NOT v_stays THEN v_now + make_interval(secs => coalesce(p_ttl_seconds, 86400)) END, NULL, v_now);
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

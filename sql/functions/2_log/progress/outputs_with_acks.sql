@@ -30,7 +30,8 @@ BEGIN
             SELECT x.tenant_id, x.encryption_enabled, x.records_completions FROM queen.queues x
             WHERE x.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) OFFSET 0) q
         CROSS JOIN LATERAL (
-            SELECT coalesce(u.item, -1) AS item, x.delivery FROM queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) x
+            SELECT coalesce(u.item, -1) AS item, x.delivery
+            FROM queen._live_delivery(u.partition_id, u.consumer_group, u."offset", u.lease_id, v_now) x
             UNION ALL
             SELECT NULL, queen._reserved_delivery(p_tenant_id, u.partition_id, u.consumer_group, u."offset", u.lease_id)
             LIMIT 1) d

@@ -16,7 +16,8 @@ BEGIN
             NOT x.canceled AND (u.status = 'dlq' OR u.status = 'failed' AND (NOT queen._has_retries(x.queue, (m.message).failures)
                 OR queen._is_too_late(u.partition_id, u.consumer_group, u."offset", w.due_at))) AS ends,
             u.status = 'dlq' OR queen._keeps_dead_letters(x.queue) AS keeps,
-            CASE WHEN u.status = 'failed' THEN w.due_at ELSE queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) END AS due_at
+            CASE WHEN u.status = 'failed' THEN w.due_at
+                ELSE queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) END AS due_at
         FROM unnest(p_releases) u
         CROSS JOIN LATERAL (
             SELECT y.ctid, y AS message FROM queen.log_open_messages y
@@ -47,7 +48,8 @@ BEGIN
             failures = m.failures + d.fails::integer, handling = queen._next_handling(m.handling, d.status, d.retry_after_ms),
             last_error = coalesce(queen._reported_error(d.status, d.error), m.last_error),
             last_error_at = CASE WHEN queen._reported_error(d.status, d.error) IS NULL THEN m.last_error_at ELSE v_now END,
-            last_stack = CASE WHEN d.status = 'failed' OR d.status = 'retry' AND d.stack <> '' THEN queen._clip_error(d.stack, 16000) ELSE m.last_stack END
+            last_stack = CASE WHEN d.status = 'failed' OR d.status = 'retry' AND d.stack <> '' THEN queen._clip_error(d.stack, 16000)
+                ELSE m.last_stack END
         FROM decided d WHERE m.ctid = d.ctid AND NOT d.ends
     ), ended AS (
         DELETE FROM queen.log_open_messages m USING decided d WHERE m.ctid = d.ctid AND d.ends
@@ -65,7 +67,8 @@ BEGIN
         array_agg(queen._message_outcome(d.message, 'retrying')) FILTER (WHERE d.of_task AND d.fails AND NOT d.ends) AS retries,
         array_agg(queen._postponement(queen._message_outcome(d.message, NULL), d.due_at))
             FILTER (WHERE d.status = 'unstarted' AND d.retry_after_ms >= 0 AND (d.message).attempts = 1) AS postponements,
-        array_agg(d.item) FILTER (WHERE d.ends AND d.keeps) AS kept_items, array_agg((d.message).failures) FILTER (WHERE d.ends AND d.keeps) AS failures,
+        array_agg(d.item) FILTER (WHERE d.ends AND d.keeps) AS kept_items,
+            array_agg((d.message).failures) FILTER (WHERE d.ends AND d.keeps) AS failures,
         array_agg(d.message) FILTER (WHERE d.status = 'unstarted' AND (d.retry_after_ms >= 0) IS NOT TRUE
             AND (d.message).token_position IS NOT NULL) AS refunded,
         ARRAY(SELECT k.partition_id FROM cursors k) AS partition_ids, ARRAY(SELECT k.consumer_group FROM cursors k) AS groups

@@ -32,7 +32,8 @@ LANGUAGE sql VOLATILE AS $$
 $$;
 
 -- Returns how long a message waits, or NULL if it does not. The delays of the ack are as in _ack_request.
-CREATE OR REPLACE FUNCTION queen._retry_delay(p_retry_after_seconds integer, p_retry_after_ms integer, p_backoff_ms integer, p_default_ms integer)
+CREATE OR REPLACE FUNCTION queen._retry_delay(p_retry_after_seconds integer, p_retry_after_ms integer,
+    p_backoff_ms integer, p_default_ms integer)
 RETURNS interval
 LANGUAGE sql IMMUTABLE AS $$
     SELECT interval '1 ms' * nullif(coalesce(1000::bigint * nullif(p_retry_after_seconds, -1), nullif(p_retry_after_ms, -1),
@@ -50,7 +51,8 @@ END $$;
 -- Returns the new last error of a message, or NULL if it keeps its own. Every later update copies the row, so it is short.
 CREATE OR REPLACE FUNCTION queen._reported_error(p_status text, p_error text) RETURNS text
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT queen._clip_error(CASE p_status WHEN 'failed' THEN coalesce(nullif(p_error, ''), 'the consumer reported a failure without an error text')
+    SELECT queen._clip_error(CASE p_status
+        WHEN 'failed' THEN coalesce(nullif(p_error, ''), 'the consumer reported a failure without an error text')
         WHEN 'retry' THEN nullif(p_error, '') END, 1000)
 $$;
 

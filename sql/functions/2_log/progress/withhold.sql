@@ -28,12 +28,14 @@ BEGIN
     IF queen._is_open_lease(p_lease_id) THEN
         UPDATE queen.log_open_messages m
         SET last_error = v_error, last_error_at = CASE WHEN m.last_error = v_error THEN m.last_error_at ELSE clock_timestamp() END
-        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset AND m.lease_id = p_lease_id COLLATE "C"
+        WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
+          AND m.lease_id = p_lease_id COLLATE "C"
         RETURNING m.last_error_at INTO v_since;
     ELSE
         UPDATE queen.log_consumers c
         SET last_error = v_error, last_error_offset = p_offset,
-            last_error_at = CASE WHEN c.last_error = v_error AND c.last_error_offset = p_offset THEN c.last_error_at ELSE clock_timestamp() END
+            last_error_at = CASE WHEN c.last_error = v_error AND c.last_error_offset = p_offset THEN c.last_error_at
+                ELSE clock_timestamp() END
         WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.worker_id = p_lease_id COLLATE "C"
         RETURNING c.last_error_at INTO v_since;
     END IF;

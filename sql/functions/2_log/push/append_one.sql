@@ -113,7 +113,8 @@ BEGIN
     SELECT t.high INTO v_high FROM queen.log_txns t
     WHERE t.partition_id = r_partition.id AND t.base_offset >= greatest(r_partition.txns_start, v_tail)
     ORDER BY t.base_offset DESC LIMIT 1;
-    v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(), greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
+    v_stamp := greatest(clock_timestamp(), now(), queen._clock_floor(),
+        greatest(r_partition.last_stamp, v_stamp) + interval '1 microsecond');
     PERFORM FROM queen.clock_marks m WHERE m.marked_at > v_stamp;
     IF FOUND THEN
         RETURN NULL;
@@ -133,7 +134,8 @@ BEGIN
     v_offset := greatest(r_partition.last_offset, v_offset) + 1;
     IF v_is_own THEN
         v_id_hash := queen._id_hash(v_queue_id, p_id);
-        IF NOT queen._insert_one_id(p_id, v_id_hash, queen._id_scope(r_partition.id, v_number IS NOT NULL OR p_partition = 'Default', p_key),
+        IF NOT queen._insert_one_id(p_id, v_id_hash,
+            queen._id_scope(r_partition.id, v_number IS NOT NULL OR p_partition = 'Default', p_key),
             v_queue_id, r_partition.id, v_offset, v_stamp, p_skip_locked) THEN
             RETURN NULL;
         END IF;

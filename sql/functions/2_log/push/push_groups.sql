@@ -143,7 +143,8 @@ DECLARE
     v_rows queen.push_row[];
 BEGIN
     FOR r_row.grp, r_row.code IN
-        SELECT u.grp, max(u.code) FROM (SELECT g.grp, NULL FROM unnest(p_groups) g UNION ALL SELECT o.grp, '55P03' FROM unnest(p_own) o) u (grp, code)
+        SELECT u.grp, max(u.code)
+        FROM (SELECT g.grp, NULL FROM unnest(p_groups) g UNION ALL SELECT o.grp, '55P03' FROM unnest(p_own) o) u (grp, code)
         GROUP BY 1 ORDER BY 2, 1
     LOOP
         v_rows := array_append(v_rows, r_row);

@@ -59,10 +59,13 @@ BEGIN
         v_rows := array_append(v_rows, r_row);
     END LOOP;
     RETURN v_rows || ARRAY(
-        SELECT ROW(d.grp, 'duplicate', d.stored_in, -1, NULL, NULL, 0, 0, array_agg(d.item), array_agg(queen._message_id_at(d.stored_in, d.at)),
-            array_agg(d.at), NULL, NULL, CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END, NULL)::queen.push_row
+        SELECT ROW(d.grp, 'duplicate', d.stored_in, -1, NULL, NULL, 0, 0, array_agg(d.item),
+            array_agg(queen._message_id_at(d.stored_in, d.at)),
+            array_agg(d.at), NULL, NULL,
+                CASE WHEN d.stored_in <> d.partition_id THEN queen._partition_name(d.stored_in) END, NULL)::queen.push_row
         FROM (
-            SELECT g.ordinality, g.grp, g.partition_id, u.item, u.at, coalesce(p_stored_in[g.first_item + u.item + 1], g.partition_id) AS stored_in
+            SELECT g.ordinality, g.grp, g.partition_id, u.item, u.at,
+                coalesce(p_stored_in[g.first_item + u.item + 1], g.partition_id) AS stored_in
             FROM unnest(v_duplicates) WITH ORDINALITY g, unnest(g.items, g.item_offsets) u (item, at)
             ORDER BY g.ordinality, stored_in, u.item) d
         GROUP BY d.ordinality, d.stored_in, d.grp, d.partition_id

@@ -4,7 +4,8 @@
  *
  * Locks:     as _decide_task, in name order. With p_skip_locked, it gives up after 50 ms; the push then finds the queue busy too.
  */
-CREATE OR REPLACE FUNCTION queen._decide_marked(p_tenant_id uuid, p_queues text[], p_counts integer[], p_own_options boolean[], p_skip_locked boolean)
+CREATE OR REPLACE FUNCTION queen._decide_marked(p_tenant_id uuid, p_queues text[], p_counts integer[],
+    p_own_options boolean[], p_skip_locked boolean)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -17,7 +18,8 @@ BEGIN
         v_end := v_end + least(p_counts[i], cardinality(p_own_options));
         CONTINUE WHEN (true = ANY (p_own_options[v_end - p_counts[i] + 1 : v_end])) IS NOT TRUE OR p_queues[i] = ANY (v_seen);
         v_seen := v_seen || p_queues[i];
-        PERFORM FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.name = p_queues[i] AND q.deleted_at IS NULL AND q.kind <> 'undecided';
+        PERFORM FROM queen.queues q
+        WHERE q.tenant_id = p_tenant_id AND q.name = p_queues[i] AND q.deleted_at IS NULL AND q.kind <> 'undecided';
         v_undecided := CASE WHEN FOUND THEN v_undecided ELSE v_undecided || p_queues[i] END;
     END LOOP;
     IF v_undecided IS NULL THEN

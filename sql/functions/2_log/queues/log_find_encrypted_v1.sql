@@ -5,14 +5,16 @@
  * Bounds:    two index lookups for each queue and partition.
  * Raises:    QN400 unless the arrays are lists; QN403 as _tenant.
  */
-CREATE OR REPLACE FUNCTION queen.log_find_encrypted_v1(p_queues text[], p_partition_ids uuid[], p_tenant_id uuid, p_or_formerly boolean DEFAULT false)
+CREATE OR REPLACE FUNCTION queen.log_find_encrypted_v1(p_queues text[], p_partition_ids uuid[], p_tenant_id uuid,
+    p_or_formerly boolean DEFAULT false)
 RETURNS SETOF queen.encrypted_target_row
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
-    PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues)), queen._check_lengths('p_partition_ids', queen._list_length(p_partition_ids));
+    PERFORM queen._check_lengths('p_queues', queen._list_length(p_queues)),
+        queen._check_lengths('p_partition_ids', queen._list_length(p_partition_ids));
     RETURN QUERY
     SELECT u.name, NULL::uuid FROM unnest(p_queues) u (name)
     WHERE queen._is_encrypted(v_tenant, u.name)

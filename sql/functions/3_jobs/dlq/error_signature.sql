@@ -16,8 +16,10 @@ DECLARE
     v_word text COLLATE "C";
     v_at integer;
 BEGIN
-    v_text := regexp_replace(v_text, E'[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|\\m[0-9a-fA-F]{16,}\\M', '<id>', 'g');
-    v_text := regexp_replace(v_text, E'\\d{4}-\\d\\d-\\d\\d(?:[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?(?:Z|[+-]\\d\\d:?\\d\\d)?)?', '<date>', 'g');
+    v_text := regexp_replace(v_text,
+        E'[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}|\\m[0-9a-fA-F]{16,}\\M', '<id>', 'g');
+    v_text := regexp_replace(v_text,
+        E'\\d{4}-\\d\\d-\\d\\d(?:[T ]\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d+)?)?(?:Z|[+-]\\d\\d:?\\d\\d)?)?', '<date>', 'g');
     v_text := regexp_replace(v_text, E'\\s\\s+|[\\t-\\r]', ' ', 'g');
     -- The conditions only save time: a summary normalizes 10,000 errors.
     IF strpos(v_text, '?') > 0 THEN
@@ -30,7 +32,8 @@ BEGIN
         v_text := regexp_replace(v_text, E'/tmp[a-z0-9_]{8}\\M', '/tmp<id>', 'g'); -- as Python names temporary files
     END IF;
     IF strpos(lower(v_text), 'id') > 0 THEN
-        v_text := regexp_replace(v_text, E'\\m((?:request|trace|correlation|host)[ _-]?id["'']? ?[:=#]? ?["'']?)[\\w+/=-]{8,}', E'\\1<id>', 'gi');
+        v_text := regexp_replace(v_text,
+            E'\\m((?:request|trace|correlation|host)[ _-]?id["'']? ?[:=#]? ?["'']?)[\\w+/=-]{8,}', E'\\1<id>', 'gi');
     END IF;
     IF strpos(v_text, '_') > 0 THEN
         v_text := regexp_replace(v_text, E'\\m(req_(?=[a-z]{10})|[a-z]{2,10}_(?=[a-z]*[A-Z0-9]))[a-zA-Z0-9]{8,}\\M', E'\\1<id>', 'g');
@@ -48,7 +51,8 @@ BEGIN
         EXIT WHEN v_word IS NULL;
         v_at := strpos(lower(v_text), v_word);
         v_done := v_done || regexp_replace(left(v_text, v_at - 1), E'\\d+', '<n>', 'g') || CASE
-            WHEN v_word ~ ' [45][0-9][0-9]$' OR v_word ~ ('^' || c_before_code || '[0-9a-z]{1,5}$') THEN substr(v_text, v_at, length(v_word))
+            WHEN v_word ~ ' [45][0-9][0-9]$' OR v_word ~ ('^' || c_before_code || '[0-9a-z]{1,5}$')
+                THEN substr(v_text, v_at, length(v_word))
             ELSE regexp_replace(substr(v_text, v_at, length(v_word)), '[0-9][0-9a-zA-Z]*$', '<number>') END;
         v_text := substr(v_text, v_at + length(v_word));
     END LOOP;

@@ -19,7 +19,8 @@ LANGUAGE sql STABLE AS $$
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
       AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
       AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C" OR starts_with(d.transaction_id, 'dlq:') AND (
-          SELECT x.headers::json ->> 'regent-original-transaction-id' FROM queen.log_dlq x WHERE x.id = d.id) = p_transaction_id COLLATE "C")
+          SELECT x.headers::json ->> 'regent-original-transaction-id' FROM queen.log_dlq x WHERE x.id = d.id)
+              = p_transaction_id COLLATE "C")
       AND (p_error IS NULL OR queen._error_contains(d.error, p_error))
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)
@@ -36,7 +37,8 @@ BEGIN
     IF queen._reads_error_text(p_error) THEN
         PERFORM queen._refuse_error_filter(min(q.name))
         FROM queen.queues q
-        WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL AND CASE WHEN q.encryption_enabled AND q.name = coalesce(p_queue, q.name) COLLATE "C"
+        WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL
+          AND CASE WHEN q.encryption_enabled AND q.name = coalesce(p_queue, q.name) COLLATE "C"
             THEN EXISTS (SELECT FROM queen.log_dlq d WHERE d.queue_id = q.id AND strpos(d.error, '[encrypted:') > 0 OFFSET 0) END;
     END IF;
 END $$;
@@ -52,7 +54,8 @@ $$;
 -- Reports whether an error has a signature. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._has_cause(p_error text, p_signature text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT CASE WHEN strpos(coalesce(p_error, ''), split_part(split_part(p_signature, '<', 1), ' ', 1) COLLATE "C") > 0 -- a quick test of the first word
+    -- A quick test of the first word comes first.
+    SELECT CASE WHEN strpos(coalesce(p_error, ''), split_part(split_part(p_signature, '<', 1), ' ', 1) COLLATE "C") > 0
         THEN queen._dead_letter_cause(p_error) = p_signature ELSE false END
 $$;
 

@@ -45,9 +45,11 @@ CREATE OR REPLACE FUNCTION queen._letter_error(r queen.log_dlq, p_encrypted bool
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     PERFORM FROM queen.log_cancellations x
-    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group IN ('', r.consumer_group) AND x.canceled_at > r.failed_at;
+    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group IN ('', r.consumer_group)
+      AND x.canceled_at > r.failed_at;
     IF FOUND THEN
-        IF (SELECT s.state IN ('canceled', 'canceling') FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", now()) s) THEN
+        IF (SELECT s.state IN ('canceled', 'canceling')
+            FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", now()) s) THEN
             RETURN 'its job has been canceled since it failed';
         END IF;
     END IF;

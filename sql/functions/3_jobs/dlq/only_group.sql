@@ -32,7 +32,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._only_group_error(p_partition_id uuid, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    c_remedy CONSTANT text := '; to deliver it to every group, redrive it with allGroups (all_groups, --all-groups, or in SQL p_only_group => false)';
+    c_remedy CONSTANT text :=
+        '; to deliver it to every group, redrive it with allGroups (all_groups, --all-groups, or in SQL p_only_group => false)';
 BEGIN
     RETURN CASE WHEN NOT EXISTS (
         SELECT FROM queen._owner(p_partition_id) o

@@ -100,7 +100,8 @@ DECLARE
 BEGIN
     -- A loop, because _same_or_pooled can create a partition that only a later statement sees.
     FOR r IN
-        SELECT u.partition_id, array_agg(u.id ORDER BY u.ord) AS ids FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
+        SELECT u.partition_id, array_agg(u.id ORDER BY u.ord) AS ids
+        FROM unnest(p_ids, p_partition_ids) WITH ORDINALITY u (id, partition_id, ord)
         WHERE NOT p_dry_run GROUP BY 1 ORDER BY 1
     LOOP
         r.partition_id := queen._same_or_pooled(r.partition_id);

@@ -39,7 +39,8 @@ BEGIN
     IF r_from.id IS NOT NULL THEN
         r_to := queen._replay_target(p_id, r_from.partition_id, p_queue, p_partition, v_tenant);
         PERFORM queen._check_replay_rules(p_id, v_tenant, r_to.queue, r_to.partition_id) WHERE r_to.queue <> r_from.queue;
-        PERFORM FROM queen.log_dlq d, queen._unique_key(d.headers) k (key), queen._reserve_keys(v_tenant, r_to.queue, array_remove(ARRAY[k.key], NULL))
+        PERFORM FROM queen.log_dlq d, queen._unique_key(d.headers) k (key),
+            queen._reserve_keys(v_tenant, r_to.queue, array_remove(ARRAY[k.key], NULL))
         WHERE d.id = p_id AND r_to.queue IS NOT NULL;
         SELECT p.* INTO r_part FROM queen.log_partitions p WHERE p.id = r_to.partition_id FOR NO KEY UPDATE;
     END IF;

@@ -80,7 +80,8 @@ BEGIN
         v_rows := queen._push_numbered(r_target.tenant_id, r_target.name, r.numbers, r.payloads, NULL, r.keys,
             queen._unless_all_null(r.trace_ids), queen._unless_all_null(r.subs), queen._unless_all_null(r.headers));
     ELSE
-        v_rows := queen._push_by_rules(v_ruled, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads, NULL, r.keys, NULL, false,
+        v_rows := queen._push_by_rules(v_ruled, r_groups.queues, r_groups.partitions, r_groups.counts, r.payloads, NULL,
+            r.keys, NULL, false,
             r_target.tenant_id, r.trace_ids, r.subs, NULL, r.headers);
     END IF;
     PERFORM queen._raise(p.code, 'the feedQueue is encrypted, and the message was stored before its queue was')

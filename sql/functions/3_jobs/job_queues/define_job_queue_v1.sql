@@ -61,7 +61,8 @@ BEGIN
             'that returns when no other definition has a worker', f.number)
         WHEN f.number <> r_own.number THEN format('has the options of definition %s of its task instead of this worker''s, until '
             'that has had no worker for five minutes or is retired', f.number)
-        WHEN f.definition -> 'ordered' <> v_wanted -> 'ordered' THEN 'stays ordered until the earlier definitions of its task have had no worker for five '
+        WHEN f.definition -> 'ordered' <> v_wanted -> 'ordered'
+            THEN 'stays ordered until the earlier definitions of its task have had no worker for five '
             'minutes or are retired' END
     INTO v_reason FROM queen._definition_in_force(r_queue.tenant_id, r_queue.name) f;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -47,6 +47,7 @@ END $$;
 COMMENT ON FUNCTION queen.ensure_job_queue_v1(text, jsonb, uuid, boolean) IS
 'Creates a queue for jobs, with retries for three hours, crash protection and a day of retention, and returns true. An '
 'existing queue gets the options that nobody has set, unless a task has defined it. The name of a log is refused. p_definition '
-'has any of ordered (false by default), retryLimit, retryBackoffMs, retryBackoffMaxMs, conflation, and the limits maxConcurrency, rateLimit, '
+'has any of ordered (false by default), retryLimit, retryBackoffMs, retryBackoffMaxMs, conflation, '
+'and the limits maxConcurrency, rateLimit, '
 'partitionConcurrency and partitionRate. They need p_change_limits, and apply to queue mode, or with conflation to the group tasks. '
 'Its member jobs has the rules that enqueue_v2 applies: unique, needsUniqueKey, needsPartition, priority and expiresMs.';

@@ -55,7 +55,8 @@ DECLARE
 BEGIN
     IF p_owns AND r_queue.set_options IS NULL THEN -- release 5 and earlier did not record them
         UPDATE queen.queues q
-        SET set_options = ARRAY(SELECT o.key FROM queen._option_catalog() o WHERE to_jsonb(q) -> o.column_name NOT IN (o.default_value, 'null'))
+        SET set_options = ARRAY(SELECT o.key FROM queen._option_catalog() o
+            WHERE to_jsonb(q) -> o.column_name NOT IN (o.default_value, 'null'))
         WHERE q.id = r_queue.id RETURNING q.* INTO r_queue;
     END IF;
     v_set := r_queue.set_options || CASE WHEN NOT p_owns OR queen._needs_order(r_queue) THEN '{ordered}'::text[] END

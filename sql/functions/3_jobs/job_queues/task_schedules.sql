@@ -6,7 +6,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen.schedules;
 BEGIN
-    PERFORM queen._check_members(p_member, 'schedule', '', '{name,cron,timezone,payload,partition,priority,headers,unique,uniqueKey,expiresMs}', '{}');
+    PERFORM queen._check_members(p_member, 'schedule', '',
+        '{name,cron,timezone,payload,partition,priority,headers,unique,uniqueKey,expiresMs}', '{}');
     PERFORM queen._raise('QN400', n || ' must be a JSON string', n) FROM unnest('{name,cron,timezone}'::text[]) n
     WHERE jsonb_typeof(p_member -> n) NOT IN ('string', 'null');
     r.name := p_member ->> 'name';
@@ -115,7 +116,8 @@ BEGIN
     FOR v_member IN
         SELECT m FROM jsonb_array_elements(p_schedules) m
         WHERE m IS DISTINCT FROM (
-            SELECT s.definition FROM queen.schedules s WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name')
+            SELECT s.definition FROM queen.schedules s
+            WHERE s.tenant_id = r_queue.tenant_id AND s.queue = r_queue.name AND s.name = m ->> 'name')
     LOOP
         r := queen._task_schedule(v_member);
         r.tenant_id := r_queue.tenant_id;

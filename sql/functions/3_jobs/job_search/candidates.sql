@@ -23,7 +23,8 @@ $$;
  *
  * Bounds:    as _last_payload_candidate, and 1,000 outcomes.
  */
-CREATE OR REPLACE FUNCTION queen._last_candidate(f queen._job_filter, h queen.partition_head, c queen.log_consumers, p_group text, p_high bigint)
+CREATE OR REPLACE FUNCTION queen._last_candidate(f queen._job_filter, h queen.partition_head, c queen.log_consumers,
+    p_group text, p_high bigint)
 RETURNS TABLE (at bigint, cost integer)
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN e.may_match THEN CASE WHEN queen._filters_payloads(f) THEN p.at ELSE p_high END END, coalesce(p.cost, 0)
@@ -35,7 +36,8 @@ LANGUAGE sql STABLE AS $$
             OR 'dead_letter' = ANY (f.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = h.id LIMIT 1)
             OR 'canceled' = ANY (f.states) AND (c.sought_past IS NOT NULL
                 OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)
-                OR (SELECT true FROM queen.log_outcomes o WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
+                OR (SELECT true FROM queen.log_outcomes o
+                    WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o.state <> 'completed' LIMIT 1))
         ) AND (
             f.error IS NULL AND (h.head_stamp < f.from_at) IS NOT TRUE
             OR h.head_offset - h.log_start >= 1000
@@ -48,7 +50,8 @@ LANGUAGE sql STABLE AS $$
                   AND (f.error IS NULL OR queen._error_contains(o.last_error, f.error)) AND (o.finished_at < f.from_at) IS NOT TRUE
                 LIMIT 1))
         OFFSET 0) e (may_match)
-    LEFT JOIN LATERAL (SELECT * FROM queen._last_payload_candidate(f, h, p_high) WHERE e.may_match AND queen._filters_payloads(f) OFFSET 0) p ON true
+    LEFT JOIN LATERAL (SELECT * FROM queen._last_payload_candidate(f, h, p_high)
+        WHERE e.may_match AND queen._filters_payloads(f) OFFSET 0) p ON true
 $$;
 
 /*
@@ -70,7 +73,8 @@ LANGUAGE sql STABLE AS $$
         SELECT CASE WHEN x.may_match THEN least(x.end_offset, p_high) END AS at, (x.n + least(x.bytes_so_far, 32768) / 500)::integer AS cost
         FROM (
             SELECT y.*, y.n > 32 OR y.bytes_so_far > 32768
-                OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload) WHERE queen._payload_matches(f, h.queue_id::text, u.payload) LIMIT 1) AS may_match
+                OR (SELECT true FROM (SELECT unnest(y.payloads)) u (payload)
+                    WHERE queen._payload_matches(f, h.queue_id::text, u.payload) LIMIT 1) AS may_match
             FROM (
                 SELECT z.base_offset, z.end_offset, z.payloads, count(*) OVER w AS n, sum(z.bytes::integer) OVER w AS bytes_so_far
                 FROM queen.log_segments z WHERE z.partition_id = h.id AND z.base_offset BETWEEN h.log_start AND p_high

@@ -9,7 +9,8 @@ BEGIN
         WHEN 'timers' THEN queen._expand_timers(f, m) ELSE queen._expand_letters(f, m) END;
 END $$;
 
-CREATE OR REPLACE FUNCTION queen._expand_partitions(f queen._job_filter, m queen._job_mark, r_start queen._job_mark) RETURNS queen._expansion
+CREATE OR REPLACE FUNCTION queen._expand_partitions(f queen._job_filter, m queen._job_mark, r_start queen._job_mark)
+RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r_from queen.log_partitions := (SELECT p FROM queen.log_partitions p WHERE p.id = m.partition_id);
@@ -34,7 +35,8 @@ BEGIN
     RETURN ARRAY(
         SELECT p.id FROM queen.log_partitions p
         WHERE p.queue_id = p_queue_id
-          AND (p.queue_id, p.last_write_at, p.last_stamp) <= (p_queue_id, coalesce(r_from.last_write_at, 'infinity'), coalesce(r_from.last_stamp, 'infinity'))
+          AND (p.queue_id, p.last_write_at, p.last_stamp) <= (p_queue_id, coalesce(r_from.last_write_at, 'infinity'),
+              coalesce(r_from.last_stamp, 'infinity'))
           AND ((p.last_write_at, p.last_stamp, p.id) > (r_from.last_write_at, r_from.last_stamp, r_from.id)) IS NOT TRUE
           AND (p.settled AND p.oldest_live_at <= p_until) IS TRUE -- IS TRUE rules out the other index
         ORDER BY p.last_write_at DESC, p.last_stamp DESC, p.id DESC LIMIT p_limit);
@@ -46,7 +48,8 @@ DECLARE
     h queen.partition_head := (SELECT x FROM queen.partition_head x WHERE x.id = m.id);
     c queen.log_consumers := (SELECT x FROM queen.log_consumers x WHERE x.partition_id = m.id AND x.consumer_group = m.consumer_group);
     v_states text[] := array_remove(f.states, 'scheduled');
-    r_window record := queen._next_window(f, v_states, h, c, queen._possible_offsets(f, v_states, h, c) * queen._offsets(h.log_start, m.at), -1);
+    r_window record := queen._next_window(f, v_states, h, c,
+        queen._possible_offsets(f, v_states, h, c) * queen._offsets(h.log_start, m.at), -1);
     r_found record;
     v_next bigint;
     r queen._expansion;
@@ -111,7 +114,8 @@ BEGIN
             EXIT;
         END IF;
         r.cost := r.cost + 1;
-        CONTINUE WHEN ((d.head).queue_id = m.queue_id AND d.at BETWEEN 0 AND (d.head).log_start - 1) IS NOT TRUE OR (d.head).name <> f.partition;
+        CONTINUE WHEN ((d.head).queue_id = m.queue_id AND d.at BETWEEN 0 AND (d.head).log_start - 1) IS NOT TRUE
+            OR (d.head).name <> f.partition;
         r.cost := r.cost + 10 + coalesce(d.bytes, 0) / 500;
         -- After a seek, a message can have several dead letters, but it is one job.
         CONTINUE WHEN EXISTS (

@@ -43,7 +43,8 @@ LANGUAGE sql STABLE AS $$
         d.consumer_group <> p_group OR (b.bytes > 16384) IS NOT TRUE AND (d."offset" < h.log_start OR d."offset" <= c.committed AND (
             SELECT o.state = 'dead_letter' AND o.replaced_by IS NULL FROM queen.log_outcomes o
             WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o."offset" = d."offset")),
-        CASE WHEN d.consumer_group = p_group AND (b.bytes > 16384) IS NOT TRUE AND (f.error IS NULL OR queen._error_contains(d.error, f.error))
+        CASE WHEN d.consumer_group = p_group AND (b.bytes > 16384) IS NOT TRUE
+            AND (f.error IS NULL OR queen._error_contains(d.error, f.error))
             AND (d.failed_at < f.from_at OR d.failed_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE
             THEN queen._payload_matches(f, h.queue_id::text, d.payload) END,
         b.bytes
@@ -63,24 +64,29 @@ CREATE OR REPLACE FUNCTION queen._few_unfinished(
 LANGUAGE sql STABLE AS $$
     SELECT j.at, j.state, j.at IS NOT NULL AND (s.bytes > 16384) IS NOT TRUE,
         CASE WHEN j.state = ANY (p_states) AND (f.error IS NULL OR queen._error_contains(j.error, f.error))
-            AND (j.state = 'retrying' AND j.postponed <> f.postponed) IS NOT TRUE THEN queen._payload_matches(f, h.queue_id::text, s.payload) END,
+            AND (j.state = 'retrying' AND j.postponed <> f.postponed) IS NOT TRUE
+                THEN queen._payload_matches(f, h.queue_id::text, s.payload) END,
         s.bytes
     FROM (SELECT greatest(coalesce(c.committed, queen._unstarted_position(r_subscription, h.id)) + 1, h.log_start) OFFSET 0) n (first)
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN queen._next_state(c, n.first, f.as_of) = 'retrying' THEN queen._last_tried(c, n.first) ELSE -1 END OFFSET 0) t (last_retrying)
-    CROSS JOIN LATERAL (SELECT CASE WHEN 'pending' = ANY (p_states) THEN h.head_offset ELSE least(t.last_retrying, h.head_offset) END) l (last)
+        SELECT CASE WHEN queen._next_state(c, n.first, f.as_of) = 'retrying' THEN queen._last_tried(c, n.first)
+            ELSE -1 END OFFSET 0) t (last_retrying)
+    CROSS JOIN LATERAL (SELECT CASE WHEN 'pending' = ANY (p_states) THEN h.head_offset
+        ELSE least(t.last_retrying, h.head_offset) END) l (last)
     CROSS JOIN LATERAL (
         SELECT NULL::bigint AS at, NULL::text AS state, NULL::text AS error, NULL::boolean AS postponed
         WHERE l.last - n.first >= 16 OR c.lease_expires_at > f.as_of OR f.from_at > h.oldest_live_at
            OR (n.first <= h.head_offset OR c.next_due IS NOT NULL)
                AND (SELECT p.restricted_to >= h.log_start FROM queen.log_partitions p WHERE p.id = h.id)
         UNION ALL
-        SELECT m."offset", queen._open_state(m, f.as_of), queen._open_error(m, f.as_of), queen._is_postponed(m.due_at, m.leased_at, m.last_error_at, f.as_of)
+        SELECT m."offset", queen._open_state(m, f.as_of), queen._open_error(m, f.as_of),
+            queen._is_postponed(m.due_at, m.leased_at, m.last_error_at, f.as_of)
         FROM queen.log_open_messages m
         WHERE l.last - n.first < 16 AND c.next_due IS NOT NULL
           AND m.partition_id = h.id AND m.consumer_group = c.consumer_group AND m."offset" >= h.log_start
         UNION ALL
-        SELECT o.at, x.state, queen._cursor_error(c, o.at, x.state, f.as_of), queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, f.as_of)
+        SELECT o.at, x.state, queen._cursor_error(c, o.at, x.state, f.as_of),
+            queen._is_postponed(c.retry_at, c.lease_acquired_at, c.last_error_at, f.as_of)
         FROM (SELECT generate_series(n.first, l.last) WHERE l.last - n.first < 16) o (at)
         CROSS JOIN LATERAL (SELECT CASE WHEN o.at <= t.last_retrying THEN 'retrying' ELSE 'pending' END) x (state)
     ) j

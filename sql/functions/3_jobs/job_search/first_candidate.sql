@@ -24,7 +24,8 @@ BEGIN
             SELECT s.base_offset - 1 FROM queen._segment_at(h.id, least(p_high, c.committed)) s WHERE s.frames = 0), c.committed);
     END IF;
     IF p_step = -1 AND p_states && '{pending,running,retrying}' THEN
-        IF p_high > coalesce(c.committed, -1) AND ('pending' = ANY (p_states) OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) > 0) THEN
+        IF p_high > coalesce(c.committed, -1)
+            AND ('pending' = ANY (p_states) OR num_nonnulls(c.attempt_offset, c.retry_at, c.last_error) > 0) THEN
             at := p_high;
         ELSIF NOT p_states <@ '{pending,running,retrying}' THEN
             at := (queen._first_candidate(ARRAY(SELECT unnest(p_states) INTERSECT SELECT unnest('{dead_letter,canceled,completed}'::text[])),
@@ -34,9 +35,11 @@ BEGIN
             SELECT greatest(at, max(m."offset")), max(m.n) INTO at, examined
             FROM (
                 SELECT * FROM (
-                    SELECT y."offset", queen._open_state(y, p_now) = ANY (p_states) AS wanted, row_number() OVER w AS n, lead(false, 1, true) OVER w AS is_last
+                    SELECT y."offset", queen._open_state(y, p_now) = ANY (p_states) AS wanted, row_number() OVER w AS n,
+                        lead(false, 1, true) OVER w AS is_last
                     FROM queen.log_open_messages y
-                    WHERE y.partition_id = h.id AND y.consumer_group = c.consumer_group AND y."offset" BETWEEN greatest(p_low, at) AND p_high
+                    WHERE y.partition_id = h.id AND y.consumer_group = c.consumer_group
+                      AND y."offset" BETWEEN greatest(p_low, at) AND p_high
                     WINDOW w AS (ORDER BY y."offset" DESC ROWS CURRENT ROW)
                 ) x
                 WHERE x.wanted OR x.is_last OR x.n = 20000 LIMIT 1
@@ -69,7 +72,8 @@ BEGIN
         at := greatest(
             CASE WHEN 'completed' = ANY (p_states) AND v_finished >= h.log_start AND v_finished < p_high THEN v_finished END,
             CASE WHEN 'dead_letter' = ANY (p_states) THEN (
-                SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" <= p_high ORDER BY d."offset" DESC LIMIT 1) END,
+                SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" <= p_high
+                ORDER BY d."offset" DESC LIMIT 1) END,
             CASE WHEN 'canceled' = ANY (p_states) THEN greatest(upper(c.sought_past * queen._offsets(p_low, p_high)) - 1, (
                 SELECT x."offset" FROM queen.log_cancellations x WHERE x.partition_id = h.id AND x."offset" <= p_high
                 ORDER BY x."offset" DESC LIMIT 1)) END,

@@ -17,7 +17,8 @@ BEGIN
     PERFORM queen._require_push_unpaused();
     -- A loop, because it must stop at the first partition that is taken.
     FOREACH r_run IN ARRAY p_runs LOOP
-        v_destination := CASE WHEN starts_with(r_run.name, queen._spread_prefix('normal')) THEN queen._same_or_pooled(r_run.partition_id) ELSE r_run.partition_id END;
+        v_destination := CASE WHEN starts_with(r_run.name, queen._spread_prefix('normal'))
+            THEN queen._same_or_pooled(r_run.partition_id) ELSE r_run.partition_id END;
         IF v_destinations = '{}' THEN
             PERFORM FROM queen.log_partitions p WHERE p.id = v_destination FOR NO KEY UPDATE;
         ELSE

@@ -17,16 +17,19 @@ DECLARE
 BEGIN
     PERFORM queen._require_push_unpaused();
     r.runs := cardinality(p_runs);
-    SELECT array_agg(j.payload) FILTER (WHERE j.problem IS NULL) AS payloads, jsonb_agg(j.options) FILTER (WHERE j.problem IS NULL) AS options,
+    SELECT array_agg(j.payload) FILTER (WHERE j.problem IS NULL) AS payloads,
+        jsonb_agg(j.options) FILTER (WHERE j.problem IS NULL) AS options,
         array_agg(j.replaces) FILTER (WHERE j.problem IS NULL) AS replaced, count(j.problem) AS kept, min(j.problem) AS reason
     INTO r_jobs
     FROM (
         SELECT m.payload, o.options, l.replaces, CASE
             WHEN l.replaces < h.head_offset THEN 'its task has one_run_per, and its key has a newer job'
             WHEN v_rules ? 'needsPartition' AND NOT o.options ? 'partition' THEN 'it is older than the key of its task'
-            WHEN NOT o.options ? 'uniqueKey' AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(m.payload))
+            WHEN NOT o.options ? 'uniqueKey'
+                AND (v_rules ? 'needsUniqueKey' OR v_rules -> 'unique' = 'true' AND queen._is_envelope(m.payload))
                 THEN 'it is older than the unique key of its task'
-            WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(m.payload) THEN 'it is older than the encryption of its task' END AS problem
+            WHEN r_queue.encryption_enabled AND NOT queen._is_envelope(m.payload)
+                THEN 'it is older than the encryption of its task' END AS problem
         FROM unnest(p_runs) WITH ORDINALITY u
         CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.partition_id OFFSET 0) h
         CROSS JOIN LATERAL queen._stored_messages(h.id, u.offsets * queen._offsets(h.log_start, h.head_offset)) m
@@ -55,7 +58,8 @@ CREATE OR REPLACE FUNCTION queen._rerun_options(p_partition text, p_headers text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN jsonb_strip_nulls(jsonb_build_object('partition', queen._job_key(p_partition), 'uniqueKey', queen._unique_key(p_headers),
-        'headers', p_headers::jsonb - ARRAY['regent-deduplicate', 'regent-expires-at', 'regent-only-group', 'regent-original-transaction-id',
+        'headers', p_headers::jsonb - ARRAY['regent-deduplicate', 'regent-expires-at', 'regent-only-group',
+            'regent-original-transaction-id',
             'regent-parent', 'regent-schedule', 'regent-unique-key']));
 END $$;
 

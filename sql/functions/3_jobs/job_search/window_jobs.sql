@@ -91,7 +91,8 @@ BEGIN
         SELECT coalesce(range_agg(queen._just(j.at)), '{}')
         FROM (
             SELECT o.at,
-                coalesce(k.ended_at, d.failed_at, e.finished_at, (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
+                coalesce(k.ended_at, d.failed_at, e.finished_at,
+                    (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
                 CASE WHEN k.expired THEN queen._expiry_error(e.attempts)
                     WHEN d.failed_at IS NOT NULL THEN d.error
                     WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error END AS error

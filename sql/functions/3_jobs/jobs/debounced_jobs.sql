@@ -59,7 +59,8 @@ BEGIN
     -- A loop, because each job has one of several fates.
     FOR r IN
         SELECT d.*, d.has_one_run AND d.latest_before > d.updated_at AS follows_later, (
-            SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p WHERE d.has_one_run) AS partition_id
+            SELECT p.id FROM queen._named_queue(p_tenant_id, d.queue) q, queen._named_partition(q.id, d.partition) p
+            WHERE d.has_one_run) AS partition_id
         FROM (
             SELECT t.ctid AS id, t.queue, t.partition, t.updated_at, queen._unique_key(t.headers) AS unique_key,
                 queen._is_replaceable(t) AND (t.expires_at <= p_now) IS NOT TRUE AND NOT queen._is_default_or_spread(t.partition)
@@ -68,7 +69,8 @@ BEGIN
             FROM queen.log_timers t WHERE t.ctid = ANY (p_timers)
         ) d
         WHERE d.has_one_run OR (
-            SELECT k.predecessor FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = d.queue AND k.key = d.unique_key) IS NOT NULL
+            SELECT k.predecessor FROM queen.unique_keys k
+            WHERE k.tenant_id = p_tenant_id AND k.queue = d.queue AND k.key = d.unique_key) IS NOT NULL
     LOOP
         IF r.follows_later THEN
             v_removed := array_append(v_removed, r.id); -- it stays due, and the next step finds that request stored
@@ -77,7 +79,8 @@ BEGIN
         PERFORM FROM queen.log_partitions p WHERE p.id = r.partition_id FOR NO KEY UPDATE SKIP LOCKED;
         v_must_wait := r.partition_id IS NOT NULL AND NOT FOUND OR EXISTS (
             SELECT FROM queen.unique_keys k
-            WHERE k.tenant_id = p_tenant_id AND k.queue = r.queue AND k.key = r.unique_key AND queen._holds_key(p_tenant_id, k.predecessor));
+            WHERE k.tenant_id = p_tenant_id AND k.queue = r.queue AND k.key = r.unique_key
+              AND queen._holds_key(p_tenant_id, k.predecessor));
         v_offset := CASE WHEN NOT v_must_wait THEN queen._later_request(r.partition_id, r.updated_at) END;
         IF v_must_wait THEN
             UPDATE queen.log_timers t SET fire_at = queen._next_look(t.deliver_at, p_now) WHERE t.ctid = r.id;

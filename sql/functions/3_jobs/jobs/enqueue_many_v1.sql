@@ -9,7 +9,8 @@ DECLARE
     v_tenant uuid := queen._current_tenant();
     v_jobs queen._new_job[] := queen._parse_jobs(p_payloads::text[], p_options, queen._job_rules(v_tenant, p_queue), 100000);
 BEGIN
-    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id FROM queen._store_jobs(v_tenant, p_queue, v_jobs, NULL, NULL, false) j;
+    RETURN QUERY SELECT j.item, j.reference, j.duplicate, j.transaction_id
+        FROM queen._store_jobs(v_tenant, p_queue, v_jobs, NULL, NULL, false) j;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
 COMMENT ON FUNCTION queen.enqueue_many_v1(text, json[], jsonb) IS 'Like enqueue_many_v2, without the column canceling.';

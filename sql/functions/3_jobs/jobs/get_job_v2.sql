@@ -73,7 +73,8 @@ BEGIN
     END IF;
     PERFORM queen._check_name(coalesce(p_group, ''), 'consumerGroup');
     IF r_place.partition_id IS NOT NULL THEN
-        RETURN QUERY SELECT * FROM queen._message_jobs(r_place.partition_id, r_place."offset", r_ref.transaction_id, p_group, clock_timestamp());
+        RETURN QUERY SELECT *
+            FROM queen._message_jobs(r_place.partition_id, r_place."offset", r_ref.transaction_id, p_group, clock_timestamp());
     END IF;
 END $$;
 

@@ -21,7 +21,8 @@
  *
  * Locks:     as _reserve_unique_keys, then new timers.
  */
-CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_in_transaction boolean, p_awaits boolean)
+CREATE OR REPLACE FUNCTION queen._decide_keys(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[],
+    p_in_transaction boolean, p_awaits boolean)
 RETURNS TABLE (job queen._new_job, same integer, holder text)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -38,7 +39,8 @@ BEGIN
         SELECT j.job, j.first, h.*
         FROM (
             SELECT x AS job, x.item, x.unique_key COLLATE "C" AS key,
-                CASE WHEN x.unique_key IS NOT NULL THEN nullif(min(x.item) OVER (PARTITION BY x.unique_key COLLATE "C"), x.item) END AS first
+                CASE WHEN x.unique_key IS NOT NULL
+                    THEN nullif(min(x.item) OVER (PARTITION BY x.unique_key COLLATE "C"), x.item) END AS first
             FROM unnest(p_jobs) x) j
         FULL JOIN queen._reserve_unique_keys(p_tenant_id, p_queue,
             ARRAY(SELECT x.unique_key FROM unnest(p_jobs) x WHERE x.unique_key IS NOT NULL), v_outdated, v_follows) h
@@ -76,14 +78,16 @@ BEGIN
     IF r.deliver_at IS NULL THEN
         r.deliver_at := clock_timestamp();
         r.headers := (r.headers::jsonb || '{"regent-deduplicate": "true"}')::text;
-        r.timer_key := coalesce(r.timer_key, queen._timer_key_prefix(nullif(r.partition, 'Default')) || coalesce(r.id, gen_random_uuid()::text));
+        r.timer_key := coalesce(r.timer_key,
+            queen._timer_key_prefix(nullif(r.partition, 'Default')) || coalesce(r.id, gen_random_uuid()::text));
         r.timer_key := CASE WHEN octet_length(r.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r.timer_key END;
     END IF;
     RETURN r;
 END $$;
 
 -- Stores the timer of a duplicate in an application's transaction, unless the transaction has one for that holder.
-CREATE OR REPLACE FUNCTION queen._store_repeat(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_holder text, p_state text) RETURNS void
+CREATE OR REPLACE FUNCTION queen._store_repeat(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_holder text, p_state text)
+RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     r_job.timer_key := concat('%repeat/', pg_current_xact_id(), '/', queen._hash_uuid(p_holder));
@@ -141,7 +145,8 @@ BEGIN
         ELSE
             UPDATE queen.log_timers x
             SET fire_at = CASE WHEN v_decision = 'queue' THEN p_now + interval '1 minute' ELSE queen._next_look(greatest(t.updated_at, (
-                SELECT k.taken_at FROM queen.unique_keys k WHERE k.tenant_id = p_tenant_id AND k.queue = t.queue AND k.key = t.unique_key)), p_now) END
+                SELECT k.taken_at FROM queen.unique_keys k
+                WHERE k.tenant_id = p_tenant_id AND k.queue = t.queue AND k.key = t.unique_key)), p_now) END
             WHERE x.tenant_id = p_tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key;
         END IF;
     END LOOP;
@@ -168,7 +173,8 @@ BEGIN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
     ELSIF r_first.deliver_at <= clock_timestamp() THEN
         RETURN 'drop';
-    ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(t.tenant_id, v_holder, v_state) AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
+    ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(t.tenant_id, v_holder, v_state)
+        AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
         RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) THEN 'wait' ELSE 'drop' END;
     END IF;
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
@@ -189,7 +195,8 @@ CREATE OR REPLACE FUNCTION queen._may_be_starting(p_tenant_id uuid, p_reference 
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     j queen.job_row_v2 := queen._job_status(p_tenant_id, p_reference, NULL);
-    v_age integer := (SELECT age(c.xmax) FROM queen.log_consumers c WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group);
+    v_age integer := (SELECT age(c.xmax) FROM queen.log_consumers c
+        WHERE c.partition_id = j.partition_id AND c.consumer_group = j.consumer_group);
     v_own bigint := pg_current_xact_id()::text;
 BEGIN
     IF j.partition_id IS NULL OR j.run_at IS NOT NULL THEN
@@ -197,7 +204,8 @@ BEGIN
     ELSIF v_age IS NULL THEN
         RETURN (SELECT queen._is_locked(queen._first_delivery_lock(o.queue_id)) FROM queen._owner(j.partition_id) o);
     END IF;
-    RETURN CASE WHEN v_age BETWEEN 1 AND least(v_own - 3, 10000000) THEN pg_xact_status((v_own - v_age)::text::xid8) = 'in progress' ELSE v_age < 0 END;
+    RETURN CASE WHEN v_age BETWEEN 1 AND least(v_own - 3, 10000000) THEN pg_xact_status((v_own - v_age)::text::xid8) = 'in progress'
+        ELSE v_age < 0 END;
 END $$;
 
 /*
@@ -235,9 +243,11 @@ DECLARE
 BEGIN
     PERFORM queen._assign_keys(t.tenant_id, t.queue, ARRAY[t.unique_key],
         ARRAY[queen._encode_reference(t.queue, t.partition, t.transaction_id, NULL, t.deliver_at)], ARRAY[h.reference])
-    FROM queen.unique_keys k, queen._key_holder(k, false, false) h WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
+    FROM queen.unique_keys k, queen._key_holder(k, false, false) h
+    WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
     UPDATE queen.log_timers x
-    SET key_role = NULL, unique_key = NULL, repeated_job = NULL, fire_at = CASE WHEN t.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
+    SET key_role = NULL, unique_key = NULL, repeated_job = NULL,
+        fire_at = CASE WHEN t.key_role = 'awaits' THEN x.fire_at ELSE x.deliver_at END
     WHERE x.tenant_id = t.tenant_id AND x.queue = t.queue AND x.timer_key = t.timer_key
     RETURNING CASE WHEN x.fire_at <= p_now THEN x.ctid END INTO v_id;
     PERFORM queen._wake_first_waiter(t);

@@ -5,7 +5,8 @@
  * Bounds:    in each of _referenced_partitions, a few index lookups. If the reference has no offset, and the
  *            deduplication index has expired for messages that it may name, also the ids of up to 10,000 segments.
  */
-CREATE OR REPLACE FUNCTION queen._locate_message(p_queue_id uuid, r_ref queen._reference, p_stored tstzrange, OUT partition_id uuid, OUT at bigint)
+CREATE OR REPLACE FUNCTION queen._locate_message(p_queue_id uuid, r_ref queen._reference, p_stored tstzrange,
+    OUT partition_id uuid, OUT at bigint)
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_id text COLLATE "C" := r_ref.transaction_id;

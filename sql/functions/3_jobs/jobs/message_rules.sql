@@ -45,7 +45,8 @@ BEGIN
     v_options := queen._apply_job_rules(jsonb_strip_nulls(jsonb_build_object('partition', nullif(p_partition, 'Default'),
         'headers', v_headers, 'uniqueKey', CASE WHEN p_rules ? 'needsUniqueKey' THEN v_headers -> 'regent-unique-key' END)), p_rules);
     IF p_accepted_at IS NOT NULL AND v_options ? 'expiresMs' THEN
-        RETURN v_options - 'expiresMs' || jsonb_build_object('expiresAt', queen._job_time(v_options, 'expiresMs', 'expiresAt', p_accepted_at));
+        RETURN v_options - 'expiresMs'
+            || jsonb_build_object('expiresAt', queen._job_time(v_options, 'expiresMs', 'expiresAt', p_accepted_at));
     END IF;
     RETURN v_options;
 END $$;
@@ -136,7 +137,8 @@ BEGIN
     END IF;
     RETURN QUERY
     SELECT j.item, CASE WHEN j.duplicate THEN 'duplicate' ELSE 'queued' END, m.message_id, j.transaction_id, m.at, m.partition
-    FROM queen._store_jobs(p_tenant_id, p_queue, queen._jobs_of_messages(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
+    FROM queen._store_jobs(p_tenant_id, p_queue,
+        queen._jobs_of_messages(r_queue, p_rules, p_payloads, p_partitions, p_ids, p_keys, p_headers),
         NULL, NULL, false) j
     CROSS JOIN LATERAL queen._message_of_job(p_tenant_id, j.reference) m;
 END $$;
@@ -178,11 +180,13 @@ BEGIN
         SELECT 0, 'duplicate', '{0}', m.partition_id, ARRAY[m.at], ARRAY[m.message_id]
         INTO r_row.grp, r_row.status, r_row.items, r_row.partition_id, r_row.item_offsets, r_row.item_ids
         FROM queen._message_of_job(r.tenant_id, r_stored.reference) m;
-        PERFORM queen._record_arrivals(ARRAY[r_row], '{1}', ARRAY[ROW(1, queen._job_hash(r.tenant_id, r.queue, r.partition, r_stored.transaction_id),
+        PERFORM queen._record_arrivals(ARRAY[r_row], '{1}',
+            ARRAY[ROW(1, queen._job_hash(r.tenant_id, r.queue, r.partition, r_stored.transaction_id),
             date_trunc('milliseconds', r.deliver_at), NULL)::queen._arrival], 'fired');
         RETURN ROW('duplicate', r.queue, r.timer_key, r_stored.transaction_id, r_row.item_ids[1], r.deliver_at)::queen.timer_result_row;
     ELSIF r_timer.timer_key <> r.timer_key THEN
-        RETURN ROW('duplicate', r.queue, r.timer_key, r_timer.transaction_id, r_timer.message_id, r_timer.deliver_at)::queen.timer_result_row;
+        RETURN ROW('duplicate', r.queue, r.timer_key, r_timer.transaction_id, r_timer.message_id,
+            r_timer.deliver_at)::queen.timer_result_row;
     ELSIF r.encrypted AND NOT r_timer.encrypted THEN -- the caller has encrypted the payload itself
         UPDATE queen.log_timers t SET encrypted = true WHERE t.tenant_id = r.tenant_id AND t.queue = r.queue AND t.timer_key = r.timer_key;
     END IF;

@@ -49,7 +49,8 @@ BEGIN
         WHERE (k.parts).partition = j.partition AND NOT queen._is_default_or_spread(j.partition)
           AND (j.follows_another OR queen._has_successor(p_tenant_id, k.parts, greatest(j.deliver_at, clock_timestamp()), j.timer_key)
             OR p_or_running AND queen._has_worker(p_tenant_id, k.reference)
-            OR p_or_waiting AND k.is_foreign AND j.deliver_at IS NULL AND (queen._find_job(p_tenant_id, k.parts)).partition_id IS NOT NULL));
+            OR p_or_waiting AND k.is_foreign AND j.deliver_at IS NULL
+            AND (queen._find_job(p_tenant_id, k.parts)).partition_id IS NOT NULL));
 END $$;
 
 /*
@@ -58,7 +59,8 @@ END $$;
  *
  * Bounds:    as _find_job, and the delayed jobs of the partition, whose timer keys begin with its name.
  */
-CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz, p_replaced text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._has_successor(p_tenant_id uuid, r_ref queen._reference, p_until timestamptz, p_replaced text)
+RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     r queen._job_place := queen._find_job(p_tenant_id, r_ref);

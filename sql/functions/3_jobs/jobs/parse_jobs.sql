@@ -9,7 +9,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._check_job_options(p_options jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    c_names CONSTANT text[] := '{transactionId,partition,priority,headers,delayMs,deliverAt,unique,uniqueKey,expiresMs,expiresAt,debounceKey}';
+    c_names CONSTANT text[] :=
+        '{transactionId,partition,priority,headers,delayMs,deliverAt,unique,uniqueKey,expiresMs,expiresAt,debounceKey}';
     c_types CONSTANT text[] := '{string,string,string,object,number,string,boolean,string,number,string,string}';
 BEGIN
     IF (CASE WHEN jsonb_typeof(p_options) = 'object' THEN p_options - c_names <> '{}' ELSE true END) THEN
@@ -44,7 +45,8 @@ BEGIN
         END;
     END IF;
     IF (v_at >= 'epoch' AND v_at < '2200-01-01Z') IS NOT TRUE THEN
-        PERFORM queen._raise('QN400', CASE WHEN v_ms IS NULL THEN p_at || ' must be an RFC 3339 time' ELSE p_ms || ' must lead to a time' END
+        PERFORM queen._raise('QN400',
+            CASE WHEN v_ms IS NULL THEN p_at || ' must be an RFC 3339 time' ELSE p_ms || ' must lead to a time' END
             || ' in the years 1970 to 2199', CASE WHEN v_ms IS NULL THEN p_at ELSE p_ms END);
     END IF;
     RETURN v_at;
@@ -88,13 +90,16 @@ BEGIN
             v_problem := coalesce(v_problem, CASE
                 WHEN queen._is_bad_key(v_debounce_key) OR octet_length(v_debounce_key) > 512
                     THEN 'debounceKey must have 1 to 512 bytes and no control character'
-                WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024 THEN 'debounceKey is too long together with its partition'
-                WHEN octet_length(r.timer_key) > 1024 THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition' END);
+                WHEN v_debounce_key IS NOT NULL AND octet_length(r.timer_key) > 1024
+                    THEN 'debounceKey is too long together with its partition'
+                WHEN octet_length(r.timer_key) > 1024
+                    THEN 'transactionId of a delayed job must have at most 1024 bytes together with its partition' END);
         END IF;
     END IF;
     IF p_options ?| '{headers,priority}' THEN
         v_headers := coalesce(nullif(p_options -> 'headers', 'null'), '{}') - '{regent-expires-at,regent-unique-key}'::text[];
-        v_priority := coalesce(p_options ->> 'priority', CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
+        v_priority := coalesce(p_options ->> 'priority',
+            CASE WHEN jsonb_typeof(v_headers -> 'regent-priority') = 'string' THEN v_headers ->> 'regent-priority' END);
         IF v_priority IS NOT NULL THEN
             v_headers := v_headers || jsonb_build_object('regent-priority', v_priority);
             v_problem := coalesce(v_problem, CASE
@@ -104,7 +109,8 @@ BEGIN
     END IF;
     IF p_options ?| '{unique,uniqueKey,expiresMs,expiresAt}' THEN
         r.expires_at := date_trunc('milliseconds', queen._job_time(p_options, 'expiresMs', 'expiresAt', greatest(r.deliver_at, p_now)));
-        r.unique_key := coalesce(p_options ->> 'uniqueKey', CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
+        r.unique_key := coalesce(p_options ->> 'uniqueKey',
+            CASE WHEN p_options -> 'unique' = 'true' THEN queen._payload_key(p_payload) END);
         v_headers := v_headers || jsonb_strip_nulls(jsonb_build_object('regent-unique-key', r.unique_key,
             'regent-expires-at', CASE WHEN r.expires_at IS NOT NULL THEN queen._utc_ms(r.expires_at) END));
         v_problem := coalesce(v_problem, CASE
@@ -150,7 +156,8 @@ BEGIN
             IF v_options -> 'debounceKey' <> 'null' AND cardinality(p_payloads) > 1 THEN
                 PERFORM queen._raise('QN400', 'debounceKey needs a call with only one job', 'debounceKey');
             END IF;
-            r := queen._parse_job(v_payload, CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END, v_now);
+            r := queen._parse_job(v_payload,
+                CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END, v_now);
             IF r.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
                 v_excess := v_excess + queen._excess_digits(v_payload);
                 IF v_excess > 16777216 THEN

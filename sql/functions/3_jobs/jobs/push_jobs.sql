@@ -17,7 +17,8 @@ BEGIN
         END IF;
     END IF;
     -- The payloads are looked up afterward, because each step of the sort would copy them, and large ones to disk.
-    SELECT array_agg(j.item) AS items, array_agg(p_jobs[j.place].payload) AS payloads, array_agg(j.id) AS ids, array_agg(j.headers) AS headers,
+    SELECT array_agg(j.item) AS items, array_agg(p_jobs[j.place].payload) AS payloads, array_agg(j.id) AS ids,
+        array_agg(j.headers) AS headers,
         array_agg(j.expires_at) AS expiries, array_agg(coalesce(j.producer_sub, p_producer_sub)) AS subs,
         array_agg(j.message_key) AS keys, array_agg(j.trace_id) AS trace_ids, array_agg(j.nonce) FILTER (WHERE j.is_first) AS nonces,
         array_agg(j.partition) FILTER (WHERE j.is_first) AS partitions, array_agg(j.size) FILTER (WHERE j.is_first) AS counts
@@ -44,7 +45,8 @@ BEGIN
     PERFORM queen._raise(u.code, u.error, 'p_sealed[0]') FROM unnest(v_rows) u WHERE u.code IS NOT NULL;
     PERFORM queen._record_expiries(v_rows, r.counts, r.expiries) WHERE array_remove(r.expiries, NULL) <> '{}';
     RETURN QUERY
-    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, NULL), m.status = 'duplicate', m.id
+    SELECT r.items[m.item], queen._encode_reference(p_queue, queen._partition_name(m.partition_id), m.id, m.at, NULL),
+        m.status = 'duplicate', m.id
     FROM (SELECT x.*, coalesce(v_ids[x.item], x.generated_id) AS id FROM queen._pushed_items(v_rows, r.counts) x OFFSET 0) m;
 END $$;
 
@@ -62,8 +64,10 @@ BEGIN
     IF r.at IS NULL THEN
         RETURN NULL;
     ELSIF r_job.expires_at IS NOT NULL THEN
-        SELECT 'queued', r.partition_id, r.at, 0, 1 INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
+        SELECT 'queued', r.partition_id, r.at, 0, 1
+        INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
         PERFORM queen._record_expiries(ARRAY[r_row], '{1}', ARRAY[r_job.expires_at]);
     END IF;
-    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false, r.transaction_id)::queen.enqueued_job;
+    RETURN ROW(r_job.item, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
+        r.transaction_id)::queen.enqueued_job;
 END $$;

@@ -20,7 +20,8 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_group text := coalesce(p_group, '__QUEUE_MODE__');
-    v_error text := queen._clip_error('waiting for a worker that understands the job: ' || queen._storable_error(p_partition_id, p_error), 1000);
+    v_error text := queen._clip_error('waiting for a worker that understands the job: '
+        || queen._storable_error(p_partition_id, p_error), 1000);
     v_since timestamptz;
     v_waited double precision;
 BEGIN

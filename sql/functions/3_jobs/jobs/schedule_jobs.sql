@@ -1,5 +1,6 @@
 -- Stores the delayed ones of the jobs as timers.
-CREATE OR REPLACE FUNCTION queen._schedule_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_sealed boolean, p_producer_sub text)
+CREATE OR REPLACE FUNCTION queen._schedule_jobs(p_tenant_id uuid, p_queue text, p_jobs queen._new_job[], p_sealed boolean,
+    p_producer_sub text)
 RETURNS SETOF queen.enqueued_job
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE

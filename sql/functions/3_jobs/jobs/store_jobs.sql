@@ -5,7 +5,8 @@
  * canceling may be wrongly false, which saves a status for each duplicate id. With p_awaits_keys, a job whose unique key is held is no
  * duplicate, but starts when the key is free; see held_keys.sql.
  *
- * Locks:     as _decide_task, _release_replaced_jobs, _decide_keys and _claim_delayed_ids, then the timers in key order, then as push_many_v2.
+ * Locks:     as _decide_task, _release_replaced_jobs, _decide_keys and _claim_delayed_ids, then the timers in key order,
+ *            then as push_many_v2.
  * Raises:    QN409 if the encryption does not match the queue's.
  */
 CREATE OR REPLACE FUNCTION queen._store_jobs(
@@ -145,9 +146,11 @@ BEGIN
     END IF;
     IF v_has_keys AND cardinality(p_jobs) > 0 THEN
         -- A timer that has replaced another is a duplicate, but has been stored.
-        PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key), array_agg((v_results[j.item]).reference), array_agg(j.predecessor))
+        PERFORM queen._assign_keys(p_tenant_id, p_queue, array_agg(j.unique_key),
+            array_agg((v_results[j.item]).reference), array_agg(j.predecessor))
         FROM unnest(p_jobs) j
-        WHERE j.unique_key IS NOT NULL AND j.key_role IS DISTINCT FROM 'awaits' AND (j.deliver_at IS NOT NULL OR NOT (v_results[j.item]).duplicate);
+        WHERE j.unique_key IS NOT NULL AND j.key_role IS DISTINCT FROM 'awaits'
+          AND (j.deliver_at IS NOT NULL OR NOT (v_results[j.item]).duplicate);
     END IF;
 
     IF v_moved <> '{}' THEN

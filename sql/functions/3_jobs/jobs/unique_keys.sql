@@ -91,10 +91,12 @@ LANGUAGE sql STABLE AS $$
 $$;
 
 -- Returns the unfinished job that holds the key of a row, or NULLs. The flags leave out the row's job or its predecessor.
-CREATE OR REPLACE FUNCTION queen._key_holder(k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean, OUT reference text, OUT state text)
+CREATE OR REPLACE FUNCTION queen._key_holder(k queen.unique_keys, p_skips_job boolean, p_skips_predecessor boolean,
+    OUT reference text, OUT state text)
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    FOREACH reference IN ARRAY ARRAY[CASE WHEN NOT p_skips_job THEN k.reference END, CASE WHEN NOT p_skips_predecessor THEN k.predecessor END] LOOP
+    FOREACH reference IN ARRAY ARRAY[CASE WHEN NOT p_skips_job THEN k.reference END,
+        CASE WHEN NOT p_skips_predecessor THEN k.predecessor END] LOOP
         CONTINUE WHEN reference IS NULL;
         state := queen._holder_state(k.tenant_id, reference);
         IF queen._is_holding(state) THEN
@@ -197,7 +199,8 @@ END $$;
 
 -- Calls _reserve_keys for a caller that already holds later locks, and so must not wait. Returns the keys that are held,
 -- or NULL if an open transaction has one of the others.
-CREATE OR REPLACE FUNCTION queen._try_reserve_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL) RETURNS text[]
+CREATE OR REPLACE FUNCTION queen._try_reserve_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_ended text[] DEFAULT NULL)
+RETURNS text[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timeout text;
@@ -212,11 +215,13 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
 END $$;
 
 -- Gives keys that the caller has reserved to the jobs with these references.
-CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[], p_predecessors text[] DEFAULT NULL)
+CREATE OR REPLACE FUNCTION queen._assign_keys(p_tenant_id uuid, p_queue text, p_keys text[], p_references text[],
+    p_predecessors text[] DEFAULT NULL)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    UPDATE queen.unique_keys k SET reference = u.reference, predecessor = u.predecessor, taken_at = clock_timestamp(), taken_by = pg_current_xact_id()
+    UPDATE queen.unique_keys k SET reference = u.reference, predecessor = u.predecessor, taken_at = clock_timestamp(),
+        taken_by = pg_current_xact_id()
     FROM unnest(p_keys, p_references, p_predecessors) u (key, reference, predecessor)
     WHERE k.ctid = (SELECT x.ctid FROM queen.unique_keys x WHERE x.tenant_id = p_tenant_id AND x.queue = p_queue AND x.key = u.key);
 END $$;
@@ -235,7 +240,8 @@ DECLARE
 BEGIN
     IF v_rows <> '{}' THEN
         DELETE FROM queen.unique_keys k WHERE k.ctid = ANY (v_rows) AND NOT queen._holds_key(k.tenant_id, k.reference)
-            AND NOT queen._holds_key(k.tenant_id, k.predecessor) AND NOT EXISTS (SELECT FROM queen._first_waiter(k.tenant_id, k.queue, k.key));
+            AND NOT queen._holds_key(k.tenant_id, k.predecessor)
+            AND NOT EXISTS (SELECT FROM queen._first_waiter(k.tenant_id, k.queue, k.key));
         UPDATE queen.unique_keys k
         SET checks = least(k.checks + 1, 10), check_at = now() + least(interval '10 minutes' * 2 ^ k.checks, interval '1 day')
         WHERE k.ctid = ANY (v_rows);

@@ -9,7 +9,8 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN (
         SELECT CASE WHEN r.cause IS NOT NULL THEN ROW(r.cause, concat(
-            CASE WHEN count(*) OVER () > 1 THEN format('None of its %s workers can start it. Worker ', count(*) OVER ()) ELSE 'Its worker ' END,
+            CASE WHEN count(*) OVER () > 1 THEN format('None of its %s workers can start it. Worker ', count(*) OVER ())
+                ELSE 'Its worker ' END,
             to_json(w.name), ' ', r.explanation), NULL, NULL)::queen.job_wait_row END
         FROM queen.workers w
         CROSS JOIN LATERAL jsonb_to_recordset(w.tasks) t (queue text, "waitsFor" text)

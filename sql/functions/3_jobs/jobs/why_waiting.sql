@@ -21,7 +21,8 @@ BEGIN
     ELSIF EXISTS (SELECT FROM queen.group_resets x WHERE x.queue_id = q.id AND x.consumer_group = v_group) THEN
         RETURN queen._job_wait('paused', 'Its consumer group is paused until a seek or deletion has finished.');
     ELSIF (SELECT x.paused_at FROM queen._controls(q.id, v_group) x) IS NOT NULL THEN
-        RETURN queen._job_wait('paused', CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its consumer group is paused.' END);
+        RETURN queen._job_wait('paused',
+            CASE WHEN v_group = v_task_group THEN 'Its task is paused.' ELSE 'Its consumer group is paused.' END);
     ELSIF queen._kafka_hold_seconds(q.id, v_group) > 0 THEN
         RETURN queen._job_wait('ready', 'Its consumer group reads through Kafka, and has not committed it yet.');
     ELSIF strpos(j.last_error, queen._withheld_error()) > 0 THEN
@@ -46,7 +47,8 @@ BEGIN
     IF r.cause IS NOT NULL THEN
         RETURN r;
     ELSIF v_group IS DISTINCT FROM v_task_group AND (v_popped_at > v_now - queen._worker_timeout()) IS NOT TRUE THEN
-        RETURN queen._job_wait('no_worker', coalesce('No consumer of its group has asked for a job since ' || queen._utc_seconds(v_popped_at) || '.',
+        RETURN queen._job_wait('no_worker',
+            coalesce('No consumer of its group has asked for a job since ' || queen._utc_seconds(v_popped_at) || '.',
             'No consumer has asked for its queue''s jobs yet.'));
     ELSIF r_ahead.state IS NOT NULL THEN
         RETURN queen._wait_behind(r_ahead);
@@ -125,10 +127,12 @@ DECLARE
         WHERE p.id = j.partition_id AND j."offset" > coalesce(c.committed, -1) AND greatest(q.delayed_processing, q.window_buffer) > 0);
 BEGIN
     RETURN CASE
-        WHEN v_due_at > p_now THEN queen._job_wait('delay', 'The delayedProcessing or windowBuffer of its queue holds it back until %s.', v_due_at)
+        WHEN v_due_at > p_now
+            THEN queen._job_wait('delay', 'The delayedProcessing or windowBuffer of its queue holds it back until %s.', v_due_at)
         WHEN queen._limited_until(q.id, j.partition_id, p_group, NULL, NULL, c.counted_leases) > p_now
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
-                'It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency)), q, p_group, j.partition_id)
+                'It waits at the limit of %s running at once for its key (partitionConcurrency).', r_each.concurrency)),
+                    q, p_group, j.partition_id)
         WHEN v_token_at > p_now THEN queen._job_wait('limit', format(
             'It waits at the limit of %s in %s s for its key (partitionRate), which allows the next job at %%s.',
             r_each.rate_messages, r_each.rate_seconds), v_token_at)
@@ -136,6 +140,7 @@ BEGIN
             THEN queen._with_hung_jobs(queen._job_wait('limit', format(
                 'It waits at the limit of %s running at once (maxConcurrency).', r_group.max_concurrency)), q, p_group, NULL)
         WHEN v_tokens < 1 THEN queen._job_wait('limit', format(
-            'It waits at the limit of %s in %s s (rateLimit), which allows the next job at %%s.', r_group.rate_messages, r_group.rate_seconds),
+            'It waits at the limit of %s in %s s (rateLimit), which allows the next job at %%s.', r_group.rate_messages,
+                r_group.rate_seconds),
             p_now + make_interval(secs => (1 - v_tokens) * r_group.rate_seconds / r_group.rate_messages)) END;
 END $$;

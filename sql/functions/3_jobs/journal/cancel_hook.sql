@@ -26,7 +26,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._has_begun(k queen._journal_key) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind <> 'signal');
+    RETURN EXISTS (SELECT FROM queen.job_journal e
+        WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind <> 'signal');
 END $$;
 
 -- Returns the status of the job of a journal, which is that of its latest message, or NULL fields if that has been deleted.
@@ -37,7 +38,8 @@ BEGIN
         SELECT j FROM queen._journal_messages(p_partition_id, p_offset) m
         CROSS JOIN LATERAL queen._owner(m.partition_id) o
         CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, queen._task_group(o.queue_id), clock_timestamp()) j
-        WHERE (SELECT true FROM queen.log_redrives x WHERE x.origin_partition_id = m.partition_id AND x.origin_offset = m.at LIMIT 1) IS NULL
+        WHERE (SELECT true FROM queen.log_redrives x
+            WHERE x.origin_partition_id = m.partition_id AND x.origin_offset = m.at LIMIT 1) IS NULL
         LIMIT 1);
 END $$;
 
@@ -56,13 +58,16 @@ BEGIN
     k.watched_offset := j."offset";
     IF j.state = 'canceling' THEN
         RETURN k;
-    ELSIF (j.state = 'canceled' AND queen._has_hook(r_queue, '.on_cancel') AND queen._has_begun(ROW(k.partition_id, k."offset"))) IS NOT TRUE THEN
+    ELSIF (j.state = 'canceled' AND queen._has_hook(r_queue, '.on_cancel')
+        AND queen._has_begun(ROW(k.partition_id, k."offset"))) IS NOT TRUE THEN
         RETURN NULL;
     ELSIF v_hook IS NULL THEN
-        INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state, value)
+        INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted,
+            reopened, kind, name, state, value)
         SELECT k.partition_id, k."offset", clock_timestamp(), 0, 0, 0, false, false, 'hook', k.name, 'completed',
             to_json(queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
-                queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id), queen._id_at(j.partition_id, 0, j."offset"), j."offset", NULL),
+                queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id),
+                    queen._id_at(j.partition_id, 0, j."offset"), j."offset", NULL),
                 s.payloads[f.i], s.headers[f.i], '{}'))
         FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i);
     ELSIF (queen._job_status(r_queue.tenant_id, v_hook, NULL)).state IN ('completed', 'canceled', 'unknown') THEN

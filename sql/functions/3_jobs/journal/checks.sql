@@ -8,7 +8,8 @@ LANGUAGE sql STABLE AS $$
         SELECT p_partition_id, p_offset
         UNION
         SELECT x.partition_id, x."offset" FROM messages m CROSS JOIN LATERAL (
-            SELECT * FROM queen.log_redrives y WHERE y.origin_partition_id = m.partition_id AND y.origin_offset = m.at AND m.at >= 0 OFFSET 0) x
+            SELECT * FROM queen.log_redrives y
+            WHERE y.origin_partition_id = m.partition_id AND y.origin_offset = m.at AND m.at >= 0 OFFSET 0) x
     )
     SELECT * FROM messages
 $$;
@@ -47,7 +48,8 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT g.name FROM queen._owner(m.partition_id) o, queen._task_group(o.queue_id) g (name)
             -- _message_jobs would follow all later redrives from each of these.
-            WHERE g.name IS NULL OR (SELECT s.state FROM queen._states(m.partition_id, g.name, m.at, m.at, now()) s) NOT IN ('redriven', 'unknown')
+            WHERE g.name IS NULL
+                OR (SELECT s.state FROM queen._states(m.partition_id, g.name, m.at, m.at, now()) s) NOT IN ('redriven', 'unknown')
             OFFSET 0) g
         CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, g.name, clock_timestamp()) j
     LOOP
@@ -91,7 +93,8 @@ BEGIN
         SELECT FROM queen.job_journal w
         WHERE w.partition_id = k.partition_id AND w."offset" = k."offset" AND w.state = 'waiting' AND w.kind <> 'sleep'
           AND (queen._current_wait(w)).state = 'completed') THEN
-        PERFORM FROM queen.log_consumers x WHERE x.partition_id = j.partition_id AND x.consumer_group = j.consumer_group FOR UPDATE SKIP LOCKED;
+        PERFORM FROM queen.log_consumers x
+        WHERE x.partition_id = j.partition_id AND x.consumer_group = j.consumer_group FOR UPDATE SKIP LOCKED;
         IF NOT FOUND THEN
             RETURN false;
         END IF;
@@ -201,7 +204,8 @@ BEGIN
         PERFORM queen._copy_result(v_tenant, c, j, j.state);
     END IF;
     k.watched_id := coalesce(j.partition_id, queen._timer_place());
-    k.watched_offset := coalesce(j."offset", CASE WHEN j.partition_id IS NULL THEN queen._job_hash(v_tenant, j.queue, j.partition, j.transaction_id) END, -1);
+    k.watched_offset := coalesce(j."offset",
+        CASE WHEN j.partition_id IS NULL THEN queen._job_hash(v_tenant, j.queue, j.partition, j.transaction_id) END, -1);
     RETURN k;
 END $$;
 
@@ -228,7 +232,8 @@ BEGIN
         (p_state NOT IN ('completed', 'unfinished'))::integer - (c.state = 'dead_letter')::integer,
         CASE WHEN p_state <> 'unfinished' THEN CASE WHEN j.expired THEN j.expires_at ELSE j.finished_at END END)
     ON CONFLICT ON CONSTRAINT job_child_counts_pkey DO UPDATE
-    SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed, failed = n.failed + excluded.failed,
+    SET output_bytes = n.output_bytes + excluded.output_bytes, completed = n.completed + excluded.completed,
+        failed = n.failed + excluded.failed,
         ended_at = greatest(n.ended_at, excluded.ended_at)
     RETURNING n.output_bytes INTO v_bytes;
     IF v_bytes > 16777216 AND v_output <> 'null' THEN
@@ -237,7 +242,8 @@ BEGIN
         v_encrypted := false;
     ELSIF strpos(v_error, '[encrypted:') > 0 THEN -- in another queue, the error quotes a payload, and must not hold up the parent
         v_encrypted := EXISTS (
-            SELECT FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, j.queue) n) AND queen._may_hold_envelopes(q));
+            SELECT FROM queen.queues q
+            WHERE q.id = (SELECT n.id FROM queen._named_queue(p_tenant_id, j.queue) n) AND queen._may_hold_envelopes(q));
     END IF;
     UPDATE queen.job_children x SET state = p_state, output = v_output, error = queen._clip_error(v_error, 200), encrypted = v_encrypted
     WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item;
@@ -258,7 +264,8 @@ BEGIN
     k.due_at := (
         SELECT greatest(t.fire_at, now()) + interval '1 minute'
         FROM (
-            SELECT * FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(r_ref.transaction_id COLLATE "C", 0)
+            SELECT * FROM queen.log_timers x
+            WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(r_ref.transaction_id COLLATE "C", 0)
             OFFSET 0
         ) t
         WHERE queen._job_hash(t.tenant_id, t.queue, t.partition, t.transaction_id) = k."offset" LIMIT 1);

@@ -9,7 +9,8 @@ CREATE OR REPLACE FUNCTION queen._held_up_by(p_partition_id uuid, p_offset bigin
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT o.queue_id FROM queen._owner(p_partition_id) o));
-    v_key text := (SELECT queen._unique_key(s.headers[queen._frame_position(s, p_offset)]) FROM queen._segment_at(p_partition_id, p_offset) s);
+    v_key text := (SELECT queen._unique_key(s.headers[queen._frame_position(s, p_offset)])
+        FROM queen._segment_at(p_partition_id, p_offset) s);
 BEGIN
     RETURN QUERY
     (SELECT * FROM queen._watchers(p_partition_id, p_offset, CASE WHEN q.ordered THEN 9223372036854775807 ELSE p_offset END) w

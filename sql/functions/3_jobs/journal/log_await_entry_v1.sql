@@ -30,11 +30,13 @@ BEGIN
     w.number := p_number;
     w.state := 'waiting';
     w.created_at := clock_timestamp();
-    w.until := coalesce(p_until, CASE WHEN p_timeout_ms IS NOT NULL THEN w.created_at + least(p_timeout_ms, 1e14)::float8 * interval '1 ms' END);
+    w.until := coalesce(p_until,
+        CASE WHEN p_timeout_ms IS NOT NULL THEN w.created_at + least(p_timeout_ms, 1e14)::float8 * interval '1 ms' END);
     PERFORM queen._check_wait(j, w, p_timeout_ms, p_until);
     -- Each further wait for a signal returns its value again, so that counts toward the size of the journal.
     v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
-        SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0) FROM queen._entry(j.journal_id, j.journal_offset, 'signal', p_name, 0) s)
+        SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0)
+        FROM queen._entry(j.journal_id, j.journal_offset, 'signal', p_name, 0) s)
         ELSE 0 END);
     SELECT * INTO w FROM queen.job_journal e
     WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
@@ -47,7 +49,8 @@ BEGIN
         END IF;
         IF w.state <> 'waiting' THEN
             UPDATE queen.job_journal e SET state = w.state, ended_at = w.ended_at, value = w.value, error = w.error, encrypted = w.encrypted
-            WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = w.kind AND e.name = w.name AND e.number = w.number;
+            WHERE e.partition_id = w.partition_id AND e."offset" = w."offset" AND e.kind = w.kind AND e.name = w.name
+              AND e.number = w.number;
         ELSIF v_is_new THEN
             PERFORM queen._reset_attempts(j);
             -- The check looks for a deadlock.
@@ -80,7 +83,8 @@ BEGIN
         PERFORM queen._raise('QN400', format('the wait %s must end before the year 2200', to_json(w.name)),
             CASE WHEN p_until IS NULL THEN 'timeoutMs' ELSE 'until' END);
     ELSIF j.consumer_group = queen._definition_group('{"conflation": true}') THEN
-        PERFORM queen._raise('QN400', 'a job of a task with one run for each key cannot wait, because a newer job would replace it halfway', 'kind');
+        PERFORM queen._raise('QN400',
+            'a job of a task with one run for each key cannot wait, because a newer job would replace it halfway', 'kind');
     ELSIF w.kind = 'child_wait' AND NOT EXISTS (
         SELECT FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', w.name, 0) e WHERE e.state = 'completed') THEN
         PERFORM queen._raise('QN400', format('the job has not completed a spawn %s', to_json(w.name)), 'name');

@@ -66,7 +66,8 @@ BEGIN
     LOOP
         CONTINUE WHEN v_count > 0 AND clock_timestamp() > v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END;
         v_count := v_count + 1;
-        v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key) ELSE v_parents END;
+        v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key)
+            ELSE v_parents END;
         IF NOT p_separately THEN
             PERFORM queen._run_check(k);
             CONTINUE;
@@ -75,12 +76,14 @@ BEGIN
             PERFORM queen._run_check(k);
         EXCEPTION WHEN OTHERS THEN
             IF sqlstate <> '55P03' THEN
-                RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %', k."offset", k.partition_id, sqlerrm;
+                RAISE WARNING 'the check of the job at offset % of partition % failed, and will be repeated: %',
+                    k."offset", k.partition_id, sqlerrm;
             END IF;
             UPDATE queen.job_checks d SET due_at = clock_timestamp() + least(greatest(v_now - d.since, '200 ms'), '1 minute')
             WHERE d.ctid = ANY (ARRAY(
                 SELECT x.ctid FROM queen.job_checks x
-                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item AND (x.due_at <= v_now) IS TRUE
+                WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item
+                  AND (x.due_at <= v_now) IS TRUE
                 FOR UPDATE SKIP LOCKED));
         END;
     END LOOP;

@@ -23,14 +23,16 @@ DECLARE
     v_id_hash bigint;
     v_entries json[];
 BEGIN
-    DELETE FROM queen.log_cancellations x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
+    DELETE FROM queen.log_cancellations x
+    WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
     UPDATE queen.job_journal e SET reopened = false
     WHERE p_step IS NULL AND e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.reopened;
     -- After a failover that has lost commits, another job can get the same place. The id of the first message tells them apart.
     IF (j.journal_id, j.journal_offset) = (p_partition_id, p_offset) THEN
         v_id_hash := hashtextextended(queen._id_at(p_partition_id, 0, p_offset) COLLATE "C", 0);
     ELSE
-        v_id_hash := (SELECT x.origin_hash FROM queen.log_redrives x WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
+        v_id_hash := (SELECT x.origin_hash FROM queen.log_redrives x
+            WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
     END IF;
     IF p_step IS NULL THEN
         v_entries := ARRAY(

@@ -42,9 +42,11 @@ BEGIN
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('earlier', v_earlier, 'canceled', j.canceled,
-        'lastAttempt', CASE WHEN r.state = 'retrying' THEN queen._is_last_attempt(j) ELSE NOT queen._has_retries(queen._held_queue(j), 0) END,
+        'lastAttempt', CASE WHEN r.state = 'retrying' THEN queen._is_last_attempt(j)
+            ELSE NOT queen._has_retries(queen._held_queue(j), 0) END,
         'failure', CASE WHEN r.state = 'failed' THEN queen._entry_document(r) END, 'retry', r.state = 'retrying',
-        'retryAfterMs', CASE WHEN r.state = 'retrying' AND p_retry_limit IS NOT NULL THEN queen._backoff_ms(queen._held_queue(j), r.errors - 1) END);
+        'retryAfterMs', CASE WHEN r.state = 'retrying' AND p_retry_limit IS NOT NULL
+            THEN queen._backoff_ms(queen._held_queue(j), r.errors - 1) END);
 END $$;
 COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid, text, boolean, integer) IS
 'Records the result or an error of a step of a leased job, and tells whether the error is final. If the step has already ended, '

@@ -29,7 +29,8 @@ BEGIN
     RETURNING e.state INTO v_state;
     IF p_kind = 'signal_wait' AND v_state = 'completed' THEN
         UPDATE queen.job_journal e SET reopened = true
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'signal' AND e.name = p_name COLLATE "C" AND e.number = 0;
+        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'signal'
+          AND e.name = p_name COLLATE "C" AND e.number = 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -49,7 +49,8 @@ BEGIN
         PERFORM queen._raise('QN400', format('position must be %s, the number of items that this lease has sent', s.items), 'position');
     ELSE
         v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options), NULL, 1000);
-        SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs FROM queen._new_items(s, p_items) n;
+        SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs
+        FROM queen._new_items(s, p_items) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;
         END LOOP;
@@ -63,7 +64,8 @@ BEGIN
             children = s.children + coalesce(cardinality(v_keys), 0)
         WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name;
         UPDATE queen.job_journal e SET state = 'completed', ended_at = clock_timestamp()
-        WHERE p_last AND e.partition_id = s.partition_id AND e."offset" = s."offset" AND e.kind = 'spawn' AND e.name = s.name AND e.number = 0;
+        WHERE p_last AND e.partition_id = s.partition_id AND e."offset" = s."offset" AND e.kind = 'spawn'
+          AND e.name = s.name AND e.number = 0;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN (
@@ -71,5 +73,6 @@ BEGIN
             'scheduled', count(v_jobs[e.item + 1].deliver_at))
         FROM unnest(v_stored) e WHERE NOT e.duplicate);
 END $$;
-COMMENT ON FUNCTION queen.log_spawn_jobs_v1(uuid, bigint, text, text, integer, boolean, text, text[], jsonb, text[], boolean, boolean, text, text, uuid) IS
+COMMENT ON FUNCTION queen.log_spawn_jobs_v1(uuid, bigint, text, text, integer, boolean, text, text[], jsonb, text[],
+    boolean, boolean, text, text, uuid) IS
 'Enqueues up to 1,000 children of a leased job. A repeated call has no effect, and an item of an interrupted spawn gets no second child.';

@@ -4,7 +4,8 @@
  * Locks:     the child; waits up to 5 s.
  * Raises:    QN400 for plaintext; QN403 unless the session may act for the default tenant; 55P03.
  */
-CREATE OR REPLACE FUNCTION queen.log_store_child_output_v1(p_partition_id uuid, p_offset bigint, p_name text, p_item integer, p_envelope json)
+CREATE OR REPLACE FUNCTION queen.log_store_child_output_v1(p_partition_id uuid, p_offset bigint, p_name text,
+    p_item integer, p_envelope json)
 RETURNS void
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$

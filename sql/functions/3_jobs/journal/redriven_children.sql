@@ -23,7 +23,8 @@ BEGIN
         END IF;
         k.due_at := now() + interval '1 day';
     END IF;
-    SELECT * INTO c FROM queen.job_children x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
+    SELECT * INTO c FROM queen.job_children x
+    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
     IF k.redriven OR (CASE WHEN c.state = 'canceled' AND c.error IS NOT NULL -- only an expiry leaves an error
         THEN (queen._latest_status(k.partition_id, k."offset")).state NOT IN ('completed', 'canceled') END) THEN
         j := (SELECT queen._job_status(o.tenant_id, c.reference, NULL) FROM queen._journal_owner(k.partition_id, k."offset") o);
@@ -48,7 +49,8 @@ DECLARE
     j queen.job_row_v2;
     r queen.replay_row;
 BEGIN
-    SELECT * INTO c FROM queen.job_children x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
+    SELECT * INTO c FROM queen.job_children x
+    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
     IF v_tenant IS NULL OR c.reference IS NULL OR (queen._latest_status(k.partition_id, k."offset")).state IN ('canceling', 'canceled') THEN
         RETURN true;
     END IF;
@@ -64,7 +66,8 @@ BEGIN
     END IF;
     -- An earlier cancellation of the parent's dead letter may have passed it.
     UPDATE queen.job_children x SET follows = true
-    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item AND NOT c.follows AND r.result = 'moved';
+    WHERE x.partition_id = c.partition_id AND x."offset" = c."offset" AND x.name = c.name AND x.item = c.item
+      AND NOT c.follows AND r.result = 'moved';
     RETURN r.result <> 'duplicate';
 END $$;
 
@@ -83,7 +86,8 @@ DECLARE
 BEGIN
     INSERT INTO queen.log_dlq (partition_id, consumer_group, "offset", message_id, transaction_id, payload, error, retry_count, key,
         trace_id, producer_sub, headers, queue_id, failed_at)
-    SELECT j.partition_id, coalesce(j.consumer_group, '__QUEUE_MODE__'), j."offset", s.id_base, j.transaction_id, s.payloads[f.i], j.last_error, 0,
+    SELECT j.partition_id, coalesce(j.consumer_group, '__QUEUE_MODE__'), j."offset", s.id_base, j.transaction_id,
+        s.payloads[f.i], j.last_error, 0,
         s.keys[f.i], s.trace_ids[f.i], s.producer_subs[f.i], s.headers[f.i], o.queue_id, clock_timestamp()
     FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i), queen._owner(j.partition_id) o
     RETURNING id INTO v_id;

@@ -31,7 +31,8 @@ BEGIN
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
         SELECT f FROM entries e CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, e.kind, e.name, e.number) f
         WHERE e.is_forgotten
-           OR e.kind = 'signal_wait' AND e.state = 'completed' AND e.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
+           OR e.kind = 'signal_wait' AND e.state = 'completed'
+           AND e.name IN (SELECT s.name FROM entries s WHERE s.kind = 'signal' AND s.is_forgotten));
 END $$;
 
 /*
@@ -48,7 +49,8 @@ BEGIN
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
             SELECT e.ctid FROM unnest(p_entries) f CROSS JOIN LATERAL (
                 SELECT x.ctid FROM queen.job_journal x
-                WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name AND x.number = f.number
+                WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name
+                  AND x.number = f.number
                   AND x.created_at = f.created_at -- a signal may have been replaced
                 OFFSET 0) e))
         RETURNING d.partition_id, d."offset", d.kind, d.name
@@ -74,7 +76,8 @@ BEGIN
         SELECT f FROM unnest(queen._entries_to_forget(k.partition_id, k."offset", NULL)) f
         WHERE (
             SELECT true FROM queen.job_journal x
-            WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name AND x.number = f.number
+            WHERE x.partition_id = f.partition_id AND x."offset" = f."offset" AND x.kind = f.kind AND x.name = f.name
+              AND x.number = f.number
             FOR UPDATE SKIP LOCKED)))
     FROM unnest(p_ids) u (id)
     CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id AND (x."offset" >= 0) IS TRUE OFFSET 0) d
@@ -120,10 +123,12 @@ BEGIN
     WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0 AND k.cancels) IS TRUE;
     PERFORM queen._record_caught(e.partition_id, e."offset", e.name);
     WITH children AS (
-        DELETE FROM queen.job_children c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name RETURNING c.key
+        DELETE FROM queen.job_children c
+        WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name RETURNING c.key
     )
     DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c));
-    DELETE FROM queen.job_checks k WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0) IS TRUE;
+    DELETE FROM queen.job_checks k
+    WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0) IS TRUE;
     DELETE FROM queen.job_child_counts c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name;
     DELETE FROM queen.job_spawns s WHERE s.partition_id = e.partition_id AND s."offset" = e."offset" AND s.name = e.name;
 END $$;

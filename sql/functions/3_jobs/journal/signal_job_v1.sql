@@ -44,7 +44,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.signal_job_v1(text, text, json, uuid) IS
 'Sends a signal with up to 1 MiB of JSON to a job with steps, which may be delayed or may not wait for it yet. It returns true for '
-'a duplicate: the first signal of each name counts, unless its type has made the job a dead letter. On an encrypted queue, the value must be null.';
+'a duplicate: the first signal of each name counts, unless its type has made the job a dead letter. '
+'On an encrypted queue, the value must be null.';
 
 /*
  * Returns the status of a job. If that has no message yet, it stays so until the transaction ends, so that the firing of its

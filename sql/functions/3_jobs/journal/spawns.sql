@@ -26,7 +26,8 @@ BEGIN
                 || jsonb_build_object('regent-parent', CASE WHEN length(r.reference) <= 2000 THEN r.reference END),
             'transactionId', CASE WHEN NOT o.value ? 'generatedId'
                 THEN left(i.id, 100) || '@' || left(replace(queen._hash_uuid(v_scope || i.id)::text, '-', ''), 20) END,
-            'priority', CASE WHEN r.priority IN ('high', 'low') AND coalesce(o.value ->> 'priority', o.value #>> '{headers,regent-priority}',
+            'priority', CASE WHEN r.priority IN ('high', 'low')
+                AND coalesce(o.value ->> 'priority', o.value #>> '{headers,regent-priority}',
                 nullif(o.value ->> 'partition', 'Default')) IS NULL THEN r.priority END)) ORDER BY o.ordinality), '[]')
         FROM jsonb_array_elements(p_options) WITH ORDINALITY o, nullif(o.value ->> 'transactionId', '') i (id));
 END $$;
@@ -50,7 +51,8 @@ BEGIN
         INSERT INTO queen.job_spawns (partition_id, "offset", pass, items, children, keyed, name, lease_id, queue)
         VALUES (j.journal_id, j.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
     END IF;
-    SELECT * INTO s FROM queen.job_spawns x WHERE x.partition_id = j.journal_id AND x."offset" = j.journal_offset AND x.name = p_name COLLATE "C"
+    SELECT * INTO s FROM queen.job_spawns x
+    WHERE x.partition_id = j.journal_id AND x."offset" = j.journal_offset AND x.name = p_name COLLATE "C"
     FOR UPDATE;
     PERFORM queen._leased_job(j.partition_id, j."offset", j.lease_id, j.consumer_group, j.tenant_id); -- a later run may have had the lock
     IF (SELECT x.state FROM queen._entry(j.journal_id, j.journal_offset, 'spawn', p_name, 0) x) = 'completed' THEN
@@ -72,7 +74,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN QUERY
     WITH items AS MATERIALIZED (
-        SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, u.item)) AS key, array_agg(u.i::integer ORDER BY u.i) AS positions
+        SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, u.item)) AS key,
+            array_agg(u.i::integer ORDER BY u.i) AS positions
         FROM unnest(p_items) WITH ORDINALITY u (item, i) GROUP BY 1
     ), counted AS (
         INSERT INTO queen.job_child_keys AS k (key, pass, seen, children)
@@ -112,7 +115,8 @@ BEGIN
     RETURN v_keys <> '{}' AND EXISTS (
         SELECT FROM queen._ancestors(j.partition_id, j."offset") a
         WHERE CASE WHEN (SELECT o.queue_id FROM queen._owner(a.partition_id) o) = p_queue_id THEN
-            (SELECT queen._unique_key(s.headers[queen._frame_position(s, a.at)]) FROM queen._segment_at(a.partition_id, a.at) s) = ANY (v_keys) END);
+            (SELECT queen._unique_key(s.headers[queen._frame_position(s, a.at)]) FROM queen._segment_at(a.partition_id, a.at) s)
+                = ANY (v_keys) END);
 END $$;
 
 /*
@@ -134,7 +138,8 @@ BEGIN
             coalesce((d.status)."offset", r."offset") AS at,
             coalesce((d.status).partition_id, (SELECT p.id FROM queen._named_partition(r_queue.id, r.partition) p)) AS partition_id
         FROM (
-            SELECT (u.e).item, (u.e).reference, (u.e).duplicate, u.key, least((u.job).expires_at, (u.job).deliver_at + interval '1 minute') AS due_at
+            SELECT (u.e).item, (u.e).reference, (u.e).duplicate, u.key,
+                least((u.job).expires_at, (u.job).deliver_at + interval '1 minute') AS due_at
             FROM (SELECT unnest(p_stored) AS e, unnest(p_keys) AS key, unnest(p_jobs) AS job) u
         ) e
         CROSS JOIN LATERAL queen._parse_reference(e.reference) r
@@ -154,7 +159,8 @@ BEGIN
     SELECT bool_or(c.at = a.at OR r_queue.ordered AND (c.at < a.at) IS NOT TRUE) INTO v_is_blocked
     FROM children c JOIN above a ON a.partition_id = c.partition_id;
     IF v_is_blocked OR queen._ancestor_has_key(j, r_queue.id, p_jobs) THEN
-        PERFORM queen._raise('QN400', format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
+        PERFORM queen._raise('QN400',
+            format('a child of spawn %s has the task and key of its parent or another ancestor, so it could never run',
             to_json(s.name)), 'jobs');
     END IF;
     -- This one is for the parent's cancellation. It is due at once, because one may have committed that could not see it.

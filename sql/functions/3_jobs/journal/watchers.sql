@@ -13,7 +13,8 @@ CREATE OR REPLACE FUNCTION queen._alert_watchers(p_partition_id uuid, p_first bi
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
-    SELECT DISTINCT w.partition_id, w."offset", w.name, w.item, w.watched_id, w.watched_offset FROM queen._watchers(p_partition_id, p_first, p_last) w;
+    SELECT DISTINCT w.partition_id, w."offset", w.name, w.item, w.watched_id, w.watched_offset
+    FROM queen._watchers(p_partition_id, p_first, p_last) w;
 END $$;
 
 /*
@@ -21,7 +22,8 @@ END $$;
  *
  * Locks:     the caller holds the timer or its dead letter, which excludes new signals.
  */
-CREATE OR REPLACE FUNCTION queen._move_signals(p_from queen._journal_key, p_from_number integer, p_to queen._journal_key, p_to_number integer)
+CREATE OR REPLACE FUNCTION queen._move_signals(p_from queen._journal_key, p_from_number integer, p_to queen._journal_key,
+    p_to_number integer)
 RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
@@ -30,8 +32,10 @@ BEGIN
         WHERE e.partition_id = p_from.partition_id AND e."offset" = p_from."offset" AND e.number = p_from_number
         RETURNING e.*
     )
-    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state, value)
-    SELECT p_to.partition_id, p_to."offset", e.created_at, p_to_number, e.position, e.total_bytes, e.encrypted, false, e.kind, e.name, e.state, e.value
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
+        kind, name, state, value)
+    SELECT p_to.partition_id, p_to."offset", e.created_at, p_to_number, e.position, e.total_bytes, e.encrypted, false,
+        e.kind, e.name, e.state, e.value
     FROM early e
     ON CONFLICT DO NOTHING;
     IF FOUND AND p_to."offset" >= 0 THEN
@@ -48,7 +52,8 @@ BEGIN
     WHERE (SELECT true FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = f.hash LIMIT 1);
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
     SELECT w.partition_id, w."offset", w.name, w.item, f.id, f.at
-    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at) CROSS JOIN LATERAL queen._watchers(queen._timer_place(), f.hash, f.hash) w;
+    FROM unnest(p_hashes, p_partition_ids, p_offsets) f (hash, id, at)
+    CROSS JOIN LATERAL queen._watchers(queen._timer_place(), f.hash, f.hash) w;
 END $$;
 
 -- Tells the watchers of a timer that it has ended. Its signals go to its dead letter, or are deleted if that is NULL.
@@ -58,7 +63,8 @@ BEGIN
     IF r_letter.id IS NULL THEN
         DELETE FROM queen.job_journal e WHERE e.partition_id = queen._timer_place() AND e."offset" = p_hash;
     ELSE
-        PERFORM queen._move_signals(ROW(queen._timer_place(), p_hash), 0, ROW(r_letter.partition_id, -1), hashtext(r_letter.id::text COLLATE "C"));
+        PERFORM queen._move_signals(ROW(queen._timer_place(), p_hash), 0, ROW(r_letter.partition_id, -1),
+            hashtext(r_letter.id::text COLLATE "C"));
     END IF;
     PERFORM queen._alert_watchers(queen._timer_place(), p_hash, p_hash);
 END $$;
@@ -108,7 +114,8 @@ DECLARE
     r_parent queen._journal_key;
 BEGIN
     WITH span AS MATERIALIZED (
-        SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below FROM unnest(p_ids, p_from, p_below) u (id, first, below)
+        SELECT u.id, coalesce(u.first, -1) AS first, coalesce(u.below, 9223372036854775807) AS below
+        FROM unnest(p_ids, p_from, p_below) u (id, first, below)
     ), entries AS (
         DELETE FROM queen.job_journal d WHERE d.ctid = ANY (ARRAY(
             SELECT l.ctid FROM span u CROSS JOIN LATERAL (
@@ -118,7 +125,8 @@ BEGIN
             LIMIT p_max))
         RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND NOT d.reopened AS has_waited
     )
-    SELECT count(*) AS entries, array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
+    SELECT count(*) AS entries,
+        array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
         array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,
         array_agg(e.name) FILTER (WHERE e.has_waited) AS waits,
         ARRAY(
@@ -134,7 +142,8 @@ BEGIN
     BEGIN
         PERFORM queen._record_caught(w.partition_id, w."offset", r.waits[w.ordinality]) FROM unnest(r.waiters) WITH ORDINALITY w;
         INSERT INTO queen.job_checks (partition_id, "offset") SELECT p.partition_id, p."offset" FROM unnest(r.parents) p;
-        UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL WHERE k.ctid = ANY (r.watchers);
+        UPDATE queen.job_checks k SET due_at = now(), since = now(), watched_id = NULL, watched_offset = NULL
+        WHERE k.ctid = ANY (r.watchers);
         RETURN r.entries + cardinality(r.watchers);
     EXCEPTION WHEN disk_full THEN
         -- Deleting must not need a new page; see full_disk.sql. The watchers are due within an hour anyway.

@@ -79,14 +79,17 @@ BEGIN
             END IF;
         END LOOP;
         PERFORM queen._record_arrivals(v_rows, p_counts, array_agg(ROW(i, queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition,
-            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._arrival), CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
-        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times) g (queue, partition, items, last_item, at),
+            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._arrival),
+                CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
+        FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times) g (queue,
+            partition, items, last_item, at),
             generate_series(g.last_item - g.items + 1, g.last_item) i
         WHERE p_transaction_ids[i] IS NOT NULL
         GROUP BY g.at IS NULL;
         UPDATE queen.spool_files SET position = p_to, updated_at = clock_timestamp()
             WHERE spool_id = p_spool_id AND file = p_file;
-        PERFORM queen._note_inexact_references() WHERE cardinality(p_queues) > coalesce(cardinality(array_remove(p_reference_times, NULL)), 0);
+        PERFORM queen._note_inexact_references()
+        WHERE cardinality(p_queues) > coalesce(cardinality(array_remove(p_reference_times, NULL)), 0);
         r_out.position := p_to;
     END IF;
     RETURN NEXT r_out;

@@ -26,7 +26,8 @@ BEGIN
     END IF;
     v_key := queen._unique_key(r.headers::text);
     IF v_key IS NOT NULL THEN
-        SELECT k.* INTO v_is_held, v_predecessor FROM queen._reserve_schedule_key(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_key) k;
+        SELECT k.* INTO v_is_held, v_predecessor
+        FROM queen._reserve_schedule_key(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_key) k;
         PERFORM queen._raise('QN409', 'the schedule is unique, and its previous job is unfinished') WHERE v_is_held;
     END IF;
     r_out := queen._store_timer(queen._schedule_timer(r, clock_timestamp(), v_sequence), v_sequence);

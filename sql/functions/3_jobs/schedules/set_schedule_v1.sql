@@ -44,7 +44,8 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.set_schedule_v1(text, text, text, json, text, text, jsonb, text, boolean, text, boolean, text, bigint, boolean) IS
 'Creates or replaces a schedule that pushes p_payload at the times of a cron expression. Setting the same definition '
-'again changes nothing. p_timezone is UTC by default, and p_catch_up is latest (the default), all or none. If p_paused is NULL, a paused schedule stays paused. '
+'again changes nothing. p_timezone is UTC by default, and p_catch_up is latest (the default), all or none. '
+'If p_paused is NULL, a paused schedule stays paused. '
 'p_message_key is the key of each message. With p_unique or p_unique_key, a time is skipped while an unfinished job has '
 'that key. A job expires unless it starts within p_expires_ms of its time. The queue''s task supplies the uniqueness, '
 'priority and expiry that are not given, unless the caller has the task''s code and sets p_apply_definition to false. '

@@ -20,7 +20,8 @@ BEGIN
     WHERE EXISTS (
         SELECT FROM queen_streams.state s
         WHERE s.partition_id = e.partition_id AND s.query_id = p_query_id AND queen._are_envelopes(ARRAY[s.value::text]) OFFSET 0);
-    RETURN QUERY SELECT * FROM queen.log_get_stream_state_v1(p_query_id, p_partition_id, p_keys, p_key_prefix, p_ripe_at_or_before, p_tenant_id);
+    RETURN QUERY SELECT *
+        FROM queen.log_get_stream_state_v1(p_query_id, p_partition_id, p_keys, p_key_prefix, p_ripe_at_or_before, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.get_stream_state_v1(uuid, uuid, text[], text, bigint, uuid) IS
 'Returns the state of a stream query in one partition, in byte order of the keys. All given filters apply. '

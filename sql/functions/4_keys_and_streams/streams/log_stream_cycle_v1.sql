@@ -69,7 +69,8 @@ BEGIN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
     IF v_pushes THEN
-        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_sealed, p_headers);
+        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
+            p_sealed, p_headers);
         PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);
     END IF;
     r_targets := queen._spread(v_tenant, p_queues, p_partitions, p_counts, p_transaction_ids, p_keys, NULL, p_headers,

@@ -107,8 +107,10 @@ DECLARE
 BEGIN
     IF EXISTS (SELECT FROM unnest(p_keys) k WHERE k IS NULL OR octet_length(k) > 2048) THEN
         PERFORM queen._raise('QN400', 'a state key must not be null or longer than 2048 bytes', 'key');
-    ELSIF (SELECT q.encryption_enabled FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)) THEN
-        PERFORM queen._raise('QN409', 'the queue is encrypted: store the state of its streams over HTTP, through a server with the key', 'value')
+    ELSIF (SELECT q.encryption_enabled FROM queen.queues q
+        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)) THEN
+        PERFORM queen._raise('QN409',
+            'the queue is encrypted: store the state of its streams over HTTP, through a server with the key', 'value')
         FROM unnest(p_values) v (value) WHERE v.value IS NOT NULL AND NOT queen._are_envelopes(ARRAY[v.value::text]);
     END IF;
     WITH latest AS (

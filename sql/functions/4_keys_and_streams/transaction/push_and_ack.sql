@@ -61,7 +61,8 @@ BEGIN
         PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true);
     END IF;
     IF cardinality(p_queues) > 0 THEN
-        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_sealed, p_headers);
+        v_ruled := queen._ruled_groups(v_tenant, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
+            p_sealed, p_headers);
     END IF;
     IF v_ruled IS NOT NULL THEN
         PERFORM queen._reserve_ruled_keys(v_tenant, v_ruled);

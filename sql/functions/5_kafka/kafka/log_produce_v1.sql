@@ -60,7 +60,8 @@ BEGIN
     END IF;
     -- A loop, because each batch depends on the one before it.
     FOR r_batch IN
-        SELECT u.b::integer, t.*, h.log_start, h.head_offset, (SELECT m.rules FROM queen._message_rules(v_tenant, ARRAY[u.topic]) m) AS rules
+        SELECT u.b::integer, t.*, h.log_start, h.head_offset,
+            (SELECT m.rules FROM queen._message_rules(v_tenant, ARRAY[u.topic]) m) AS rules
         FROM unnest(p_topics) WITH ORDINALITY u (topic, b)
         CROSS JOIN LATERAL queen._topic_partition_details(v_tenant, u.topic, p_partitions[u.b]) t
         LEFT JOIN LATERAL (
@@ -90,7 +91,8 @@ BEGIN
             r_out := ROW('refused', NULL, -1, -1, 'INVALID_TIMESTAMP', 'the time of a record is further from now than '
                 'the topic''s message.timestamp.before.max.ms or message.timestamp.after.max.ms allows', NULL);
         ELSIF r_batch.rules IS NOT NULL AND queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL) IS NOT NULL THEN
-            r_out := ROW('refused', NULL, -1, -1, 'INVALID_RECORD', queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL), NULL);
+            r_out := ROW('refused', NULL, -1, -1, 'INVALID_RECORD',
+                queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL), NULL);
         ELSIF p_transactional_id IS NOT NULL THEN
             r_out := queen._kafka_stage_batch(
                 ROW('staged', r_batch.partition_id, -1, r_batch.log_start, NULL, NULL, NULL),

@@ -6,7 +6,8 @@ CREATE OR REPLACE FUNCTION queen._kafka_refusal(p_rules jsonb, p_in_transaction 
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
     RETURN CASE WHEN p_rules ?| '{unique,needsUniqueKey}' THEN 'the topic is a task whose jobs are unique; enqueue them over HTTP or in SQL'
-        WHEN p_rules ? 'expiresMs' AND p_in_transaction THEN 'the topic is a task whose jobs expire; produce them outside a transaction' END;
+        WHEN p_rules ? 'expiresMs' AND p_in_transaction
+            THEN 'the topic is a task whose jobs expire; produce them outside a transaction' END;
 END $$;
 
 -- Gives the expiry of a task to the records that the caller is storing from p_offset on.
@@ -15,7 +16,8 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_row queen.push_row;
 BEGIN
-    SELECT 'queued', p_partition_id, p_offset, 0, p_count INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
+    SELECT 'queued', p_partition_id, p_offset, 0, p_count
+    INTO r_row.status, r_row.partition_id, r_row.base_offset, r_row.first_item, r_row.frames;
     PERFORM queen._record_expiries(ARRAY[r_row], ARRAY[p_count],
         array_fill(date_trunc('milliseconds', queen._job_time(p_rules, 'expiresMs', 'expiresAt', clock_timestamp())), ARRAY[p_count]));
 END $$;

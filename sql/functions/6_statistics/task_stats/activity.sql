@@ -11,7 +11,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'seconds must be from 1 to 86400', 'seconds');
     END IF;
     since := date_bin(step * interval '1 s', clock_timestamp() - p_seconds * interval '1 s', 'epoch');
-    until := least(clock_timestamp(), (SELECT s.prev_snapshot_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'));
+    until := least(clock_timestamp(),
+        (SELECT s.prev_snapshot_at FROM queen.stats s WHERE s.stat_type = 'system' AND s.stat_key = 'global'));
 END $$;
 
 -- Returns the counts, rates and percentiles of a task or tenant in the steps that begin from p_since to before p_until.
@@ -77,9 +78,11 @@ BEGIN
                 SELECT c.paused_at FROM queen._controls(q.id, queen._definition_group(d.definition)) c) IS NOT NULL AS paused,
             coalesce(w.workers, 0) AS workers, coalesce(w.running, 0) AS running, coalesce(g.leases, 0) AS leases,
             -- A group that is new or deleted has no stored counts.
-            greatest(coalesce(g.lag, s.total_messages) - CASE WHEN w.workers IS NULL AND coalesce(g.lag, s.total_messages) BETWEEN 1 AND 1000
+            greatest(coalesce(g.lag, s.total_messages) - CASE WHEN w.workers IS NULL
+                AND coalesce(g.lag, s.total_messages) BETWEEN 1 AND 1000
                 THEN queen._count_canceled(q.id, queen._definition_group(d.definition)) ELSE 0 END, 0) AS pending,
-            queen._lag_seconds(CASE WHEN g.lag IS NULL THEN s.oldest_pending_at ELSE g.oldest_pending_at END, s.last_computed_at) AS lag_seconds,
+            queen._lag_seconds(CASE WHEN g.lag IS NULL THEN s.oldest_pending_at ELSE g.oldest_pending_at END,
+                s.last_computed_at) AS lag_seconds,
             coalesce(s.dead_letter_messages, 0) AS dead_letters, s.last_computed_at AS counted_at
         FROM queen.queue_definitions d
         JOIN queen.queues q ON q.id = d.queue_id AND q.deleted_at IS NULL

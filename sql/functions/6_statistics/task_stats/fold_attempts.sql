@@ -55,10 +55,12 @@ BEGIN
             FROM queen._history_resolutions() r, date_bin(r.step_seconds * interval '1 s', m.step_at, 'epoch') b (at)
             UNION ALL
             -- The totals start again after a month without a job. Prometheus takes that for a restart.
-            SELECT 0, 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours', CASE WHEN m.name IS NOT NULL THEN m.queue_id END, m.name
+            SELECT 0, 'epoch', date_bin('1 day', p_at, 'epoch') + interval '744 hours',
+                CASE WHEN m.name IS NOT NULL THEN m.queue_id END, m.name
             WHERE u.subject_id <> m.tenant_id
         ) s
-        CROSS JOIN LATERAL (SELECT s.step_seconds = 0 AND m.kind = 'dead_letter' AND (m.ended_at <= m.completed_at) IS NOT TRUE) f (is_since)
+        CROSS JOIN LATERAL (SELECT s.step_seconds = 0 AND m.kind = 'dead_letter'
+            AND (m.ended_at <= m.completed_at) IS NOT TRUE) f (is_since)
         GROUP BY 1, 2, 3, 4, 5, 6, 7, 8
     )
     INSERT INTO queen.task_history AS h (subject_id, step_seconds, step_at, expires_at, queue_id, function_name, completed, retried, failed,

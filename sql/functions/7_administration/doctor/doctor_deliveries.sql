@@ -16,7 +16,8 @@ LANGUAGE sql VOLATILE AS $$
         format('the group is stuck: the message at offset %s was delivered %s times and blocks the messages after it. '
             '%s%sFix the consumer, or run %s', o.at, s.attempt_count,
             'It last went to worker ' || to_json(s.worker_name) || '. ',
-            CASE WHEN s.last_error_offset > s.committed THEN 'Its last error was ' || to_json(queen._readable_error(s.last_error)) || '. ' END,
+            CASE WHEN s.last_error_offset > s.committed
+                THEN 'Its last error was ' || to_json(queen._readable_error(s.last_error)) || '. ' END,
             CASE
                 WHEN NOT s.may_crash THEN 'the statement, which makes it a dead letter'
                 WHEN s.batch_expired THEN 'the statement, which dead-letters a message after three expired leases'

@@ -22,7 +22,8 @@ LANGUAGE sql VOLATILE AS $$
         FROM (
             SELECT * FROM queen.partition_head x WHERE x.queue_id = q.id AND x.oldest_live_at < t.cutoff ORDER BY x.oldest_live_at LIMIT 20
         ) h
-        CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x WHERE x.partition_id = h.id AND queen._is_task_group(q.id, x.consumer_group) OFFSET 0) c
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_consumers x
+            WHERE x.partition_id = h.id AND queen._is_task_group(q.id, x.consumer_group) OFFSET 0) c
         CROSS JOIN LATERAL (
             SELECT coalesce(queen._first_open(h.id, c.consumer_group, c.next_due),
                 CASE WHEN c.attempt_offset IS NOT NULL THEN greatest(c.attempt_offset, c.committed + 1) END) OFFSET 0) f (at)

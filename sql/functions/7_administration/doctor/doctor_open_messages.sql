@@ -49,7 +49,8 @@ $$;
 CREATE OR REPLACE FUNCTION queen._doctor_open_deliveries(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT
-        'stuck message', queen._detail_severity(s.queue, s.consumer_group), format('group %s on %s', s.consumer_group, queen._queue_label(s.queue)),
+        'stuck message', queen._detail_severity(s.queue, s.consumer_group),
+            format('group %s on %s', s.consumer_group, queen._queue_label(s.queue)),
         format('%s been delivered five times or more. %s The message at offset %s of partition %s was delivered %s times. '
             '%s%sFix the consumer, or run %s',
             queen._pluralize(s.messages, 'message') || CASE WHEN s.messages = 1 THEN ' has' ELSE ' have' END,

@@ -10,11 +10,13 @@
 CREATE OR REPLACE FUNCTION queen._doctor_task_health(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     SELECT 'task health',
-        CASE WHEN (t.health).state = 'no_worker' AND (t.health).delay_seconds < 180 AND NOT (w.is_new AND w.is_shared) THEN 'note' ELSE 'warning' END,
+        CASE WHEN (t.health).state = 'no_worker' AND (t.health).delay_seconds < 180 AND NOT (w.is_new AND w.is_shared) THEN 'note'
+            ELSE 'warning' END,
         (SELECT queen._queue_label(q) FROM queen.queues q WHERE q.id = t.queue_id),
         format('%s: %s. %s', replace((t.health).state, '_', ' '), (t.health).reason, CASE (t.health).state
             WHEN 'no_worker' THEN CASE
-                WHEN w.is_new AND w.is_shared THEN 'It has never had one. Start one, or use regent task detach if only other groups are meant '
+                WHEN w.is_new AND w.is_shared
+                    THEN 'It has never had one. Start one, or use regent task detach if only other groups are meant '
                     'to read the queue'
                 WHEN w.is_new THEN 'It has never had one. Start one, or check the name of the task'
                 ELSE 'Start one, or pause the task. If the task has been removed, delete its queue' END
@@ -27,7 +29,8 @@ LANGUAGE sql VOLATILE AS $$
     CROSS JOIN LATERAL (
         SELECT (SELECT true FROM queen.group_activity a
                 WHERE a.queue_id = t.queue_id AND a.consumer_group = t.consumer_group AND a.popped_at IS NOT NULL LIMIT 1) IS NULL,
-            (SELECT true FROM queen.consumer_groups_metadata m WHERE m.queue_id = t.queue_id AND m.consumer_group <> t.consumer_group LIMIT 1) IS NOT NULL
+            (SELECT true FROM queen.consumer_groups_metadata m
+                WHERE m.queue_id = t.queue_id AND m.consumer_group <> t.consumer_group LIMIT 1) IS NOT NULL
     ) w (is_new, is_shared)
     WHERE (t.health).affected > 0
     ORDER BY (t.health).affected DESC, t.queue

@@ -21,7 +21,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp
 AS $$
 DECLARE
-    r_rules queen.retention_cutoff_row := queen._sweep_rules(p_phase, (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id), p_now);
+    r_rules queen.retention_cutoff_row := queen._sweep_rules(p_phase,
+        (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id), p_now);
     v_timeout text := queen._limit_lock_wait(CASE WHEN p_wait THEN '1s' ELSE '1ms' END);
     v_rows integer := least(greatest(coalesce(p_max_rows, 1000), 1), 10000);
     r_step queen.retention_step_row := ROW(0, 0, 0, 0, 0, NULL, true);
@@ -31,7 +32,8 @@ BEGIN
         IF r_rules.queue_id IS NOT NULL AND p_phase = 2 THEN
             SELECT * INTO r_step FROM queen.log_purge_hashes_step_v1(p_partition_id, r_rules.hashes_before, v_rows);
         ELSIF r_rules.queue_id IS NOT NULL THEN
-            r_step := queen._retention_step(p_partition_id, r_rules.age_before, r_rules.completed_before, r_rules.max_bytes, r_rules.max_messages,
+            r_step := queen._retention_step(p_partition_id, r_rules.age_before, r_rules.completed_before,
+                r_rules.max_bytes, r_rules.max_messages,
                 r_rules.idle_groups, r_rules.idle_before, v_rows, CASE p_phase WHEN 1 THEN 'retention' ELSE 'max_wait_time_eviction' END,
                 r_rules.archive_before);
         END IF;

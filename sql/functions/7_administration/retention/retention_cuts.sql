@@ -34,7 +34,8 @@ BEGIN
     RETURN QUERY
     SELECT h.id, ROW(c.rule, c.first_offset, c.boundary, c.segments, c.frames, c.bytes, c.unread,
         r.is_clipped OR c.boundary <= h.head_offset AND p_max_rows <= c.segments + CASE WHEN c.first_offset > h.log_start THEN (
-            SELECT count(*) FROM queen.log_segments s WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.base_offset < c.first_offset)
+            SELECT count(*) FROM queen.log_segments s
+            WHERE s.partition_id = h.id AND s.base_offset >= h.log_start AND s.base_offset < c.first_offset)
             ELSE 0 END)::queen.retention_cut_row
     FROM unnest(p_partition_ids, v_consumed) u (id, consumed)
     CROSS JOIN LATERAL (SELECT * FROM queen.partition_head x WHERE x.id = u.id OFFSET 0) h
@@ -65,14 +66,16 @@ BEGIN
     ) b
     LEFT JOIN LATERAL (
         SELECT z.rule, least(z.boundary, CASE WHEN r_rules.archive_before IS NOT NULL THEN (
-            SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.archive_before, p_max_rows) a) END) AS boundary
+            SELECT a.boundary FROM queen._boundary_by_age(h.id, h.log_start, h.head_offset, r_rules.archive_before,
+                p_max_rows) a) END) AS boundary
         FROM queen._size_boundary(h.id, h.log_start, h.head_offset - h.log_start + 1 - h.removed_frames,
             h.head_cum - h.removed_bytes, r_rules.max_bytes, r_rules.max_messages, p_max_rows) z
         WHERE v_limited
         OFFSET 0
     ) by_size ON true
     CROSS JOIN LATERAL (VALUES
-        (CASE WHEN b.by_completion > b.by_age THEN 'completed_retention' ELSE p_age_rule END, h.log_start, greatest(b.by_age, b.by_completion),
+        (CASE WHEN b.by_completion > b.by_age THEN 'completed_retention' ELSE p_age_rule END, h.log_start,
+            greatest(b.by_age, b.by_completion),
             (ended.boundary = f.job_limit AND f.job_limit <= least(u.consumed, h.head_offset)) IS TRUE),
         (by_size.rule, greatest(b.by_age, b.by_completion), by_size.boundary, false)
     ) r (rule, first_offset, boundary, is_clipped)
