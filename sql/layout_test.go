@@ -16,6 +16,7 @@ var (
 	commentOrString = regexp.MustCompile(`(?s)/\*.*?\*/|--[^\n]*|\bE'(?:[^']|'')*'|'[^']*'`)
 	definition      = regexp.MustCompile(`CREATE OR REPLACE (?:FUNCTION|PROCEDURE) queen\.(\w+)`)
 	call            = regexp.MustCompile(`(\w+)\s*\(`) // with or without the schema, which is on the search path
+	qualifiedCall   = regexp.MustCompile(`queen\.(\w+)\s*\(`)
 	loadOrderPrefix = regexp.MustCompile(`^\d+_`)
 )
 

@@ -22,7 +22,7 @@ func TestQueryFilesAreNamedAfterFunctionFolders(t *testing.T) {
 	for _, path := range paths {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
-		for _, name := range matchedNames(call, commentOrString.ReplaceAllString(string(text), " ")) {
+		for _, name := range matchedNames(qualifiedCall, commentOrString.ReplaceAllString(string(text), " ")) {
 			assert.Equal(t, fileOf[name], filepath.Base(path), "the query that calls %s", name)
 		}
 	}

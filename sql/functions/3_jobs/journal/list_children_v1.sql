@@ -28,8 +28,8 @@ BEGIN
     END IF;
     SELECT array_agg(c.item), coalesce(array_agg(queen._with_json_member(json_build_object('index', c.item - 1, 'reference', c.reference,
         'state', c.state, 'error', c.error, 'outputLost', nullif(c.state = 'completed' AND c.output IS NULL, false),
-        'encrypted', nullif(c.encrypted AND c.state <> 'unfinished', false)), 'output',
-            CASE WHEN c.state = 'completed' THEN c.output END)), '{}')
+        'encrypted', nullif(c.encrypted AND c.state <> 'unfinished', false)),
+        'output', CASE WHEN c.state = 'completed' THEN c.output END)), '{}')
     INTO v_items, v_children
     FROM (
         (SELECT * FROM queen.job_children x

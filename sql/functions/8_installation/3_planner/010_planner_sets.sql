@@ -94,8 +94,8 @@ LANGUAGE sql IMMUTABLE AS $$
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
-            '_affected_jobs', '_count_endings', '_count_task', '_count_written', '_fold_attempts', '_is_wide',
-            '_matching_partitions', '_newest_partitions', '_continue_reset', '_sample_partitions', '_scan_consumed',
+            '_affected_jobs', '_continue_reset', '_count_endings', '_count_task', '_count_written', '_fold_attempts', '_is_wide',
+            '_matching_partitions', '_newest_partitions', '_sample_partitions', '_scan_consumed',
             '_searched_partitions', '_store_jobs', '_task_health', '_watermark_since', 'list_timer_queues_v1', 'log_find_pushes_v2',
             'log_reclaim_step_v1', 'log_request_announcements_v1', 'log_seconds_until_timer_v1', 'read_v2']),
 
