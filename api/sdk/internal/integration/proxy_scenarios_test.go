@@ -70,7 +70,9 @@ var proxyScenarios = []scenario{
 		f.outage.Store(http.StatusNotFound)
 		f.start(workerConfig{})
 		f.requireExit(1)
-		require.Len(f, f.lines("request"), 1)
+		// A worker whose start takes five seconds also sends its report.
+		isReport := func(path string) bool { return strings.HasPrefix(path, "/api/v1/workers/") }
+		require.Len(f, slices.DeleteFunc(f.lines("request"), isReport), 1)
 	}},
 	{name: "proxy: a running consumer outlasts its own responses", task: orderedTask, run: func(f *fixture) { f.outlastProxyPages("") }},
 	{name: "proxy: a running stream outlasts its own responses", run: func(f *fixture) { f.outlastProxyPages("stream") }},
