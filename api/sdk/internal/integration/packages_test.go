@@ -143,7 +143,7 @@ func TestPackages(t *testing.T) {
 				start(matchingBlocks(t, readme, p.dir, "INSERT INTO orders")[0])
 				f.requireExit(0)
 				require.Equal(t, []string{"17"}, f.query(`SELECT id::text FROM orders`))
-				require.Equal(t, []string{`{"id":17}`}, f.query(`SELECT payload::text FROM queen.pop_v1('orders', 100, 'billing')`))
+				require.Equal(t, []string{`{"id":17}`}, f.query(`SELECT payload::text FROM queen.pop_v1('shipments', 100, 'billing')`))
 			})
 		}
 	}
