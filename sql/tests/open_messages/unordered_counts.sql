@@ -116,4 +116,23 @@ BEGIN
     PERFORM pg_temp.is(ARRAY(SELECT s.pending FROM queen.list_group_status_v1('dead') s), '{42,1}', 'pending after a redrive');
 END $$;
 
+-- A group does not count a message that was redriven to another one as consumed, whatever the size of its batches.
+DO $$
+DECLARE
+    v_queue text;
+BEGIN
+    FOR v_size IN 1..4 LOOP
+        v_queue := 'other' || v_size;
+        PERFORM pg_temp.jobs(v_queue, 1);
+        PERFORM queen.pop_v1(v_queue, 1, 'h');
+        PERFORM queen.dead_letter_message_v1(v_queue, 'h', 'p', 0);
+        PERFORM queen.retry_message_v1(pg_temp.partition_id(v_queue), '0', p_only_group => true);
+        PERFORM queen.push_v1(v_queue, '1', p_partition => 'p') FROM generate_series(1, 4);
+        PERFORM pg_temp.claim(v_queue, 2, v_size) FROM generate_series(1, 3);
+        PERFORM pg_temp.is((SELECT s.consumed FROM queen.group_status s WHERE s.queue = v_queue AND s.consumer_group = 'g'), 0,
+            'consumed while batches of ' || v_size || ' are leased');
+        PERFORM pg_temp.is(ARRAY(SELECT r.at FROM received r WHERE r.queue = v_queue ORDER BY 1), '{0,2,3,4,5}', 'delivered');
+    END LOOP;
+END $$;
+
 ROLLBACK;

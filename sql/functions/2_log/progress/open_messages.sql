@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen._open_messages(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_batch queen._batch;
-    v_slice integer;
+    v_slice integer := 0;
+    v_previous integer; -- the last slice of the earlier batches
     v_until timestamptz := p_slices[1].lease_expires_at;
     v_leases text[]; -- in the order of r_pop.workers, if that has a name for each
     v_due_slices integer[] := '{}';
@@ -27,9 +28,11 @@ DECLARE
     v_new bigint[];
 BEGIN
     FOR i IN 1..cardinality(p_batches) LOOP
+        CONTINUE WHEN p_last_slices[i] IS NULL;
         r_batch := p_batches[i];
+        v_previous := v_slice;
         v_slice := p_last_slices[i];
-        CONTINUE WHEN r_batch.kind IS NULL OR v_slice IS NULL;
+        CONTINUE WHEN r_batch.kind IS NULL;
         IF r_batch.partition_id IS DISTINCT FROM v_ids[v_n] THEN
             v_n := v_n + 1;
             v_ids[v_n] := r_batch.partition_id;
@@ -40,7 +43,9 @@ BEGIN
         ELSE
             v_tids[v_n] := r_batch.cursor_tid;
             v_ends[v_n] := p_slices[v_slice].last_offset;
-            v_new[v_n] := v_new[v_n] + least(r_batch.messages, v_ends[v_n] - r_batch.first_offset + 1);
+            FOR j IN v_previous + 1..v_slice LOOP -- a batch with gaps can have fewer messages than it says
+                v_new[v_n] := v_new[v_n] + cardinality(p_slices[j].payloads);
+            END LOOP;
         END IF;
     END LOOP;
     IF cardinality(r_pop.workers) > 1 THEN
