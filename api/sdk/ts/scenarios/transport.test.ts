@@ -108,6 +108,29 @@ await test('a redirect is followed, and another origin does not receive the toke
   assert.deepEqual(target.requests.map(({ method, headers }) => [method, headers.authorization]), [['POST', undefined]]);
 });
 
+await test('a read follows every kind of redirect', async (t) => {
+  const target = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end('{"name": "daily"}'));
+  for (const status of [301, 302, 307, 308]) {
+    const { client } = await serve(t, (_, response) => response.writeHead(status, { Location: target.url }).end());
+    assert.deepEqual(await client.schedules('q').get('daily'), { name: 'daily' }, String(status));
+  }
+});
+
+await test("a proxy's page with the status 200 is an error", async (t) => {
+  const { client } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'text/html' }).end('\n<h1>Please log in</h1>'));
+  const calls = [
+    () => client.push('q', { value: 1 }),
+    () => client.queue('q').configure({ encryptionEnabled: true }),
+    () => client.queue('q').pause(),
+    () => client.schedules('q').delete('daily'),
+    () => client.kv('n').put('k', 1),
+  ];
+  for (const usesFetch of [false, true]) {
+    if (usesFetch) client.client.interceptors.request.use((request) => request);
+    for (const call of calls) await assert.rejects(call, { name: 'RegentError', message: 'the response is not from Regent', status: 200 });
+  }
+});
+
 await test('a request that has been answered with See Other is not sent again', async (t) => {
   const { client, requests } = await serve(t, (_, response) => response.writeHead(303, { Location: '/result' }).end());
   await assert.rejects(client.push('q', { value: 1 }), { name: 'RegentError', status: 303 });

@@ -1,7 +1,7 @@
 import type { Client } from '../gen/client/index.js';
 // eslint-disable-next-line no-restricted-imports -- the caller only holds this for tasks, and never calls it
 import type { JobStore } from '../tasks/job-store.js';
-import { check, RegentError } from './errors.js';
+import { checkJSON, RegentError } from './errors.js';
 import type { MiddlewareOptions } from './middleware.js';
 import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
@@ -68,7 +68,7 @@ export class Caller {
   /** Makes one attempt. */
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
-    return check(result) as D;
+    return checkJSON(result) as D;
   }
 
   /** Calls send, unless the server is too old or a proxy would change the meaning of a path with these names. */

@@ -51,6 +51,17 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   // A connection can also fail after the headers of a successful response.
   if (!response || (response.ok && error !== undefined)) throw error instanceof Error ? error : new Error(String(error));
   if (response.ok) return result.data;
+  throw responseError(response, error);
+}
+
+/** Is check for a route that returns JSON. It also throws for a page that a proxy has sent in place of the result. */
+export function checkJSON<D>(result: { data?: D; error?: unknown; response?: Response }): D | undefined {
+  const data = check(result);
+  if (typeof data === 'string' && /^\s*[^\s{[]/.test(data)) throw responseError(result.response!, { error: 'the response is not from Regent' });
+  return data;
+}
+
+function responseError(response: Response, error: unknown): RegentError {
   const body: { error?: string; detail?: string; code?: string; invalid?: string; retryable?: boolean } = typeof error === 'object' && error !== null ? error : {};
   const busy = response.status === 503 || response.status === 429;
   const after = Number(response.headers.get('Retry-After')) || 0;
@@ -59,7 +70,7 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   const isRegents = response.headers.has('Regent-Release') || body.retryable !== undefined || String(body.code).startsWith('QN');
   if (!isRegents && response.status < 500 && ![408, 413, 429].includes(response.status)) proxyRefusals.add(failure);
   if (response.status === 409 && body.invalid === 'kind') logRefusals.add(failure);
-  throw failure;
+  return failure;
 }
 
 const logRefusals = new WeakSet<RegentError>();

@@ -1,6 +1,6 @@
 import type { Client } from '../gen/client/index.js';
 import { listTimers } from '../gen/sdk.gen.js';
-import { check, RegentError } from './errors.js';
+import { checkJSON, RegentError } from './errors.js';
 import { transient } from './retry.js';
 
 /** Matches a key that a proxy changes when it merges slashes and resolves dots. */
@@ -17,7 +17,7 @@ export async function rejectDecodingProxy(client: Client, signal: AbortSignal): 
   let probe: object | undefined;
   try {
     // Once decoded, this list of timers becomes a lookup of one.
-    probe = check(await listTimers({ client, path: { queue: 'a/b' }, query: { limit: 1 }, signal }));
+    probe = checkJSON(await listTimers({ client, path: { queue: 'a/b' }, query: { limit: 1 }, signal }));
   } catch (error) {
     if (transient(error)) throw error;
   }
