@@ -39,7 +39,7 @@ BEGIN
 END $$;
 CREATE TRIGGER soak AFTER INSERT ON queen.log_dlq FOR EACH ROW EXECUTE FUNCTION soak.note_letter();
 -- Completed messages of several partitions share a row of the history. This notes each partition's part of it, which ends
--- where a size limit of the same step begins.
+-- where a size limit of the same step begins. A compaction of the partition can have committed since the step began.
 CREATE TABLE soak.shares (LIKE queen.retention_history);
 CREATE FUNCTION soak.note_share() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$
 BEGIN
@@ -49,7 +49,8 @@ BEGIN
            max(s.end_offset), h.executed_at, 1
     FROM queen.retention_history h JOIN queen.log_segments s ON s.partition_id = NEW.id AND s.base_offset >= OLD.log_start
     WHERE h.executed_at >= now() AND NEW.id = ANY (h.partition_ids) AND s.base_offset < least(NEW.log_start, (
-        SELECT min(x.first_offset) FROM queen.retention_history x WHERE x.executed_at >= now() AND x.partition_id = NEW.id))
+        SELECT min(x.first_offset) FROM queen.retention_history x
+        WHERE x.executed_at >= now() AND x.partition_id = NEW.id AND x.retention_type <> 'compaction'))
     GROUP BY h.id;
     RETURN NULL;
 END $$;
