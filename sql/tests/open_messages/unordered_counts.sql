@@ -135,4 +135,50 @@ BEGIN
     END LOOP;
 END $$;
 
+CREATE FUNCTION pg_temp.consumed(p_queue text) RETURNS bigint LANGUAGE sql AS $$
+    SELECT s.consumed FROM queen.group_status s WHERE s.queue = p_queue AND s.consumer_group = 'g'
+$$;
+
+-- The same holds if a whole batch between two others is for another group.
+DO $$
+BEGIN
+    PERFORM pg_temp.jobs('between', 2);
+    PERFORM queen.pop_v1('between', 2, 'h');
+    PERFORM queen.dead_letter_message_v1('between', 'h', 'p', o) FROM generate_series(0, 1) o;
+    PERFORM queen.retry_message_v1(pg_temp.partition_id('between'), o::text, p_only_group => true) FROM generate_series(0, 1) o;
+    PERFORM pg_temp.push('between', 4, 4);
+    PERFORM pg_temp.is(pg_temp.claim('between', 3, 2), '0 1|4 5', 'the batches');
+    PERFORM pg_temp.is(pg_temp.consumed('between'), 0, 'consumed while they are leased');
+    PERFORM pg_temp.finish('between', '0c 1c'), pg_temp.finish('between', '4c 5c');
+    PERFORM pg_temp.is(pg_temp.consumed('between'), 4, 'consumed afterward');
+END $$;
+
+-- Nor does a group count the messages that an earlier compaction has removed from a segment.
+DO $$
+BEGIN
+    PERFORM queen.configure_queue_v1('sparse', '{"cleanupPolicy": "compact"}');
+    PERFORM queen.push_many_v1('sparse', '{0,1,2,3}', '{p}', NULL, '{a,b,b,c}');
+    PERFORM queen.push_v1('sparse', '4', p_partition => 'p');
+    PERFORM queen.log_compact_step_v1(pg_temp.partition_id('sparse'), 100, clock_timestamp() + interval '1 day') FROM generate_series(1, 5);
+    PERFORM queen.configure_queue_v1('sparse', '{"cleanupPolicy": "delete"}'), pg_temp.jobs('sparse', 0);
+    PERFORM pg_temp.is(pg_temp.pop('sparse', 10), '0 2 3 4', 'the remaining messages');
+    PERFORM pg_temp.is(pg_temp.consumed('sparse'), 0, 'consumed while they are leased');
+END $$;
+
+-- A pop with autoAck counts each message once, if only one of its partitions has open messages.
+DO $$
+DECLARE
+    v_open text;
+    v_queue text;
+BEGIN
+    FOREACH v_open IN ARRAY '{a,b}'::text[] LOOP -- so that either kind of partition can come first
+        v_queue := 'mixed_' || v_open;
+        PERFORM pg_temp.jobs(v_queue, 0);
+        PERFORM queen.push_many_v1(v_queue, '{0,1,2}', ARRAY[p]) FROM unnest('{a,b}'::text[]) p;
+        PERFORM queen.log_pop_v2(v_queue, v_open, 'g', 1);
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v1(v_queue, 10, 'g', p_auto_ack => true, p_max_partitions => 0)), 5, 'delivered');
+        PERFORM pg_temp.is(pg_temp.consumed(v_queue), 5, 'consumed with an open message in ' || v_open);
+    END LOOP;
+END $$;
+
 ROLLBACK;
