@@ -131,6 +131,32 @@ await test("a proxy's page with the status 200 is an error", async (t) => {
   }
 });
 
+await test("a proxy's page is an error with any type, and without one", async (t) => {
+  for (const type of ['text/plain', 'application/xhtml+xml', 'application/octet-stream', undefined]) {
+    const { client } = await serve(t, (_, response) => response.writeHead(200, type ? { 'Content-Type': type } : {}).end('We will be back soon'));
+    for (const usesFetch of [false, true]) {
+      if (usesFetch) client.client.interceptors.request.use((request) => request);
+      await assert.rejects(client.queue('q').pause(), { message: 'the response is not from Regent', status: 200 }, `${type}, fetch: ${usesFetch}`);
+    }
+  }
+});
+
+await test('an empty body, JSON that is read as text and a response with the release are no pages', async (t) => {
+  const responses: [number, Record<string, string>, string][] = [
+    [204, {}, ''],
+    [200, { 'Content-Length': '0' }, ''],
+    [200, { 'Content-Type': 'application/octet-stream' }, ''],
+    [200, { 'Content-Type': 'text/plain' }, ' {}'],
+    [200, { 'Regent-Release': '1000' }, '{}'],
+  ];
+  for (const [status, headers, body] of responses) {
+    const { client } = await serve(t, (_, response) => response.writeHead(status, headers).end(body));
+    await client.queue('q').pause();
+    client.client.interceptors.request.use((request) => request);
+    await client.queue('q').pause();
+  }
+});
+
 await test('a request that has been answered with See Other is not sent again', async (t) => {
   const { client, requests } = await serve(t, (_, response) => response.writeHead(303, { Location: '/result' }).end());
   await assert.rejects(client.push('q', { value: 1 }), { name: 'RegentError', status: 303 });
@@ -143,7 +169,7 @@ await test('failures are reported as with fetch', async (t) => {
       { name: 'RegentError', message: 'wait', status: 429, code: 'QN429', afterMs: 7000 }],
     [(_, response) => response.writeHead(502).end('<html>'), { name: 'RegentError', message: 'Bad Gateway', status: 502 }],
     [(request) => request.socket.destroy(), { name: 'TypeError', message: 'fetch failed' }],
-    [({ socket }, response) => response.writeHead(201).write(QUEUED, () => socket.destroy()), { name: 'TypeError' }],
+    [({ socket }, response) => response.writeHead(201, { 'Content-Type': 'application/json' }).write(QUEUED, () => socket.destroy()), { name: 'TypeError' }],
     [(_, response) => response.writeHead(201, { 'Content-Type': 'application/json' }).end('[{'), { name: 'SyntaxError' }],
   ];
   for (const [handle, expected] of cases) {

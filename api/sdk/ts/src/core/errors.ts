@@ -57,8 +57,16 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
 /** Is check for a route that returns JSON. It also throws for a page that a proxy has sent in place of the result. */
 export function checkJSON<D>(result: { data?: D; error?: unknown; response?: Response }): D | undefined {
   const data = check(result);
-  if (typeof data === 'string' && /^\s*[^\s{[]/.test(data)) throw responseError(result.response!, { error: 'the response is not from Regent' });
-  return data;
+  if (!isPage(data, result.response!)) return data;
+  if (data instanceof ReadableStream) data.cancel().catch(() => undefined); // frees the connection
+  throw responseError(result.response!, { error: 'the response is not from Regent' });
+}
+
+function isPage(data: unknown, response: Response): boolean {
+  if (typeof data === 'string') return /^\s*[^\s{[]/.test(data);
+  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream if there is no type.
+  const isUnread = data instanceof Blob ? data.size > 0 : data instanceof ReadableStream && response.headers.get('Content-Length') !== '0';
+  return isUnread && !response.headers.has('Regent-Release');
 }
 
 function responseError(response: Response, error: unknown): RegentError {
