@@ -230,6 +230,11 @@ func (j *drawnJob) check() {
 	if job.State == "canceled" && slices.ContainsFunc(j.journal(), func(e wire.JournalEntry) bool { return e.Kind != "signal" }) {
 		j.c.eventually("the hook", func() bool { return j.hooks.Load() > 0 })
 	}
+	if job.State == "dead_letter" { // its children continue, and the repair must not let one of them succeed
+		j.c.eventually("the end of the children", func() bool {
+			return !slices.ContainsFunc(j.journal(), func(e wire.JournalEntry) bool { return e.Children != nil && e.Children.Unfinished > 0 })
+		})
+	}
 	earlier := j.effectsSoFar()
 	j.requirePlainRun(job, earlier)
 	if job.State == "dead_letter" {
