@@ -246,8 +246,8 @@ func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate 
 	holder = holder.latest()
 	var isEnding bool
 	if m := holder.message; m != nil {
-		state := r.expect(holder, r.main).states[0]
-		isEnding = state == "canceling" || state == "retrying" && r.hasPassed(m.expires)
+		states := r.expect(holder, r.main).states
+		isEnding = states[0] == "canceling" || slices.Contains(states, "retrying") && r.hasPassed(m.expires)
 	}
 	switch {
 	case isEnding || r.hasWorker(holder):

@@ -7,6 +7,7 @@ DO $$
 DECLARE
     q text;
     v_ending text;
+    v_ran text;
     k jsonb := '[{"uniqueKey": "k"}]';
 BEGIN
     FOREACH v_ending IN ARRAY '{failed,completed}'::text[] LOOP
@@ -33,6 +34,22 @@ BEGIN
         PERFORM pg_temp.is(pg_temp.enqueue(q, 2, k), '2', 'after the expiry'), pg_temp.is(pg_temp.enqueue(q, 3, k), '3=2', q);
         PERFORM pg_temp.is(pg_temp.run_all(q), '', q), pg_temp.pass('1 minute'), pg_temp.is(pg_temp.run_all(q), '2', q);
         PERFORM pg_temp.is(pg_temp.job_states(q), 'dead_letter dead_letter completed completed', q);
+    END LOOP;
+
+    -- However its first attempt has ended, a job past its expiry does not take the place of a later request.
+    FOR q, v_ending IN
+        SELECT o || e, e FROM unnest(ARRAY['ordered ', 'unordered ']) o, unnest('{lost,retry,unstarted,postponed}'::text[]) e
+    LOOP
+        PERFORM queen.define_job_queue_v1(q, jsonb_build_object('ordered', q LIKE 'ordered%'));
+        PERFORM pg_temp.enqueue(q, 0, '[{"partition": "p", "uniqueKey": "k", "expiresMs": 600000}]'), pg_temp.take(q);
+        CASE v_ending
+            WHEN 'lost' THEN NULL;
+            WHEN 'postponed' THEN PERFORM pg_temp.postpone(q);
+            ELSE PERFORM pg_temp.end_job(q, 0, v_ending);
+        END CASE;
+        PERFORM pg_temp.elapse(q, '1 hour'), pg_temp.pass('1 hour'), pg_temp.is(pg_temp.enqueue(q, 1, k), '1', q);
+        v_ran := pg_temp.run_all(q);
+        PERFORM pg_temp.pass('1 minute'), pg_temp.is(v_ran || pg_temp.run_all(q), '1', q);
     END LOOP;
 
     -- The same holds if it expires before the transaction of a duplicate commits.
