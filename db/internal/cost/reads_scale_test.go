@@ -171,8 +171,9 @@ func checkReads(t *testing.T, dsn string, partitions int, statistics string) {
 	measure := rowMeter(t, dsn)
 	// The doctor also reads the system catalog, whose size does not depend on the partitions.
 	fixed := map[string]int{"doctor_v1()": rowMeter(t, dbtest.New(t).DSN)("SELECT * FROM queen.doctor_v1()")}
-	// The refresh also writes three steps of history for each group, and there may be one for every partition.
-	fixed["log_refresh_all_stats_v1()"] = 40 * partitions
+	// The refresh also writes three steps of history for each group, and there may be one for every partition. Each further
+	// step of 10 seconds that begins during the set-up adds 8 rows. A quadratic plan would add at least 300.
+	fixed["log_refresh_all_stats_v1()"] = 100 * partitions
 	for _, read := range administrativeReads {
 		if rows := measure("SELECT * FROM queen."+read) - fixed[read]; rows > rowsPerPartition*partitions {
 			t.Errorf("%s processed %d rows per partition with %s statistics", read, rows/partitions, statistics)
