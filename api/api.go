@@ -18,7 +18,6 @@ import (
 	"regent.local/regent/api/internal/admission"
 	"regent.local/regent/api/internal/components"
 	"regent.local/regent/api/internal/httpapi"
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/waiting"
@@ -100,7 +99,7 @@ func (s *Server) TimersFired(rows []db.TimerFireRow) { s.parts.Committer.TimersF
 
 // WatchFeed is the workers.FeedWatcher of this server. The feed waits as a pop of its group does.
 func (s *Server) WatchFeed(ctx context.Context, feed db.FeedRow, drain func(context.Context) error) error {
-	source := waiting.Source{QueueKey: ident.QueueKey{Tenant: feed.TenantID, Queue: feed.Queue}}
+	source := waiting.Source{Tenant: feed.TenantID, Queue: feed.Queue}
 	w := s.parts.Waiting.Enter(waiting.Key{Source: source, Group: feed.ConsumerGroup}, true)
 	defer w.Leave()
 	for {

@@ -103,7 +103,7 @@ func (l *Loop) Run(ctx context.Context) {
 // unreachable database once per defaultMaxBackoff.
 func (l *Loop) runUntilSuccess(ctx context.Context) (last run) {
 	var logged time.Time
-	backoff := l.backoff()
+	var backoffs uint64
 	for failures := 1; ctx.Err() == nil; failures++ {
 		last = run{began: time.Now()}
 		err := l.runIfDue(ctx, &last)
@@ -115,7 +115,8 @@ func (l *Loop) runUntilSuccess(ctx context.Context) (last run) {
 		}
 		pause, disconnected := reconnectPause, dberr.Disconnected(err)
 		if !disconnected {
-			pause, _ = backoff.Next()
+			pause = l.backoff(backoffs)
+			backoffs++
 		}
 		if !disconnected && failures <= 3 || time.Since(logged) >= defaultMaxBackoff {
 			logged = time.Now()
@@ -181,12 +182,10 @@ func (l *Loop) once(ctx context.Context) (result Result, err error) {
 }
 
 // backoff doubles the interval after each consecutive failure, up to MaxBackoff, and adds the loop's jitter.
-func (l *Loop) backoff() retry.Backoff {
+func (l *Loop) backoff(earlier uint64) time.Duration {
 	doubling := retry.WithCappedDuration(cmp.Or(l.MaxBackoff, defaultMaxBackoff), retry.NewExponential(max(2*l.Every, time.Nanosecond)))
-	return retry.BackoffFunc(func() (time.Duration, bool) {
-		pause, stop := doubling.Next()
-		return pause + l.jitter(), stop
-	})
+	pause, _ := doubling(earlier)
+	return pause + l.jitter()
 }
 
 func (l *Loop) jitter() time.Duration {

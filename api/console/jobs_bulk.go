@@ -96,12 +96,11 @@ func confirmJobs(r *request) string {
 }
 
 func jobStepRequest(query url.Values) wire.JobStepRequest {
-	return wire.JobStepRequest{All: !query.Has("queue") && !query.Has("task"), JobFilter: wire.JobFilter{
+	return wire.JobStepRequest{All: !query.Has("queue") && !query.Has("task"),
 		Queue: query.Get("queue"), Task: query.Get("task"), State: query.Get("state"), Error: query.Get("error"),
 		Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
 		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"), Kind: query.Get("kind"),
-		ExcludePostponed: query.Has("excludePostponed"),
-	}}
+		ExcludePostponed: query.Has("excludePostponed")}
 }
 
 // preview adds up the steps of a dry run. The result has Next if the time did not suffice.

@@ -88,12 +88,13 @@ func command(verb string, names []string, flags ...string) string {
 	if slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, "-") }) {
 		words = slices.Concat(flags, []string{"--"}, names)
 	}
-	line := "regent " + verb
+	var line strings.Builder
+	line.WriteString("regent " + verb)
 	for _, word := range words {
 		if !plainWord.MatchString(word) {
 			word = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 		}
-		line += " " + word
+		line.WriteString(" " + word)
 	}
-	return line
+	return line.String()
 }

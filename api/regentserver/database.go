@@ -129,8 +129,7 @@ func warnIfPoolTooLarge(ctx context.Context, conns *pgxpool.Pool, log *slog.Logg
 
 // isOutage reports whether the database is down, as opposed to rejecting this server.
 func isOutage(err error) bool {
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) {
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok {
 		err = pg // classify a failed login by its code
 	}
 	return err != nil && errors.Is(dberr.From(err), dberr.ErrUnavailable)

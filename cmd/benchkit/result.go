@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -51,8 +52,9 @@ type Waits struct {
 
 // Line is the result for a person.
 func (r *Result) Line() string {
-	line := fmt.Sprintf("%s %dx%d: %.0f messages/s, %.0f calls/s, p50 %.2f ms, p99 %.2f ms",
-		r.Op, r.Producers, r.Batch, r.MessagesPerS, r.CallsPerS, r.P50ms, r.P99ms)
+	var line strings.Builder
+	line.WriteString(fmt.Sprintf("%s %dx%d: %.0f messages/s, %.0f calls/s, p50 %.2f ms, p99 %.2f ms",
+		r.Op, r.Producers, r.Batch, r.MessagesPerS, r.CallsPerS, r.P50ms, r.P99ms))
 	for _, f := range []struct {
 		value *float64
 		text  string
@@ -60,10 +62,10 @@ func (r *Result) Line() string {
 		{r.WALBytes, "WAL %.0f B"}, {r.StoredBytes, "stored %.0f B"}, {r.PostgresCPUus, "PostgreSQL CPU %.2f µs"},
 	} {
 		if f.value != nil {
-			line += fmt.Sprintf(", "+f.text+"/message", *f.value)
+			line.WriteString(fmt.Sprintf(", "+f.text+"/message", *f.value))
 		}
 	}
-	return line
+	return line.String()
 }
 
 func newResult(o Options) *Result {

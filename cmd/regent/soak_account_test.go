@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
@@ -227,9 +228,7 @@ func (s *accountSoak) prepare() {
 
 func (s *accountSoak) configure(q *accountQueue) {
 	options := map[string]any{"leaseTime": 3}
-	for key, value := range q.options {
-		options[key] = value
-	}
+	maps.Copy(options, q.options)
 	status, body := s.call(s.t.Context(), http.MethodPost, "/api/v1/configure", map[string]any{"queue": q.name, "options": options})
 	require.Equal(s.t, http.StatusOK, status, "%s", body)
 }

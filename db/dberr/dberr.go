@@ -86,12 +86,10 @@ func From(err error) *Error {
 	if err == nil {
 		return nil
 	}
-	var known *Error
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*Error](err); ok {
 		return known
 	}
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) {
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return fromPg(pg, err)
 	}
 	for _, kind := range kinds {
@@ -110,8 +108,7 @@ var kinds = []error{ErrInvalid, ErrDenied, ErrNotFound, ErrConflict, ErrDuplicat
 // fromPg classifies a PostgreSQL error. A rejected login means that nothing ran, whatever its code.
 func fromPg(pg *pgconn.PgError, cause error) *Error {
 	e := &Error{Code: pg.Code, kind: kindOf(pg.Code), cause: cause}
-	var connect *pgconn.ConnectError
-	if errors.As(cause, &connect) {
+	if _, ok := errors.AsType[*pgconn.ConnectError](cause); ok {
 		e.kind = ErrUnavailable
 	}
 	duplicate := pg.Code == "23505" && pg.ConstraintName == ""

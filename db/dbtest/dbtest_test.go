@@ -166,8 +166,7 @@ func TestSteppedDeadlockIsReported(t *testing.T) {
 	}
 	errA := a.Wait(t)
 	for _, err := range []error{errA, errB} {
-		var pgErr *pgconn.PgError
-		if errors.As(err, &pgErr) {
+		if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 			require.Equal(t, "40P01", pgErr.Code)
 			failures++
 		}

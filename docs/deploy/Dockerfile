@@ -4,7 +4,7 @@
 #
 # "make image" writes an image with the same layout and settings, and needs no Docker engine.
 
-FROM --platform=$BUILDPLATFORM golang:1.26 AS build
+FROM --platform=$BUILDPLATFORM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

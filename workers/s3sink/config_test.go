@@ -32,7 +32,7 @@ func TestDefaultSettings(t *testing.T) {
 // Reading the settings creates no client and sends no request.
 func TestBadSettingsAreNamed(t *testing.T) {
 	env := s3test.Env("http://127.0.0.1:0")
-	for _, setting := range strings.Fields(`QUEEN_S3_QUEUES=a,* QUEEN_S3_QUEUES=orders.* QUEEN_S3_QUEUES=, QUEEN_S3_SINK=a:b
+	for setting := range strings.FieldsSeq(`QUEEN_S3_QUEUES=a,* QUEEN_S3_QUEUES=orders.* QUEEN_S3_QUEUES=, QUEEN_S3_SINK=a:b
 		QUEEN_S3_ENDPOINT= QUEEN_S3_ENDPOINT=127.0.0.1:0 QUEEN_S3_ENDPOINT=http://127.0.0.1:0/bucket QUEEN_S3_REGION=
 		QUEEN_S3_BUCKET=a/b QUEEN_S3_ACCESS_KEY= QUEEN_S3_SECRET_KEY= QUEEN_S3_PREFIX=../up QUEEN_S3_PREFIX=/
 		QUEEN_S3_PATH_STYLE=maybe QUEEN_S3_FORMAT=csv QUEEN_S3_COMPRESSION=snappy QUEEN_S3_PARQUET_CODEC=gzip

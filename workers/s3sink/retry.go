@@ -30,7 +30,8 @@ type attempt func(ctx context.Context, progress watchdog) (advanced bool, err er
 // a second and do not cover the body of a response.
 func (b *bucket) persist(ctx context.Context, try attempt) error {
 	var deadline time.Time
-	var delays retry.Backoff
+	var retries uint64 // since the last progress
+	delays := retry.WithJitterPercent(50, retry.WithCappedDuration(4*time.Second, retry.NewExponential(100*time.Millisecond)))
 	for {
 		advanced, err := try.watched(ctx)
 		switch {
@@ -38,15 +39,15 @@ func (b *bucket) persist(ctx context.Context, try attempt) error {
 			return ctx.Err()
 		case err == nil || !b.isTemporary(err):
 			return b.explain(err)
-		case advanced || delays == nil:
-			deadline = time.Now().Add(b.patience.limit)
-			delays = retry.WithJitterPercent(50, retry.WithCappedDuration(4*time.Second, retry.NewExponential(100*time.Millisecond)))
+		case advanced || retries == 0:
+			deadline, retries = time.Now().Add(b.patience.limit), 0
 		case time.Now().After(deadline):
 			return fmt.Errorf("%w: %w", ErrUnavailable, b.explain(err))
 		case b.patience.notify != nil:
 			b.patience.notify(b.explain(err), time.Until(deadline))
 		}
-		delay, _ := delays.Next()
+		delay, _ := delays(retries)
+		retries++
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():

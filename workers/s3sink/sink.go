@@ -128,8 +128,8 @@ func (s *Sink) dueQueues(ctx context.Context) ([]string, error) {
 
 // backoffs holds the queues whose last run on this server failed. Other servers may try them meanwhile.
 type backoffs map[string]struct {
-	delays retry.Backoff
-	until  time.Time
+	failures uint64 // without the transient ones
+	until    time.Time
 }
 
 func (b backoffs) record(o outcome) {
@@ -138,11 +138,10 @@ func (b backoffs) record(o outcome) {
 		return
 	}
 	entry, delay := b[o.queue], databaseRetry
-	if entry.delays == nil {
-		entry.delays = retry.WithJitterPercent(20, retry.WithCappedDuration(50*time.Second, retry.NewExponential(1250*time.Millisecond)))
-	}
 	if !isTransient(o.err) {
-		delay, _ = entry.delays.Next()
+		delays := retry.WithJitterPercent(20, retry.WithCappedDuration(50*time.Second, retry.NewExponential(1250*time.Millisecond)))
+		delay, _ = delays(entry.failures)
+		entry.failures++
 	}
 	entry.until = time.Now().Add(delay)
 	b[o.queue] = entry

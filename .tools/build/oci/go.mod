@@ -1,13 +1,13 @@
 // A separate module, so that the server does not depend on container libraries.
 module regent.local/tools/image
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/google/go-containerregistry v0.22.1
-	github.com/moby/buildkit v0.28.0
+	github.com/moby/buildkit v0.35.2
 	github.com/stretchr/testify v1.12.1
-	golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66
+	golang.org/x/crypto/x509roots/fallback v0.0.0-20261222204925-9fdfd382df7f
 )
 
 require (

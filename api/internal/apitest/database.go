@@ -129,8 +129,7 @@ func ResultOf(t *testing.T, conn *pgx.Conn, statement string) string {
 			return *value, nil
 		})
 	}
-	var pg *pgconn.PgError
-	if errors.As(err, &pg) {
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok {
 		require.NotEqual(t, "42883", pg.Code, "%s: %s", statement, pg.Message)
 		return strings.Join([]string{pg.Code, pg.Message, pg.Detail, pg.Hint}, "|")
 	}

@@ -76,10 +76,10 @@ func (k *remoteKeys) refresh(ctx context.Context) {
 	}
 	var keys []jwkset.JWK
 	for i, entry := range entries {
-		key, err := jwkset.NewJWKFromRawJSON(entry, jwkset.JWKMarshalOptions{}, jwkset.JWKValidateOptions{})
+		key, err := jwkset.NewJWKFromRawJSON(entry, jwkset.JWKReadOptions{})
 		if err != nil {
 			k.log.WarnContext(ctx, "skipped an invalid key of JWT_JWKS_URL", "index", i, "error", wire.Clip(err.Error(), 300))
-		} else if forSignatures(key.Marshal()) {
+		} else if forSignatures(key.MarshalPublic()) {
 			keys = append(keys, key)
 		}
 	}
@@ -88,7 +88,7 @@ func (k *remoteKeys) refresh(ctx context.Context) {
 }
 
 func forSignatures(key jwkset.JWKMarshal) bool {
-	return (key.USE == "" || key.USE == jwkset.UseSig) && (len(key.KEYOPS) == 0 || slices.Contains(key.KEYOPS, jwkset.KeyOpsVerify))
+	return (key.USE == "" || key.USE == jwkset.UseSig) && (len(key.KEYOPS) == 0 || slices.Contains(key.KEYOPS, jwkset.KeyOpVerify))
 }
 
 func (k *remoteKeys) fetch(ctx context.Context) ([]json.RawMessage, error) {
@@ -130,7 +130,7 @@ func (k *remoteKeys) find(ctx context.Context, id string) []jwkset.JWK {
 
 func (k *remoteKeys) cached(id string) (keys []jwkset.JWK) {
 	for _, key := range *k.keys.Load() {
-		if id == "" || key.Marshal().KID == id {
+		if id == "" || key.MarshalPublic().KID == id {
 			keys = append(keys, key)
 		}
 	}

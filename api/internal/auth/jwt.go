@@ -144,7 +144,7 @@ func (t *verifier) key(ctx context.Context, algorithm string, kid any) (any, err
 	}
 	var candidates jwt.VerificationKeySet
 	for _, key := range found {
-		if declared := string(key.Marshal().ALG); (declared == "" || declared == algorithm) && supports(key.Key(), algorithm) {
+		if declared := string(key.MarshalPublic().ALG); (declared == "" || declared == algorithm) && supports(key.Key(), algorithm) {
 			candidates.Keys = append(candidates.Keys, key.Key())
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"encoding/json"
 	"encoding/pem"
 	"log/slog"
+	"maps"
 	"math/big"
 	"net/http"
 	"net/http/httptest"
@@ -27,9 +28,7 @@ import (
 func signed(t testing.TB, method jwt.SigningMethod, key any, header map[string]any, claims jwt.MapClaims) string {
 	t.Helper()
 	unsigned := jwt.NewWithClaims(method, claims)
-	for name, value := range header {
-		unsigned.Header[name] = value
-	}
+	maps.Copy(unsigned.Header, header)
 	text, err := unsigned.SignedString(key)
 	require.NoError(t, err)
 	return text

@@ -1,12 +1,11 @@
 package codec
 
 import (
+	jsonv2 "encoding/json/v2"
 	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"regent.local/regent/api/wire"
 )

@@ -3,8 +3,7 @@ package codec
 import (
 	"bytes"
 	"cmp"
-
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/input"

@@ -2,10 +2,9 @@ package codec
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"regexp"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 var ackErrorPointer = regexp.MustCompile(`^(/(acknowledgments|operations)/\d+)?/(error|stack)$`)

@@ -2,10 +2,10 @@ package consume
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/codec"

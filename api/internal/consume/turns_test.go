@@ -65,7 +65,7 @@ func (ts *testConsumer) calls() int64 {
 // request returns a pop of queue q.
 func request(group string, partitions int32) PopRequest {
 	queue := ident.QueueKey{Tenant: ident.DefaultTenant, Queue: "q"}
-	return PopRequest{PopOptions: PopOptions{Queue: queue, Group: group, SubscriptionMode: "all", Batch: 9, Partitions: partitions}}
+	return PopRequest{Queue: queue, Group: group, SubscriptionMode: "all", Batch: 9, Partitions: partitions}
 }
 
 func newTurn(r PopRequest, state int32) *turnEntry {

@@ -4,10 +4,9 @@ import (
 	"crypto/cipher"
 	"crypto/rand"
 	"encoding/base64"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"strings"
-
-	jsonv2 "github.com/go-json-experiment/json"
 )
 
 // Sizes in bytes. The nonce is the first 12 of the 16 bytes of the IV.

@@ -26,9 +26,7 @@ type ackInput struct {
 func (h *ackHandler) register(api *router) {
 	item := map[string]any{"transactionId": "order-4711", "partitionId": "7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11", "leaseId": "01890a5d-ac96-7000-8000-7d9f3b1e4a52", "status": "completed"}
 	single := map[string]any{"consumerGroup": "billing"}
-	for name, value := range item {
-		single[name] = value
-	}
+	maps.Copy(single, item)
 	result := map[string]*huma.Response{"200": jsonReply[[]wire.AckResult](api, "One element an acknowledgment, in request order.", []any{
 		map[string]any{"index": 0, "transactionId": "order-4711", "success": true, "error": nil, "leaseReleased": true, "dlq": false, "noop": false}})}
 	op := huma.Operation{Method: http.MethodPost, Tags: []string{"messages"},

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -78,8 +79,7 @@ func describe(cause error) (text, field string) {
 // fail converts an error for the client and logs it if its status is 500 or above. what names the
 // call in the log.
 func (h *base) fail(ctx context.Context, what string, err error) *wire.Error {
-	var known *wire.Error
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*wire.Error](err); ok {
 		return known
 	}
 	if h.cfg.ReadOnly && dberr.ReadOnly(err) {
@@ -115,9 +115,7 @@ func (h *base) failPrefixed(ctx context.Context, what string, err error) *wire.E
 
 // writeError writes an error outside of a Huma operation.
 func writeError(w http.ResponseWriter, e *wire.Error) {
-	for name, values := range e.GetHeaders() {
-		w.Header()[name] = values
-	}
+	maps.Copy(w.Header(), e.GetHeaders())
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(e.GetStatus())
 	_ = writeJSON(w, e)

@@ -300,8 +300,7 @@ func (h *groupHandler) resetInSteps(ctx context.Context, what string, begin func
 		reply, err = h.reply(context.WithoutCancel(ctx), what, h.pool.WriteLong, func(ctx context.Context, q db.Querier) ([]byte, error) {
 			return q.ContinueGroupReset(ctx, previous, auth.Tenant(ctx))
 		})
-		var failed *wire.Error
-		if errors.As(err, &failed) {
+		if failed, ok := errors.AsType[*wire.Error](err); ok {
 			failed.Text += "; the change has begun, and the group is paused until maintenance has completed it"
 			failed.Retryable, failed.Reason = false, wire.OutcomeUnknown
 			pool.SetFailure(ctx, nil) // the error of this step would suggest that nothing has changed

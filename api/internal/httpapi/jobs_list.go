@@ -49,10 +49,10 @@ func (h *jobListHandler) register(api *router) {
 		Summary: "List a group's jobs in one state",
 		Description: "Jobs are in order of partition. Within one, the oldest come first, or if they are finished the newest. " +
 			"A request examines at most 5000 partitions or 50000 jobs, so a page can be short or empty. Continue until next is absent.",
-		Responses: map[string]*huma.Response{"200": jsonReply[wire.JobPage](api, "A page of jobs.", wire.JobPage{Jobs: []wire.ListedJob{{Job: wire.Job{
+		Responses: map[string]*huma.Response{"200": jsonReply[wire.JobPage](api, "A page of jobs.", wire.JobPage{Jobs: []wire.ListedJob{{
 			Reference: wire.Reference("orders", "customer-17", "order-4711", wire.AtOffset(1090)), State: "pending", Queue: "orders",
 			Partition: "customer-17", TransactionID: "order-4711", PartitionID: new(examplePartitionID), Offset: new(int64(1090)),
-			ConsumerGroup: new("billing")}}}})},
+			ConsumerGroup: new("billing")}}})},
 	}, h.list)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-limited-partitions", Method: http.MethodGet, Path: group + "/limited-partitions", Tags: tags, Errors: missing,

@@ -46,7 +46,7 @@ type queriedJobs struct {
 
 func (h *jobQueryHandler) register(api *router) {
 	tags := []string{"jobs"}
-	example := wire.JobSelection{JobFilter: wire.JobFilter{Task: "emails", State: "retrying"}}
+	example := wire.JobSelection{Task: "emails", State: "retrying"}
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "query-jobs", Method: http.MethodPost, Path: "/api/v1/jobs/query", Tags: tags, Errors: []int{http.StatusNotFound},
 		Summary: "List the jobs of tasks with their payloads",

@@ -69,9 +69,9 @@ func (h *jobSearchHandler) register(api *router) {
 			"a partition the oldest come first, or if they are finished the newest. A request examines at most 5000 partitions or " +
 			"50000 jobs, so a page can be short or empty. Continue until next is absent.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.JobSearchPage](api, "A page of jobs.", wire.JobSearchPage{Jobs: []wire.FoundJob{{
-			ListedJob: wire.ListedJob{Job: wire.Job{Reference: wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090)),
-				State: "pending", Queue: "emails", Partition: "Default-0", TransactionID: "welcome-7", PartitionID: new(examplePartitionID),
-				Offset: new(int64(1090))}}, Task: "emails", PayloadPreview: new(`{"user":7}`)}}})},
+			Reference: wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090)),
+			State:     "pending", Queue: "emails", Partition: "Default-0", TransactionID: "welcome-7", PartitionID: new(examplePartitionID),
+			Offset: new(int64(1090)), Task: "emails", PayloadPreview: new(`{"user":7}`)}}})},
 	}, h.search)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "locate-jobs", Method: http.MethodGet, Path: "/api/v1/jobs/locate", Tags: tags, Summary: "Find jobs by their id alone",
@@ -94,7 +94,7 @@ func (h *jobSearchHandler) register(api *router) {
 			Errors: []int{http.StatusNotFound, http.StatusConflict}, Summary: action.summary,
 			Description: action.description + " Repeat the request with after set to next until next is absent. Jobs that are " +
 				"enqueued after the first step are left alone.",
-			RequestBody:      requiredBody("The filter and position.", wire.JobStepRequest{JobFilter: wire.JobFilter{Task: "emails", Error: "timeout"}}),
+			RequestBody:      requiredBody("The filter and position.", wire.JobStepRequest{Task: "emails", Error: "timeout"}),
 			SkipValidateBody: true,
 		}, func(ctx context.Context, in *jobStepInput) (*typedReply[wire.JobStep], error) {
 			return h.step(ctx, action.name, in)

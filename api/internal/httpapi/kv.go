@@ -136,8 +136,7 @@ func (h *kvHandler) executeOne(ctx context.Context, op string, in *kvKeyInput) (
 	if err == nil {
 		reply, err = h.execute(ctx, batch, func(results []byte) []byte { return results[1 : len(results)-1] })
 	}
-	var e *wire.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*wire.Error](err); ok {
 		const position = "operations[0]." // the request has no such array
 		e.Detail, e.Invalid = strings.TrimPrefix(e.Detail, position), strings.TrimPrefix(e.Invalid, position)
 	}

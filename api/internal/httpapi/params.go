@@ -1,13 +1,12 @@
 package httpapi
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/internal/ident"

@@ -70,8 +70,8 @@ func insertPlaceholders(w http.ResponseWriter, u *url.URL) {
 func restoreNames(in reflect.Value) {
 	switch {
 	case in.Kind() == reflect.Struct:
-		for i := range in.NumField() {
-			restoreNames(in.Field(i))
+		for _, field := range in.Fields() {
+			restoreNames(field)
 		}
 	case in.Kind() != reflect.String || !in.CanSet():
 	case strings.HasPrefix(in.String(), placeholderPrefix):

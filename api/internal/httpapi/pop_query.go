@@ -47,11 +47,10 @@ func (h *popHandler) popRequest(raw string, source popSource) (*consume.PopReque
 	if query.flag("conflation") && (group == ident.QueueMode || query.flag("autoAck")) {
 		return nil, wire.BadField("conflation", "needs a consumerGroup, and no autoAck")
 	}
-	r := &consume.PopRequest{Timeout: h.cfg.PopTimeout, PopOptions: consume.PopOptions{
+	r := &consume.PopRequest{Timeout: h.cfg.PopTimeout,
 		Group: group, SubscriptionMode: SubscriptionMode(query.text("subscriptionMode", h.cfg.SubscriptionMode)),
 		Conflation: query.flag("conflation"), Batch: query.within("batch", 200, 1, maxBatch), Partitions: query.within("partitions", 1, 0, 1<<20),
-		LeaseSeconds: query.within("leaseSeconds", 0, 0, 1<<31-1), AutoAck: query.flag("autoAck"), Wait: query.flag("wait"),
-	}}
+		LeaseSeconds: query.within("leaseSeconds", 0, 0, 1<<31-1), AutoAck: query.flag("autoAck"), Wait: query.flag("wait")}
 	if r.Worker = query.text("worker", ""); r.Worker != "" {
 		if reason := codec.CheckName(r.Worker); reason != "" {
 			return nil, wire.BadField("worker", reason)

@@ -2,15 +2,14 @@ package httpapi
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"

@@ -2,14 +2,13 @@ package httpapi
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"
@@ -118,13 +117,14 @@ func bodyError(err error) *wire.Error {
 
 // fieldAt converts a JSON pointer to a field name such as state_ops[2].key.
 func fieldAt(pointer jsontext.Pointer) string {
-	field := "body"
+	var field strings.Builder
+	field.WriteString("body")
 	for token := range pointer.Tokens() {
 		if _, err := strconv.Atoi(token); err == nil {
-			field += "[" + token + "]"
+			field.WriteString("[" + token + "]")
 		} else {
-			field += "." + token
+			field.WriteString("." + token)
 		}
 	}
-	return wire.Clip(strings.TrimPrefix(field, "body."), 100)
+	return wire.Clip(strings.TrimPrefix(field.String(), "body."), 100)
 }

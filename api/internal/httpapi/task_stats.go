@@ -70,7 +70,7 @@ func (h *taskStatsHandler) register(api *router) {
 		Summary:     "Count the jobs of all tasks by state",
 		Description: "Small tasks are counted now. The others have the counts of the last statistics refresh.",
 		Responses: map[string]*huma.Response{"200": jsonReply[wire.TaskJobCounts](api, "The counts.",
-			wire.TaskJobCounts{UnfinishedJobs: wire.UnfinishedJobs{Pending: 11, Running: 3}, Completed: 120, CountedAt: exampleTime()})},
+			wire.TaskJobCounts{Pending: 11, Running: 3, Completed: 120, CountedAt: exampleTime()})},
 	}, h.countJobs)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-task-errors", Method: http.MethodGet, Path: "/api/v1/stats/task-errors", Tags: []string{"jobs"},

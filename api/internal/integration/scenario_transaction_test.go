@@ -79,8 +79,7 @@ func (f sqlDriver) transact(a scenarioArgs) any {
 		arg.AckErrors = append(arg.AckErrors, ack.Error)
 	}
 	rows, err := db.New(f.DB.Pool).TransactionV2(context.Background(), arg)
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return map[string]any{"reason": map[string]string{"23505": "duplicate", "QN409": "ack_rejected"}[pgErr.Code], "error": pgErr.Message}
 	}
 	require.NoError(f.T, err)

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"net/http"
 	"strings"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/dberr"
@@ -22,8 +21,7 @@ func BadRequest(reason, detail string) *wire.Error {
 // BadBody converts a JSON decoding error.
 func BadBody(err error) *wire.Error {
 	detail := strings.TrimPrefix(err.Error(), "jsontext: ")
-	var mismatch *jsonv2.SemanticError
-	if errors.As(err, &mismatch) {
+	if mismatch, ok := errors.AsType[*jsonv2.SemanticError](err); ok {
 		detail = cmp.Or(string(mismatch.JSONPointer), "the body") + " has the wrong type or is out of range"
 	}
 	return BadRequest("kv_bad_body", wire.Clip(detail, 200))

@@ -3,10 +3,9 @@ package kv
 import (
 	"bytes"
 	"cmp"
+	"encoding/json/jsontext"
 	"maps"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/internal/codec"
 	"regent.local/regent/api/wire"

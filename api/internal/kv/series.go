@@ -1,11 +1,11 @@
 package kv
 
 import (
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"slices"
 	"time"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"regent.local/regent/api/internal/pool"

@@ -2,10 +2,9 @@ package kv
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"net/http"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db/input"

@@ -96,8 +96,7 @@ func (p *Producer) failPushes(batches []*pushBatch, err error) {
 // spoolable reports whether err means that the database is unavailable, as opposed to rejecting the
 // push.
 func spoolable(err error) bool {
-	var known *wire.Error
-	if errors.As(err, &known) {
+	if _, ok := errors.AsType[*wire.Error](err); ok {
 		return false
 	}
 	seen := dberr.From(err)

@@ -2,9 +2,9 @@ package transact
 
 import (
 	"context"
+	jsonv2 "encoding/json/v2"
 	"slices"
 
-	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 

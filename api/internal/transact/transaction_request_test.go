@@ -1,13 +1,13 @@
 package transact
 
 import (
+	"encoding/json/jsontext"
 	"errors"
 	"net/http"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/internal/codec"

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/db"
 )
@@ -36,7 +35,7 @@ type Subscription struct {
 func (t *Tracker) Subscribe(ctx context.Context, args db.SubscribeParams) (*Subscription, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	g := t.open(Key{Source{QueueKey: ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue}}, args.ConsumerGroup})
+	g := t.open(Key{Source{Tenant: args.TenantID, Queue: args.Queue}, args.ConsumerGroup})
 	if g.state != unsubscribed {
 		return &Subscription{SubscriptionRow: g.settings, group: g, resets: g.resets}, nil
 	}

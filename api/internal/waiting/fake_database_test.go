@@ -412,7 +412,7 @@ func (d *fakeDatabase) ListPendingV2(_ context.Context, args db.ListPendingV2Par
 func (d *fakeDatabase) SecondsUntilReady(_ context.Context, args db.SecondsUntilReadyParams) (all []float64, _ error) {
 	d.calls["probe"]++
 	for i, group := range args.ConsumerGroups {
-		source, seconds := Source{QueueKey: ident.QueueKey{Queue: ident.DiscoveryQueue}}, math.Inf(1)
+		source, seconds := Source{Queue: ident.DiscoveryQueue}, math.Inf(1)
 		if args.Queues[i] != nil {
 			source.Queue = *args.Queues[i]
 		}

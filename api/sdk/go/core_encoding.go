@@ -3,13 +3,11 @@ package regent
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"unicode/utf8"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 )
 
 // encodingError marks an error that an application's value has caused before any request.
@@ -22,7 +20,7 @@ func (e encodingError) Unwrap() error { return e.error }
 func encodeJSON(value any) ([]byte, error) {
 	text, err := json.Marshal(value)
 	if err == nil && (bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\uFFFD"))) {
-		err = jsonv2.MarshalWrite(io.Discard, value, jsonv1.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
+		err = jsonv2.MarshalWrite(io.Discard, value, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
 	}
 	if err != nil {
 		return nil, encodingError{err}

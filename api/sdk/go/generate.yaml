@@ -8,5 +8,10 @@ output-options:
   # PopQueueReply is an answer with its status; PushResponse a body of the document.
   response-type-suffix: Reply
   name-normalizer: ToCamelCaseWithInitialisms
+  # By default an optional member that can be null is sent as null if it is not set, and null resets an option.
+  struct-tags:
+    tags:
+      - name: json
+        template: '{{.FieldName}}{{if or .IsOptional .OmitEmpty}},omitempty{{end}}{{if .OmitZero}},omitzero{{end}}'
   overlay:
     path: api/sdk/go/overlay.yaml

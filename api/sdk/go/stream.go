@@ -3,13 +3,12 @@ package regent
 import (
 	"cmp"
 	"context"
+	jsonv2 "encoding/json/v2"
 	"iter"
 	"math"
 	"net/http"
 	"slices"
 	"time"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"regent.local/regent/api/sdk/go/rest"
 )

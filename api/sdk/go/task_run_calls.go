@@ -47,7 +47,7 @@ func (c *runCall) mayOverlap(other *runCall) bool {
 
 // enter begins a call. Unless it returns an error, the caller must call leave.
 func (r *jobRun) enter(kind, name string, isStream bool) (*runCall, error) {
-	c := &runCall{entryKey: entryKey{kind: kind, name: name}, isStream: isStream, ended: make(chan struct{})}
+	c := &runCall{kind: kind, name: name, isStream: isStream, ended: make(chan struct{})}
 	if err := r.admit(c); err != nil {
 		return nil, err
 	}

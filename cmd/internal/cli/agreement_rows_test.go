@@ -110,7 +110,7 @@ func agree(t *testing.T, source string, want, got []row, facts string) {
 	t.Helper()
 	assert.Len(t, got, len(want), source)
 	for _, w := range want {
-		for _, fact := range strings.Fields(facts) {
+		for fact := range strings.FieldsSeq(facts) {
 			if shown := find(got, w)[fact]; shown != w[fact] {
 				t.Errorf("%s: %s of %s %s is %q, not %q", source, fact, w["queue"], w["group"], shown, w[fact])
 			}

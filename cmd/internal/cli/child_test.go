@@ -52,7 +52,7 @@ func serviceLinks(service string) (env []string) {
 func TestServersIgnoreTheVariablesOfKubernetesServices(t *testing.T) {
 	t.Parallel()
 	var env []string
-	for _, service := range strings.Fields("REGENT REGENT_KAFKA REGENT_CONSOLE REGENT_SINK QUEEN QUEEN_S3 PG DB DATABASE JWT") {
+	for service := range strings.FieldsSeq("REGENT REGENT_KAFKA REGENT_CONSOLE REGENT_SINK QUEEN QUEEN_S3 PG DB DATABASE JWT") {
 		env = append(env, serviceLinks(service)...)
 	}
 	dsn := dbtest.New(t).DSN

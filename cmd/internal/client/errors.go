@@ -48,9 +48,8 @@ func cannotConnect(address, from, advice string, cause error) error {
 
 // ErrorLine formats err as one line. from is the setting that selected the server, or empty.
 func ErrorLine(err error, from string) string {
-	var parse *pgconn.ParseConfigError
 	var failed *pgconn.ConnectError
-	if errors.As(err, &parse) { // its text may show a password
+	if _, ok := errors.AsType[*pgconn.ParseConfigError](err); ok { // its text may show a password
 		err = errors.New("the value " + connect.DSNHelp)
 	}
 	var network *NetworkError

@@ -82,7 +82,7 @@ func (r Retrier) do(ctx context.Context, policy RetryPolicy, call func() error) 
 		if temporary && !unsent && policy != RetryIdempotent {
 			return fmt.Errorf("%w; the request may have been applied, so it was not repeated", err)
 		}
-		wait, _ := backoff.Next()
+		wait, _ := backoff(uint64(attempt - 1))
 		wait = max(wait, known.retryAfterHint())
 		if !temporary || time.Until(deadline) < wait {
 			return err

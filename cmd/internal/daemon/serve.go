@@ -182,8 +182,7 @@ func logLevel(name string) (level slog.Level, known bool) {
 // MigrationError assigns an exit code to a migration or connection error and adds advice for a
 // pooler's rejection.
 func MigrationError(err error) error {
-	var parse *pgconn.ParseConfigError
-	if errors.As(err, &parse) {
+	if _, ok := errors.AsType[*pgconn.ParseConfigError](err); ok {
 		return term.WithCode(term.ExitUser, err)
 	}
 	code := dberr.ExitCode(err)

@@ -48,7 +48,7 @@ func TestResolutionOrder(t *testing.T) {
 				t.Setenv(name, "")
 				require.NoError(t, os.Unsetenv(name))
 			}
-			for _, pair := range strings.Fields(c.env) {
+			for pair := range strings.FieldsSeq(c.env) {
 				name, value, _ := strings.Cut(pair, "=")
 				t.Setenv(name, value)
 			}

@@ -60,8 +60,7 @@ func runSQLFile(t *testing.T, db *dbtest.Database, file string) {
 	t.Helper()
 	conn := db.Conn(t)
 	_, err := conn.Exec(context.Background(), withIncludes(t, file), pgx.QueryExecModeSimpleProtocol)
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		require.FailNow(t, pgErr.Message, "%s: %s", filepath.Base(file), pgErr.Where)
 	}
 	require.NoError(t, err)

@@ -165,8 +165,7 @@ func Terminate(t testing.TB, conn generated.DBTX, pid uint32) {
 }
 
 func SQLState(err error) string {
-	var pgErr *pgconn.PgError
-	if errors.As(err, &pgErr) {
+	if pgErr, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return pgErr.Code
 	}
 	return ""

@@ -93,11 +93,12 @@ func (c Chart) tick(fraction float64) string {
 }
 
 func (c Chart) tooltip(point point) string {
-	text := UTC(point.at)
+	var text strings.Builder
+	text.WriteString(UTC(point.at))
 	for i, name := range c.Series {
-		text += "\n" + name + ": " + c.format(point.values[i])
+		text.WriteString("\n" + name + ": " + c.format(point.values[i]))
 	}
-	return text
+	return text.String()
 }
 
 func (c Chart) table() Node {

@@ -3,6 +3,7 @@ package ui
 import (
 	"bytes"
 	"encoding/hex"
+	"encoding/json/jsontext"
 	"fmt"
 	"io"
 	"math"
@@ -11,7 +12,6 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Unknown stands for a value that has not been measured or does not apply.

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -26,9 +27,7 @@ func token(t testing.TB, role string, claims ...jwt.MapClaims) string {
 		all["role"] = role
 	}
 	for _, more := range claims {
-		for name, value := range more {
-			all[name] = value
-		}
+		maps.Copy(all, more)
 	}
 	return signed(t, jwt.SigningMethodHS256, []byte(apitest.JWTSecret), nil, all)
 }
@@ -36,9 +35,7 @@ func token(t testing.TB, role string, claims ...jwt.MapClaims) string {
 func signed(t testing.TB, method jwt.SigningMethod, key any, header map[string]any, claims jwt.MapClaims) string {
 	t.Helper()
 	unsigned := jwt.NewWithClaims(method, claims)
-	for name, value := range header {
-		unsigned.Header[name] = value
-	}
+	maps.Copy(unsigned.Header, header)
 	text, err := unsigned.SignedString(key)
 	require.NoError(t, err)
 	return text

@@ -44,8 +44,8 @@ func errorsIn(v reflect.Value) (found []string) {
 		if code := v.FieldByName("ErrorCode"); code.IsValid() && code.Int() != 0 {
 			found = append(found, named(int16(code.Int())))
 		}
-		for i := range v.NumField() {
-			found = append(found, errorsIn(v.Field(i))...)
+		for _, field := range v.Fields() {
+			found = append(found, errorsIn(field)...)
 		}
 	case reflect.Slice:
 		for i := range v.Len() {

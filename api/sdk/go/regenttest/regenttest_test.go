@@ -98,7 +98,7 @@ func TestHelpers(t *testing.T) {
 	t.Run("Drain includes what handlers push, also after their own ack", func(t *testing.T) {
 		require.Zero(t, regenttest.Drain(t, c, "chain", regenttest.DrainOptions{}, accept))
 		push(t, "chain", "a", 3)
-		o := regenttest.DrainOptions{Consumer: regent.Consumer{Group: "g"}}
+		o := regenttest.DrainOptions{Group: "g"}
 		require.Equal(t, 4, regenttest.Drain(t, c, "chain", o, func(ctx context.Context, m regent.Message[order]) error {
 			var tx regent.Transaction
 			tx.Ack(m.PoppedMessage)
@@ -122,7 +122,7 @@ func TestHelpers(t *testing.T) {
 		require.Equal(t, `drain queue "fail": the handler failed for message {"number":1} in partition "a": out of stock`,
 			failure(t, func(t testing.TB) { regenttest.Drain(t, c, "fail", regenttest.DrainOptions{}, handle) }))
 		failures := 0
-		o := regenttest.DrainOptions{Consumer: regent.Consumer{Group: "g", OnError: regent.ErrorHandlerFunc(func(error, *rest.PoppedMessage) { failures++ })}}
+		o := regenttest.DrainOptions{Group: "g", OnError: regent.ErrorHandlerFunc(func(error, *rest.PoppedMessage) { failures++ })}
 		require.Equal(t, 1, regenttest.Drain(t, c, "fail", o, handle))
 		require.Equal(t, 4, failures)
 	})

@@ -105,7 +105,7 @@ func examplesOf(t *testing.T, path string) (examples []*example) {
 		case "run sql":
 			runSQL = true
 		case "stubs":
-			for _, field := range strings.Fields(body) {
+			for field := range strings.FieldsSeq(body) {
 				name, results, _ := strings.Cut(field, "=")
 				stubs = append(stubs, stub{name, strings.Split(cmp.Or(results, "ok"), ",")})
 			}

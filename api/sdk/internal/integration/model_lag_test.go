@@ -98,7 +98,7 @@ func TestModelCountsNoLagTowardADeadline(t *testing.T) {
 		broken       bool
 		startMs, gap int // of the only call, and between the worker's ticks
 	}{{false, 500, 50}, {false, 500, 2000}, {true, 1900, 50}, {false, 1900, 2000}} {
-		h := &history{plan: plan{Workers: 1, modelConfig: modelConfig{Consumers: 1, Options: modelOptions{Concurrency: 1}}}, began: time.UnixMilli(0)}
+		h := &history{Workers: 1, Consumers: 1, Options: modelOptions{Concurrency: 1}, began: time.UnixMilli(0)}
 		for _, e := range []event{{Kind: "spawn"}, {Kind: "spawn", Process: 1}, {Kind: "change", Controls: &paused}, {Kind: "changed"}} {
 			h.add(e)
 		}

@@ -81,7 +81,7 @@ type installation struct {
 }
 
 func startRegent(t *testing.T) *installation {
-	r := &installation{broker: broker{open: loopback.Address(t), sasl: loopback.Address(t)}, tls: strings.Replace(loopback.Address(t), "127.0.0.1", "localhost", 1)}
+	r := &installation{open: loopback.Address(t), sasl: loopback.Address(t), tls: strings.Replace(loopback.Address(t), "127.0.0.1", "localhost", 1)}
 	var err error
 	r.bin, err = filepath.Abs("../../../../bin")
 	require.NoError(t, err)

@@ -30,7 +30,7 @@ type replicated struct {
 }
 
 func startReplicated(t *testing.T) *replicated {
-	r := &replicated{installation: &installation{broker: broker{open: loopback.Address(t)}}, standbyAddress: loopback.Address(t)}
+	r := &replicated{installation: &installation{open: loopback.Address(t)}, standbyAddress: loopback.Address(t)}
 	var err error
 	r.dir, err = clitest.NewDir()
 	require.NoError(t, err)
