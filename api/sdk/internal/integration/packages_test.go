@@ -32,7 +32,7 @@ var packages = []struct{ dir, file, create, check, compiler, driver, build, run 
 		dir: "ts", file: "main.mts", create: "echo {} >package.json",
 		check: `test "$(ls node_modules)" = regent-client
 			node --input-type=module --eval 'import "regent-client"; import "regent-client/testing"; import "regent-client/dist/gen/sdk.gen.js"'`,
-		compiler: "npm install typescript@5.9.3 @types/node@20.19.0",
+		compiler: "npm install typescript@7.1.2 @types/node@26.6.13",
 		driver:   "npm install pg@8 @types/pg@8",
 		build:    "node_modules/.bin/tsc --strict --skipLibCheck --module nodenext main.mts", run: "node main.mjs",
 	},

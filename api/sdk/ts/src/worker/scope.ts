@@ -16,8 +16,8 @@ interface SentryScope {
 type SentryRegistry = { version?: string } & Record<string, { acs?: { withIsolationScope?<R>(run: (scope: SentryScope) => R): R } } | undefined>;
 
 /**
- * Returns the asynchronous context of one attempt. Each needs a copy, because before Node 24 enterWith changes the resource
- * in which it runs. If the application uses Sentry, the copy has its own scope, which names the task and the job.
+ * Returns the asynchronous context of one attempt. If the application uses Sentry, it has its own scope, which names the
+ * task and the job.
  */
 export function attemptContext(queue: string, { lease, start, attempt }: Span): AsyncResource {
   const registry = (globalThis as { __SENTRY__?: SentryRegistry }).__SENTRY__;

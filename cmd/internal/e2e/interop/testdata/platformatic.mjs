@@ -3,13 +3,6 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { argv, env, stdout } from 'node:process';
 
-// This is all that the library needs to run on Node.js 20.
-Promise.withResolvers ??= () => {
-  const made = {};
-  made.promise = new Promise((resolve, reject) => Object.assign(made, { resolve, reject }));
-  return made;
-};
-
 // Unlike import, require searches NODE_PATH.
 const kafka = await import(createRequire(import.meta.url).resolve('@platformatic/kafka'));
 const [command, topic, count] = argv.slice(2);
