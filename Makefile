@@ -13,7 +13,7 @@ ARCH    :=
 # The folders whose Go tests run, as in "make test IN=db".
 IN      := .
 MODULES  = $(dir $(shell git ls-files '*go.mod'))
-SPECTRAL := @stoplight/spectral-cli@6.16.3
+SPECTRAL := @stoplight/spectral-cli@6.17.1
 STAGES  := ci site test-matrix test-race test-long test-cluster test-kafka-all test-browser-all test-sink \
 	test-dist test-deploy test-instructions
 MINUTES := 45
@@ -83,10 +83,10 @@ test: postgresql ## Run the quick tests; IN=FOLDER runs only some
 test-slow: postgresql ## Run the slow tests, without the quick ones (needs npm and python3)
 	@$(RUNNER) -tiers slow $(IN)
 
-ci: ## Run the checks of every commit, as .ci/run does (needs root, npm, python3 and micromamba)
+ci: ## Run the checks of every commit, as .ci/run does (needs root, npm and python3)
 	@.ci/run
 
-test-release: ## Run CI and then each further stage once, with fixed seeds; STAGES='...' runs only some (also needs a C compiler)
+test-release: ## Run CI and then each further stage once, with fixed seeds; STAGES='...' runs only some (also needs a C compiler and micromamba)
 	@CI=true .tools/test/stages $(STAGES)
 
 explore: postgresql build extension ## Try new seeds, full sizes, soaks and further combinations for MINUTES=45; ONLY=PATTERN chooses among them

@@ -41,7 +41,7 @@ def describe_function(name: str, function: Callable[..., object]) -> Iterator[st
 def assigned_attributes(constructor: Callable[..., object]) -> Iterator[str]:
     """Yield each x that is assigned as self.x. This reads bytecode, because a dataclass's constructor has no source."""
     for load, store in pairwise(dis.get_instructions(constructor)):
-        # From Python 3.13 on, one instruction can load two variables.
+        # One instruction can load two variables.
         target = load.argval[-1] if isinstance(load.argval, tuple) and load.argval else load.argval
         if store.opname == "STORE_ATTR" and target == "self":
             yield store.argval

@@ -130,7 +130,7 @@ var (
 		probe:   []string{"npm", "--version"},
 		product: "build/integration/tasks.test.js", sources: []string{"src", "scenarios", "integration/*.ts", "tsconfig*.json", "package.json"}}
 	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")},
-		probe: []string{"python3", "-c", "import ensurepip, tomllib"}} // venv needs the first, and the second came with 3.11
+		probe: []string{"python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 15)"}} // venv needs ensurepip
 	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
 	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
 )

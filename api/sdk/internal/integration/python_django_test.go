@@ -15,7 +15,7 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// TestDjangoTasks runs a project's own tests, on the version of Django that needs no newer Python than the client.
+// TestDjangoTasks runs a project's own tests, on the oldest supported version of Django.
 func TestDjangoTasks(t *testing.T) {
 	django := installDjango(t, "5")
 	t.Parallel()
@@ -58,7 +58,7 @@ func runDjango6(t *testing.T, tests ...string) {
 	django.run(t, database, []string{"POOLER=" + string(address)}, tests...)
 }
 
-// TestWagtail runs the tasks of Wagtail's newest long-term release.
+// TestWagtail runs the tasks of Wagtail.
 func TestWagtail(t *testing.T) {
 	dbtest.Long(t)
 	django := installDjango(t, "wagtail")

@@ -20,7 +20,7 @@ __all__ = ["handler_middleware"]
 _log = logging.getLogger("regent")
 
 
-def handler_middleware(sessions: "scoped_session[Any] | async_scoped_session[Any]") -> HandlerMiddleware:
+def handler_middleware(sessions: scoped_session[Any] | async_scoped_session[Any]) -> HandlerMiddleware:
     """Return middleware that gives each call of a handler a new session, and closes it afterward.
 
     What the handler has not committed is rolled back. An async_scoped_session needs an async def handler, and a scope

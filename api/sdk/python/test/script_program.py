@@ -175,7 +175,7 @@ class Run:
     async def attempt(self, call: Call) -> Any:
         try:
             return await self.perform(call.get("calls", []))
-        except (regent.StepFailed, regent.ChildFailed, regent.SignalTimeout, regent.ChildTimeout):
+        except regent.StepFailed, regent.ChildFailed, regent.SignalTimeout, regent.ChildTimeout:
             value = await self.perform(call.get("handler", []))
             if call.get("rethrow"):
                 raise

@@ -412,7 +412,7 @@ class Waits(StepsCase):
     def test_the_forms_of_a_sleep(self) -> None:
         end = datetime.now(UTC) + timedelta(days=90)
         durations: list[Any] = [-1, 0, 0.05, timedelta(milliseconds=50), end - timedelta(days=91), end]
-        job = self.task(lambda _: list(map(sleep, "abcdef", durations))).enqueue(1)
+        job = self.task(lambda _: list(map(sleep, "abcdef", durations, strict=True))).enqueue(1)
         with self.working():
             eventually(lambda: len(job.journal()) == len(durations))
             self.await_postponement(job)
@@ -517,7 +517,7 @@ class Misuse(StepsCase):
 
         cases: dict[str, Callable[[], object]] = {
             "'a' is used for more than one step": lambda: [step("a", int), step("a", self.note("twice"))],
-            "'a' is used for more than one sleep": lambda: list(map(sleep, "aa", [0, 0])),
+            "'a' is used for more than one sleep": lambda: list(map(sleep, "aa", [0, 0], strict=True)),
             "'a' is used for more than one spawn": lambda: [child.spawn("a", 1) for _ in "12"],
             "'outer' cannot contain": lambda: step("outer", lambda: step("inner", self.note("inner"))),
             "'swallows' cannot contain": lambda: step("swallows", swallow_nested),

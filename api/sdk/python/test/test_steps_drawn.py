@@ -95,7 +95,7 @@ class Drawn(unittest.TestCase):
     async def attempt(self, calls: Any, handler: Any, rethrows: bool) -> None:
         try:
             await self.perform(calls)
-        except* (StepFailed, ChildFailed):
+        except* StepFailed, ChildFailed:
             await self.perform(handler)
             if rethrows:
                 raise

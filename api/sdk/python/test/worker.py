@@ -89,7 +89,7 @@ def must_wait(m: Message) -> bool:
 def waiting(m: Message) -> Iterator[None]:
     try:
         yield
-    except (InterruptedError, asyncio.CancelledError):
+    except InterruptedError, asyncio.CancelledError:
         if m.value["do"] == "cause":
             emit("canceled", str(regent.job_canceled()).lower())
         if m.value["do"] != "finish":

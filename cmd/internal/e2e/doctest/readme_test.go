@@ -20,8 +20,8 @@ import (
 // installPython runs the README's command that installs the Python client, and returns the virtual environment.
 func installPython(t *testing.T) string {
 	t.Helper()
-	if err := exec.Command("python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 11)").Run(); err != nil {
-		prerequisite.Missing(t, "Python 3.11 with venv is not installed: %v", err)
+	if err := exec.Command("python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 15)").Run(); err != nil {
+		prerequisite.Missing(t, "Python 3.15 with venv is not installed: %v", err)
 	}
 	install := regexp.MustCompile(`(?m)^.*pip install.*$`).FindString(read(t, root+"README.md"))
 	require.Contains(t, read(t, root+"docs/start/tutorial.md"), install)

@@ -1,10 +1,28 @@
 """Takes type annotations apart."""
 
 import functools
+import inspect
 import types
 import typing
-from collections.abc import Iterator
+from annotationlib import Format
+from collections.abc import Callable, Iterator
 from typing import Any
+
+
+def read_signature(function: Callable[..., Any], follow_wrapped: bool = True) -> inspect.Signature:
+    """Return a signature, whose annotations are text if one of them names something that is not defined, or not yet."""
+    try:
+        return inspect.signature(function, follow_wrapped=follow_wrapped)
+    except NameError:
+        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
+
+
+def evaluate(function: Any, annotation: Any) -> Any:
+    """Evaluate one annotation of a function. Others, such as Message, may be imported only for the type checker."""
+    holder = types.SimpleNamespace(__annotations__={"value": annotation})
+    function = inspect.unwrap(getattr(function, "func", function))
+    names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
+    return typing.get_type_hints(holder, names)["value"]
 
 
 def qualifiers(annotation: Any) -> tuple[Any, set[str]]:

@@ -28,7 +28,7 @@ def decode_pop(content: bytes) -> dict[str, Any]:
     """
     try:
         body: dict[str, Any] = json.loads(content)
-    except (RecursionError, ValueError):
+    except RecursionError, ValueError:
         parts = list(_split_at_payloads(content))
         body = json.loads(b"null".join(parts[::2]))
         for message, payload in zip(body["messages"], parts[1::2], strict=True):

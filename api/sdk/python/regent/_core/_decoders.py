@@ -10,7 +10,6 @@ import dataclasses
 import datetime
 import decimal
 import enum
-import inspect
 import json
 import pathlib
 import re
@@ -22,7 +21,7 @@ from collections import abc
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ._annotations import field_types, is_named_tuple, is_typed_dict, qualifiers, stands_for
+from ._annotations import evaluate, field_types, is_named_tuple, is_typed_dict, qualifiers, read_signature, stands_for
 from ._encoding import encode_json, encode_typed
 from ._types import Message
 
@@ -39,12 +38,12 @@ DICTS = (dict, abc.Mapping, abc.MutableMapping)
 def handler_value_type(handle: Callable[..., object]) -> Any:
     """Return the T of a handler whose parameter is annotated as Message[T] or a list of them, and otherwise Any."""
     try:
-        annotation = next(iter(inspect.signature(handle).parameters.values())).annotation
-    except (ValueError, TypeError, StopIteration):
+        annotation = next(iter(read_signature(handle).parameters.values())).annotation
+    except ValueError, TypeError, StopIteration:
         return Any
     if isinstance(annotation, str) and "Message[" in annotation:
         try:
-            annotation = next(iter(inspect.signature(handle, eval_str=True).parameters.values())).annotation
+            annotation = evaluate(handle, annotation)
         except NameError as error:
             raise TypeError(f"the handler's annotations cannot be evaluated ({error}): pass value_type") from error
     if typing.get_origin(annotation) in (list, Sequence):
@@ -148,7 +147,7 @@ def _fields(kind: Any, hints: dict[str, Any]) -> dict[str, bool]:
     if is_typed_dict(kind):  # __required_keys__ ignores the qualifiers of annotations that are text
         marks = {name: qualifiers(hint)[1] & {"Required", "NotRequired"} for name, hint in hints.items()}
         return {name: "Required" in mark if mark else name in kind.__required_keys__ for name, mark in marks.items()}
-    required = {name for name, p in inspect.signature(kind).parameters.items() if p.default is p.empty}
+    required = {name for name, p in read_signature(kind).parameters.items() if p.default is p.empty}
     return {field.name: field.name in required for field in dataclasses.fields(kind) if field.init}
 
 
@@ -228,11 +227,11 @@ def keeps_members(value: Any, data: Any) -> bool:
     def covers(kept: Any, given: Any) -> bool:
         if isinstance(kept, dict) and isinstance(given, dict):
             return all(name in kept and covers(kept[name], member) for name, member in given.items())
-        return not (isinstance(kept, list) and isinstance(given, list)) or all(map(covers, kept, given))
+        return not (isinstance(kept, list) and isinstance(given, list)) or all(map(covers, kept, given, strict=False))
 
     try:
         return covers(json.loads(encode_typed(value)), data)
-    except (ValueError, TypeError):  # a class may build values that it cannot encode
+    except ValueError, TypeError:  # a class may build values that it cannot encode
         return True
 
 

@@ -58,7 +58,7 @@ def note(http: HttpClient, response: httpx.Response) -> int | None:
 
 def check(
     http: HttpClient, timeout: float, place: Hashable, new_event: Callable[[], object]
-) -> Generator[httpx.Request | Wait, Any, None]:
+) -> Generator[httpx.Request | Wait, Any]:
     """Raise RegentError if the server is too old. If it does not say, the caller makes its own attempt.
 
     Callers with the same place, which is their event loop or None for threads, share a request and wait for it with an
@@ -88,7 +88,7 @@ def check(
             return
 
 
-def _ask(http: HttpClient, question: _Question, seconds: float) -> Generator[httpx.Request, httpx.Response, None]:
+def _ask(http: HttpClient, question: _Question, seconds: float) -> Generator[httpx.Request, httpx.Response]:
     began = time.monotonic()
     limits = {phase: min(limit or math.inf, seconds) for phase, limit in http.timeout.as_dict().items()}
     timeout = http.timeout if seconds == math.inf else httpx.Timeout(**limits)

@@ -2,19 +2,12 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Generic, Literal, cast
+from typing import Any, Generic, Literal, TypeVar, cast
 
 from ..rest.models.popped_message import PoppedMessage
 from ._reference import build_reference
 
-if TYPE_CHECKING:
-    from typing_extensions import TypeVar  # type checkers know it without an installation
-
-    V = TypeVar("V", default=Any)
-else:
-    from typing import TypeVar
-
-    V = TypeVar("V")
+V = TypeVar("V", default=Any)
 
 _RECORD_HEADERS = frozenset(["regent-encoding", "regent-kafka-headers", "regent-kafka-key", "regent-timestamp"])
 

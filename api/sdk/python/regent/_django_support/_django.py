@@ -20,13 +20,12 @@ _log = logging.getLogger("regent")
 
 
 def loaded() -> bool:
-    """Report whether the application has loaded and configured Django. Before 4.1 it did not support Python 3.11."""
+    """Report whether the application has loaded and configured Django."""
     modules = sys.modules
     return (
         "django.db" in modules
         and hasattr(modules["django.db"], "close_old_connections")  # another thread may still be importing it
         and modules["django.conf"].settings.configured
-        and modules["django"].VERSION >= (4, 1)
     )
 
 

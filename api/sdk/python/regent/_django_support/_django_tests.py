@@ -32,7 +32,7 @@ DELETE FROM queen_streams.state"""
 _CONFIGURATION = re.compile(r"POST /api/v1/configure|PUT /api/v1/(consumer-groups/.*/controls|schedules/.*)")
 _COPY = r"(_gw\d+|_py\w+|_\d+)*"  # what pytest-xdist, tox and --parallel append to the name of a test database
 
-_followers: "weakref.WeakSet[Follower]" = weakref.WeakSet()
+_followers: weakref.WeakSet[Follower] = weakref.WeakSet()
 # The test databases that have the schema, each with one connection string, although its password may change.
 _prepared: dict[Address, str] = {}
 _connected: set[str] = set()  # the aliases whose own databases tests have connected to

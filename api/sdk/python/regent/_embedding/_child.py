@@ -161,7 +161,7 @@ class Child:
                 os.rmdir(os.path.dirname(socket))
         return ended
 
-    def _next_line(self, process: "subprocess.Popen[bytes]") -> bytes:
+    def _next_line(self, process: subprocess.Popen[bytes]) -> bytes:
         """Answer requests for credentials until the server prints something else, or ends."""
         while (line := cast(IO[bytes], process.stdout).readline()) == b"\n":
             try:
@@ -183,5 +183,5 @@ class Child:
 def _parse(line: bytes) -> dict[str, str]:
     try:
         return dict(json.loads(line))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         return {}

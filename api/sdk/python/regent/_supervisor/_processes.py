@@ -60,7 +60,7 @@ def as_child(lifetime: Lifetime) -> Iterator[None]:
     has_handlers = False
     try:
         yield
-    except (HandlersAbandoned, StopForced):
+    except HandlersAbandoned, StopForced:
         has_handlers = True
         raise SystemExit(1) from None  # the reason has been logged
     finally:

@@ -69,7 +69,7 @@ class _Handler:
         self._workers: list[Signals] = []
 
     @classmethod
-    def join(cls, number: int, worker: Signals) -> "_Handler":
+    def join(cls, number: int, worker: Signals) -> _Handler:
         handler: Any = signal.getsignal(number) or signal.SIG_DFL  # None is a handler that Python has not installed
         if not (isinstance(handler, cls) and handler._in_use()):
             handler = cls(number, handler._previous if isinstance(handler, cls) else handler)

@@ -199,7 +199,7 @@ class _Supervisor:
         """Stop after an error. It is logged at once, because another queue's handler can delay the end of the run."""
         try:
             yield
-        except (asyncio.CancelledError, GeneratorExit):
+        except asyncio.CancelledError, GeneratorExit:
             raise
         except BaseException as error:
             error.add_note(f"in {name}")

@@ -6,13 +6,12 @@ import functools
 import inspect
 import json
 import re
-import sys
 import types
 import typing
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
-from .._core._annotations import alternatives
+from .._core._annotations import alternatives, evaluate, read_signature
 from .._core._decoders import MISMATCH as MISMATCH
 from .._core._decoders import Decoder, decoder
 from .._core._encoding import encode_typed
@@ -129,14 +128,6 @@ class TaskFunction(abc.ABC):
             raise TypeError(f"the {what} of task {self._task!r} has an unsupported type: {error}") from error
 
 
-def evaluate(function: Any, annotation: Any) -> Any:
-    """Evaluate one annotation of a function. Others, such as Message, may be imported only for the type checker."""
-    holder = types.SimpleNamespace(__annotations__={"value": annotation})
-    function = inspect.unwrap(getattr(function, "func", function))
-    names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
-    return typing.get_type_hints(holder, names)["value"]
-
-
 def is_callable(function: object) -> bool:
     """Report whether a call runs the function, which is not so for a generator."""
     return callable(function) and not (inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function))
@@ -146,7 +137,7 @@ def declared_signature_of(task: str, function: Callable[..., Any]) -> inspect.Si
     """Return the signature of a function as it is written below its decorators."""
     if not is_callable(function):
         raise TypeError(f"task {task!r} must be a plain or async function")
-    return _signature(function, follow_wrapped=True)
+    return read_signature(function)
 
 
 def signature_of(task: str, function: Callable[..., Any], supplied: Sequence[str] | None) -> inspect.Signature:
@@ -180,21 +171,10 @@ def wrappers_of(function: Any) -> list[inspect.Signature]:
     found = []
     while hasattr(function, "__wrapped__") and not hasattr(function, "__signature__"):
         with contextlib.suppress(ValueError):  # a wrapper in C, such as that of functools.cache
-            found.append(_signature(function, follow_wrapped=False))
+            found.append(read_signature(function, follow_wrapped=False))
         inner = function.__wrapped__
         function = types.MethodType(inner, function.__self__) if inspect.ismethod(function) else inner
     return found
-
-
-def _signature(function: Callable[..., Any], follow_wrapped: bool) -> inspect.Signature:
-    try:
-        return inspect.signature(function, follow_wrapped=follow_wrapped)
-    except NameError:
-        if sys.version_info >= (3, 14):  # annotations are evaluated when they are first read
-            from annotationlib import Format
-
-            return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
-        raise
 
 
 def fits(signature: inspect.Signature, args: Sequence[Any], kwargs: Mapping[str, Any]) -> bool:

@@ -54,7 +54,7 @@ class Key(NamedTuple):
         return f"{_SUBJECTS.get(self.kind, self.kind)} {self.name!r}"
 
 
-current_step: contextvars.ContextVar["tuple[Run | None, str]"] = contextvars.ContextVar("regent.step")
+current_step: contextvars.ContextVar[tuple[Run | None, str]] = contextvars.ContextVar("regent.step")
 """The run and the name of the step whose function is running."""
 
 

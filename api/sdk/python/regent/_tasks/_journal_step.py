@@ -10,10 +10,12 @@ import logging
 import random
 import time
 import uuid
+from annotationlib import Format, get_annotations
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
 from typing import Any, TypeVar, overload
 
+from .._core._annotations import evaluate
 from .._core._decoders import decoder
 from .._core._encoding import encode_typed
 from .._core._exchange import drive, drive_async, members
@@ -28,7 +30,7 @@ from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
 from .._worker._worker import canceled
 from ._arrival import check_arrival
-from ._function import evaluate, is_callable
+from ._function import is_callable
 from ._journal_run import Entry, Key, Run, Work, current_step, find_run, misuse
 from ._options import whole
 
@@ -450,7 +452,7 @@ async def _awaited(value: object) -> object:
 def _return_type(function: Any) -> Any:
     target = function.func if isinstance(function, functools.partial) else function
     try:
-        annotation = getattr(target, "__annotations__", {}).get("return", Any)
+        annotation = get_annotations(target, format=Format.FORWARDREF).get("return", Any)
         return annotation if annotation is Any else evaluate(target, annotation)
     except (NameError, AttributeError, SyntaxError) as error:
         raise TypeError(f"the return annotation cannot be evaluated ({error}): pass result_type") from error

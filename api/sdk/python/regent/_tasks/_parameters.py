@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
+from .._core._annotations import read_signature
 from ._function import POSITIONAL
 from ._payload_key import payload_key
 
@@ -82,7 +83,7 @@ class Parameters:
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Named], object]:
         """Adapt a function that takes the same parameters, or names only some of them."""
         names = self.named_by(function)
-        own = self if names is None else Parameters(inspect.signature(function))
+        own = self if names is None else Parameters(read_signature(function))
 
         def key_of(values: Named) -> object:
             values = self.with_defaults(values)
@@ -100,7 +101,7 @@ class Parameters:
         """Report whether a function takes all of these parameters, and none in the place of another that it names."""
         args, kwargs = self.as_call({name: name for name in self.with_defaults(dict.fromkeys(self.required))})
         try:
-            received = inspect.signature(function).bind(*args, **kwargs).arguments
+            received = read_signature(function).bind(*args, **kwargs).arguments
         except ValueError:  # a built-in, such as str
             return True
         except TypeError:
@@ -110,7 +111,7 @@ class Parameters:
     def shared_with(self, function: Callable[..., object]) -> list[str]:
         """Return the parameters of a function that name one of these. Those of a built-in do so only by chance."""
         with contextlib.suppress(ValueError):
-            own = Parameters(inspect.signature(function))
+            own = Parameters(read_signature(function))
             if not inspect.isbuiltin(function):
                 return [name for name in own.named if name in self.named and name not in (own._rest, self._rest)]
         return []
@@ -118,7 +119,7 @@ class Parameters:
     def named_by(self, function: Callable[..., object]) -> list[str] | None:
         """Return the parameters that a function receives by name, or None if it must take all in their order."""
         with contextlib.suppress(ValueError):
-            own, names = inspect.signature(function), self.shared_with(function)
+            own, names = read_signature(function), self.shared_with(function)
             if len(names) == len(own.parameters):
                 return names
             if {next(iter(own.parameters)), *Parameters(own).required} <= set(names) and not self.all_fit(function):

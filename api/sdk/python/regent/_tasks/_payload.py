@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from inspect import Parameter
 from typing import Any
 
-from .._core._annotations import alternatives
+from .._core._annotations import alternatives, read_signature
 from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
@@ -167,6 +167,6 @@ class PayloadFunction(ArgumentFunction):
 
 def _takes_one(function: Callable[..., object]) -> bool:
     try:
-        return fits(inspect.signature(function), [None], {})
+        return fits(read_signature(function), [None], {})
     except ValueError:  # a built-in, such as str
         return True

@@ -27,7 +27,7 @@ R = TypeVar("R")
 class PreparedJob:
     """A checked job that is not stored yet. A task's prepare returns it, and its enqueue_many takes it."""
 
-    _task: "BaseTask[Any, Any]"
+    _task: BaseTask[Any, Any]
     _data: Any
     _size: int
     _partition: str | None

@@ -108,7 +108,7 @@ class Abandoned:
 
 
 @types.coroutine
-def until_orphaned(coroutine: Coroutine[Any, Any, None], call: RunningCall) -> Generator[Any, None, None]:
+def until_orphaned(coroutine: Coroutine[Any, Any, None], call: RunningCall) -> Generator[Any]:
     """Await a call's coroutine, but leave it suspended forever if it ignores a cancellation after consume has ended.
 
     Before asyncio.run returns or raises, it cancels all tasks and waits for them without a limit.

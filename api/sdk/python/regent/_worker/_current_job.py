@@ -26,7 +26,7 @@ _MAX_SIZE = 65536
 
 _log = logging.getLogger("regent")
 
-running_job: contextvars.ContextVar["weakref.ref[CurrentJob]"] = contextvars.ContextVar("regent.job")
+running_job: contextvars.ContextVar[weakref.ref[CurrentJob]] = contextvars.ContextVar("regent.job")
 """It is weak, because a context can outlive its call, and would keep the payload."""
 
 
@@ -41,7 +41,7 @@ class CurrentJob:
     _run: Any = None  # if its task has steps
     _misuse: Exception | None = None  # it has made a call that needs steps, but its task has none
 
-    def __init__(self, message: Message, store: "_Store", link: Any = None):
+    def __init__(self, message: Message, store: _Store, link: Any = None):
         self.message, self._store, self._link = message, store, link  # the link leads to the journal in a test
 
     @property

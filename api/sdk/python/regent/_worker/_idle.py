@@ -26,7 +26,7 @@ _PAUSE = 60  # how long the tasks pop for themselves after a request has failed
 class IdleTasks:
     """The loops of any thread use it. start must run the method requests in the background."""
 
-    def __init__(self, tasks: Sequence[Options], start: Callable[["IdleTasks"], object]):
+    def __init__(self, tasks: Sequence[Options], start: Callable[[IdleTasks], object]):
         self.hangup: Hangup | None = None  # ends the request of the synchronous client
         self._start = start
         self._groups = {task.queue: members(queue=task.queue, consumerGroup=task.group) for task in tasks}

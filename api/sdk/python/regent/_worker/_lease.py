@@ -112,7 +112,7 @@ class Lease:
         """Return the number of messages in each call."""
         return len(self.messages) if batches and not self.redelivered and self.handling != "singly" else 1
 
-    def follows(self, earlier: "Lease", index: int = -1) -> bool:
+    def follows(self, earlier: Lease, index: int = -1) -> bool:
         """Report whether this lease shows that a message of an earlier lease of its lane is finished.
 
         With conflation, a later message can also be another attempt at it.

@@ -15,10 +15,10 @@ class Instant(NamedTuple):
     wall: float
 
     @staticmethod
-    def now() -> "Instant":
+    def now() -> Instant:
         return Instant(time.monotonic(), time.time())
 
-    def plus(self, seconds: float) -> "Instant":
+    def plus(self, seconds: float) -> Instant:
         return Instant(self.monotonic + seconds, self.wall + seconds)
 
     def age(self) -> float:

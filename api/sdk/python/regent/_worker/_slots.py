@@ -115,7 +115,7 @@ class Slots:
             self._stalled = moved == self._moved
             self._hand_out()
 
-    def _hand_out(self, caller: "Share | None" = None) -> None:
+    def _hand_out(self, caller: Share | None = None) -> None:
         """Give away the free slots, and wake their receivers except the caller. This needs the lock, as do the next."""
         while self.free > 0 and (self._returning or self._may_grant()):
             self._moved = time.monotonic()
@@ -139,7 +139,7 @@ class Slots:
             least = max(self._unread.values()) if self._unread else None
         return bool(self._wanting) if least is None else any(share.rank >= least for share in self._wanting)
 
-    def _next(self) -> "Share":
+    def _next(self) -> Share:
         """Choose the share that gets a slot."""
         oldest, since = next(iter(self._wanting.items()))
         best = min(self._wanting, key=lambda share: (-share.rank, share.used))
@@ -147,13 +147,13 @@ class Slots:
         self._served_overdue = is_overdue and (not self._served_overdue or oldest.rank == best.rank)
         return oldest if self._served_overdue else best
 
-    def _take_reserve(self, share: "Share") -> bool:
+    def _take_reserve(self, share: Share) -> bool:
         if share.has_reserve or self.free <= -RESERVE:
             return False
         share.has_reserve = True
         return True
 
-    def _grant(self, share: "Share", caller: "Share | None") -> None:
+    def _grant(self, share: Share, caller: Share | None) -> None:
         self.free -= 1
         share.held += 1
         del self._wanting[share]
@@ -161,7 +161,7 @@ class Slots:
         if share is not caller:
             share.wake()
 
-    def _repay(self, loan: "Loan") -> None:
+    def _repay(self, loan: Loan) -> None:
         if loan in self._returning:
             self._returning.remove(loan)
         self.free -= loan.count
@@ -169,13 +169,13 @@ class Slots:
         loan.count, loan.share.is_blocked = 0, False
         self._note_want(loan.share)
 
-    def _take_back(self, share: "Share", count: int) -> None:
+    def _take_back(self, share: Share, count: int) -> None:
         self.free += count
         if count > share.has_reserve or self.free > 0:
             self._moved, self._stalled = time.monotonic(), False
         share.has_reserve = False
 
-    def _note_want(self, share: "Share") -> None:
+    def _note_want(self, share: Share) -> None:
         if share.held < share.wanted and not share.is_blocked:
             now = time.monotonic()
             if not self._wanting and self._top_rank is not None and now - self._moved >= _QUIET_TIME:

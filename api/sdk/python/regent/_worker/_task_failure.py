@@ -105,5 +105,5 @@ async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], me
     except RegentError as error:
         # After a conflict, the ack reports the lost lease.
         return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS
-    except (httpx.TransportError, TimeoutError):
+    except httpx.TransportError, TimeoutError:
         return REFUSAL_RETRY_MS

@@ -29,7 +29,7 @@ from ._stops import watching
 
 _DEFINITION_POLL = 0.05  # another thread sends the definition
 
-_current: contextvars.ContextVar["Worker"] = contextvars.ContextVar("regent.worker")
+_current: contextvars.ContextVar[Worker] = contextvars.ContextVar("regent.worker")
 
 
 def canceled() -> bool:
@@ -58,7 +58,7 @@ def raise_if_canceled() -> None:
         raise Interrupted("the consumer is stopping")
 
 
-def current_worker() -> "Worker":
+def current_worker() -> Worker:
     """Return the worker of the running handler."""
     return _current.get()
 

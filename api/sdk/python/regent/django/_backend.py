@@ -164,7 +164,7 @@ class Backend(BaseTaskBackend):
             return  # the other checks import no tasks
         try:
             own_tasks = self._find_own_tasks()
-        except (ImproperlyConfigured, TypeError, ValueError):  # regent.E004 or the worker reports that
+        except ImproperlyConfigured, TypeError, ValueError:  # regent.E004 or the worker reports that
             return
         for task in own_tasks:
             queue = task.django_queue

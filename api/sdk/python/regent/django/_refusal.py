@@ -7,6 +7,7 @@ from typing import Any
 
 from django.db import Error
 
+from .._core._annotations import read_signature
 from .._core._statement import query
 from .._core._types import Message
 from .._worker._task_failure import REFUSAL_RETRY_MS, Refused, current_rollout, refusal_members
@@ -44,7 +45,7 @@ def is_mismatch(error: BaseException, function: Any, args: list[Any], kwargs: di
     if not isinstance(error, TypeError) or any(f.f_code is code for f, _ in traceback.walk_tb(error.__traceback__)):
         return False
     try:
-        inspect.signature(function).bind(*args, **kwargs)
+        read_signature(function).bind(*args, **kwargs)
     except TypeError:
         return True
     return False

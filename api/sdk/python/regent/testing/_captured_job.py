@@ -47,7 +47,7 @@ class CapturedJob:
     state: str
     """As in its status."""
 
-    def __init__(self, source: _Source, job: NewJob, sent: Encoded, offset: int, call_hook: "_CallHook"):
+    def __init__(self, source: _Source, job: NewJob, sent: Encoded, offset: int, call_hook: _CallHook):
         """sent is the job as the push middleware has left it."""
         self._source, self._offset, self._priority = source, offset, job.priority or "normal"
         self._id: str = sent.get("transactionId") or new_id()
@@ -95,7 +95,7 @@ class CapturedJob:
     def _is_due(self, now: datetime) -> bool:
         return self._due <= now or self._journal.is_ready()
 
-    def _descendants(self) -> Iterator["CapturedJob"]:
+    def _descendants(self) -> Iterator[CapturedJob]:
         for child in (child for spawn in list(self._journal.spawns.values()) for child in spawn.children):
             yield child
             yield from child._descendants()
@@ -106,7 +106,7 @@ class CapturedJob:
     def _is_scheduled(self) -> bool:
         return self._is_waiting() and self.state == "scheduled" and self._due > datetime.now(UTC)
 
-    def _was_requested_after(self, other: "CapturedJob") -> bool:
+    def _was_requested_after(self, other: CapturedJob) -> bool:
         return self._place[1] > other._place[1]
 
     def _holds_key(self) -> bool:

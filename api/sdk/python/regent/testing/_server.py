@@ -76,7 +76,7 @@ class Server:
             return addresses["url"], addresses["dsn"]
         except queue.Empty:
             raise ValueError(f"was not ready after {timeout:g} s") from None
-        except (ValueError, LookupError, TypeError):
+        except ValueError, LookupError, TypeError:
             raise ValueError(f"printed {line!r} instead of its addresses" if line else "failed to start") from None
 
     def _stop(self) -> str:

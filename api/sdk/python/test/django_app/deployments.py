@@ -55,12 +55,12 @@ class DeploymentTest(ProjectTest):
     def site(self, release: int) -> httpx.Client:
         return self.serve("manage.py", "runserver", "--noreload", RELEASE=str(release))
 
-    def worker(self, name: str, release: int) -> "subprocess.Popen[bytes]":
+    def worker(self, name: str, release: int) -> subprocess.Popen[bytes]:
         process = self.start("manage.py", "regent_worker", RELEASE=str(release), REGENT_WORKER_NAME=name)
         self.wait_for(lambda: self.sql(f"SELECT 1 FROM queen.workers WHERE name = '{name}'"))
         return process
 
-    def stop(self, worker: "subprocess.Popen[bytes]") -> None:
+    def stop(self, worker: subprocess.Popen[bytes]) -> None:
         self.processes.remove(worker)
         worker.terminate()
         self.assertEqual(worker.wait(TIME_LIMIT), 0, self.log())

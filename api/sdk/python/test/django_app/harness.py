@@ -83,7 +83,7 @@ class ProjectTest(unittest.TestCase):
     def pytest(self, *arguments: str, **variables: Any) -> str:
         return self.python("-m", "pytest", "-q", "-p", "no:cacheprovider", "-W", "error", *arguments, **variables)
 
-    def start(self, *command: str, **variables: str) -> "subprocess.Popen[bytes]":
+    def start(self, *command: str, **variables: str) -> subprocess.Popen[bytes]:
         """Start a program that runs until the end of the test."""
         with (self.temporary / "log").open("a") as log:
             process = subprocess.Popen([sys.executable, *command], stdout=log, **self._arguments(variables))

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -177,9 +177,9 @@ class BrowsedMessage:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.bus_status import BusStatus  # noqa: PLC0415
-        from ..models.segment_place import SegmentPlace  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.bus_status import BusStatus
+        from ..models.segment_place import SegmentPlace
 
         d = dict(src_dict)
         bus_status = BusStatus.from_dict(d.pop("busStatus"))
@@ -197,7 +197,7 @@ class BrowsedMessage:
                 id_type_0 = UUID(data)
 
                 return id_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | UUID, data)
 
@@ -212,7 +212,7 @@ class BrowsedMessage:
                 lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return lease_expires_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -105,9 +105,9 @@ class ConfigureResponse:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.queue_settings import QueueSettings  # noqa: PLC0415
-        from ..models.retention_preview import RetentionPreview  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.queue_settings import QueueSettings
+        from ..models.retention_preview import RetentionPreview
 
         d = dict(src_dict)
         configured = d.pop("configured")
@@ -125,7 +125,7 @@ class ConfigureResponse:
                 partition_id_type_0 = UUID(data)
 
                 return partition_id_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | UUID, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -63,7 +63,7 @@ class ConsumerGroup:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+        from ..models.group_controls_type_0 import GroupControlsType0
 
         conflation = self.conflation
 
@@ -144,8 +144,8 @@ class ConsumerGroup:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.group_controls_type_0 import GroupControlsType0
 
         d = dict(src_dict)
         conflation = d.pop("conflation")
@@ -175,7 +175,7 @@ class ConsumerGroup:
                 subscription_created_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return subscription_created_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -199,7 +199,7 @@ class ConsumerGroup:
                 subscription_timestamp_type_0 = datetime.datetime.fromisoformat(data)
 
                 return subscription_timestamp_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -226,7 +226,7 @@ class ConsumerGroup:
                 )
 
                 return componentsschemas_group_controls_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(GroupControlsType0 | None | Unset, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -51,7 +51,7 @@ class ConsumerGroupPartition:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         last_consumed_at: None | str
         if isinstance(self.last_consumed_at, datetime.datetime):
@@ -131,8 +131,8 @@ class ConsumerGroupPartition:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         d = dict(src_dict)
 
@@ -145,7 +145,7 @@ class ConsumerGroupPartition:
                 last_consumed_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_consumed_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -199,7 +199,7 @@ class ConsumerGroupPartition:
                 )
 
                 return componentsschemas_delivery_error_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(DeliveryErrorType0 | None | Unset, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -39,8 +39,8 @@ class ConsumerGroupQueue:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
-        from ..models.kafka_group_type_0 import KafkaGroupType0  # noqa: PLC0415
+        from ..models.group_controls_type_0 import GroupControlsType0
+        from ..models.kafka_group_type_0 import KafkaGroupType0
 
         conflation = self.conflation
 
@@ -89,12 +89,10 @@ class ConsumerGroupQueue:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.consumer_group_partition import (
-            ConsumerGroupPartition,  # noqa: PLC0415
-        )
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
-        from ..models.kafka_group_type_0 import KafkaGroupType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.consumer_group_partition import ConsumerGroupPartition
+        from ..models.group_controls_type_0 import GroupControlsType0
+        from ..models.kafka_group_type_0 import KafkaGroupType0
 
         d = dict(src_dict)
         conflation = d.pop("conflation")
@@ -119,7 +117,7 @@ class ConsumerGroupQueue:
                 )
 
                 return componentsschemas_group_controls_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(GroupControlsType0 | None | Unset, data)
 
@@ -136,7 +134,7 @@ class ConsumerGroupQueue:
                 componentsschemas_kafka_group_type_0 = KafkaGroupType0.from_dict(data)
 
                 return componentsschemas_kafka_group_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(KafkaGroupType0 | None | Unset, data)
 

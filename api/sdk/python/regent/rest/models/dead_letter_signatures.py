@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -106,11 +106,11 @@ class DeadLetterSignatures:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.day_count import DayCount  # noqa: PLC0415
-        from ..models.error_signature import ErrorSignature  # noqa: PLC0415
-        from ..models.group_count import GroupCount  # noqa: PLC0415
-        from ..models.retry_count import RetryCount  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.day_count import DayCount
+        from ..models.error_signature import ErrorSignature
+        from ..models.group_count import GroupCount
+        from ..models.retry_count import RetryCount
 
         d = dict(src_dict)
         avg_bytes = d.pop("avgBytes")
@@ -138,7 +138,7 @@ class DeadLetterSignatures:
                 newest_type_0 = datetime.datetime.fromisoformat(data)
 
                 return newest_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -153,7 +153,7 @@ class DeadLetterSignatures:
                 oldest_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -257,10 +257,10 @@ class FoundJob:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.job_awaiting import JobAwaiting  # noqa: PLC0415
-        from ..models.job_details import JobDetails  # noqa: PLC0415
-        from ..models.job_wait import JobWait  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.job_awaiting import JobAwaiting
+        from ..models.job_details import JobDetails
+        from ..models.job_wait import JobWait
 
         d = dict(src_dict)
 
@@ -287,7 +287,7 @@ class FoundJob:
                 created_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return created_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -356,7 +356,7 @@ class FoundJob:
                 run_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return run_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -34,7 +34,7 @@ class GroupControlsRequest:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
+        from ..models.rate_limit_type_0 import RateLimitType0
 
         max_concurrency: int | None | Unset
         if isinstance(self.max_concurrency, Unset):
@@ -87,8 +87,8 @@ class GroupControlsRequest:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.rate_limit_type_0 import RateLimitType0
 
         d = dict(src_dict)
 
@@ -121,7 +121,7 @@ class GroupControlsRequest:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0 | Unset, data)
 
@@ -149,7 +149,7 @@ class GroupControlsRequest:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0 | Unset, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -46,7 +46,7 @@ class GroupControlsType0:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
+        from ..models.rate_limit_type_0 import RateLimitType0
 
         consumer_group = self.consumer_group
 
@@ -109,8 +109,8 @@ class GroupControlsType0:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.rate_limit_type_0 import RateLimitType0
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
@@ -133,7 +133,7 @@ class GroupControlsType0:
                 paused_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return paused_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -152,7 +152,7 @@ class GroupControlsType0:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0, data)
 
@@ -182,7 +182,7 @@ class GroupControlsType0:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0 | Unset, data)
 

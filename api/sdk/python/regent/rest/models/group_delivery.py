@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -56,7 +56,7 @@ class GroupDelivery:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         consumer_group = self.consumer_group
 
@@ -134,8 +134,8 @@ class GroupDelivery:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
@@ -149,7 +149,7 @@ class GroupDelivery:
                 dead_letter_id_type_0 = UUID(data)
 
                 return dead_letter_id_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | UUID, data)
 
@@ -173,7 +173,7 @@ class GroupDelivery:
                 lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return lease_expires_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -198,7 +198,7 @@ class GroupDelivery:
                 )
 
                 return componentsschemas_delivery_error_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(DeliveryErrorType0 | None | Unset, data)
 
@@ -217,7 +217,7 @@ class GroupDelivery:
                 retry_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return retry_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None | Unset, data)
 

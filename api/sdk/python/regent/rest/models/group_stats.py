@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -59,7 +59,7 @@ class GroupStats:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+        from ..models.group_controls_type_0 import GroupControlsType0
 
         consumed_per_second = self.consumed_per_second
 
@@ -146,8 +146,8 @@ class GroupStats:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.group_controls_type_0 import GroupControlsType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.group_controls_type_0 import GroupControlsType0
 
         d = dict(src_dict)
         consumed_per_second = d.pop("consumedPerSecond")
@@ -163,7 +163,7 @@ class GroupStats:
                 counted_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return counted_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -182,7 +182,7 @@ class GroupStats:
                 last_active_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_active_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -199,7 +199,7 @@ class GroupStats:
                 oldest_pending_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_pending_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -244,7 +244,7 @@ class GroupStats:
                 )
 
                 return componentsschemas_group_controls_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(GroupControlsType0 | None | Unset, data)
 

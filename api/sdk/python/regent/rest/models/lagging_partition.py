@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -97,7 +97,7 @@ class LaggingPartition:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         d = dict(src_dict)
         consumer_group = d.pop("consumer_group")
 
@@ -112,7 +112,7 @@ class LaggingPartition:
                 last_consumed_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_consumed_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -129,7 +129,7 @@ class LaggingPartition:
                 oldest_unconsumed_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_unconsumed_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -167,10 +167,10 @@ class MessageDetail:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.message_consumer import MessageConsumer  # noqa: PLC0415
-        from ..models.message_mode import MessageMode  # noqa: PLC0415
-        from ..models.queue_options import QueueOptions  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.message_consumer import MessageConsumer
+        from ..models.message_mode import MessageMode
+        from ..models.queue_options import QueueOptions
 
         d = dict(src_dict)
         consumer_groups = []
@@ -204,7 +204,7 @@ class MessageDetail:
                 lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return lease_expires_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

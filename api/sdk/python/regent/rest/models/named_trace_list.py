@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -51,9 +51,9 @@ class NamedTraceList:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.named_trace import NamedTrace  # noqa: PLC0415
-        from ..models.pagination import Pagination  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.named_trace import NamedTrace
+        from ..models.pagination import Pagination
 
         d = dict(src_dict)
         pagination = Pagination.from_dict(d.pop("pagination"))

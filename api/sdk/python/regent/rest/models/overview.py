@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -80,10 +80,10 @@ class Overview:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.overview_lag import OverviewLag  # noqa: PLC0415
-        from ..models.overview_messages import OverviewMessages  # noqa: PLC0415
-        from ..models.overview_throughput import OverviewThroughput  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.overview_lag import OverviewLag
+        from ..models.overview_messages import OverviewMessages
+        from ..models.overview_throughput import OverviewThroughput
 
         d = dict(src_dict)
         lag = OverviewLag.from_dict(d.pop("lag"))

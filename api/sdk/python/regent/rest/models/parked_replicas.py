@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -60,10 +60,10 @@ class ParkedReplicas:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.parked_point import ParkedPoint  # noqa: PLC0415
-        from ..models.replica import Replica  # noqa: PLC0415
-        from ..models.time_range import TimeRange  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.parked_point import ParkedPoint
+        from ..models.replica import Replica
+        from ..models.time_range import TimeRange
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

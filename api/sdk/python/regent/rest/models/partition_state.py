@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -83,7 +83,7 @@ class PartitionState:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         consumer_group: None | str
         consumer_group = self.consumer_group
@@ -224,8 +224,8 @@ class PartitionState:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.delivery_error_type_0 import DeliveryErrorType0  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.delivery_error_type_0 import DeliveryErrorType0
 
         d = dict(src_dict)
 
@@ -257,7 +257,7 @@ class PartitionState:
                 last_push_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_push_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -272,7 +272,7 @@ class PartitionState:
                 lease_expires_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return lease_expires_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -295,7 +295,7 @@ class PartitionState:
                 oldest_pending_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_pending_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -310,7 +310,7 @@ class PartitionState:
                 retry_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return retry_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -337,7 +337,7 @@ class PartitionState:
                 )
 
                 return componentsschemas_delivery_error_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(DeliveryErrorType0 | None | Unset, data)
 
@@ -354,7 +354,7 @@ class PartitionState:
                 leased_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return leased_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None | Unset, data)
 

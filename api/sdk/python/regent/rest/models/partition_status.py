@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -92,9 +92,9 @@ class PartitionStatus:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.consumed_cursor import ConsumedCursor  # noqa: PLC0415
-        from ..models.queue_counts import QueueCounts  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.consumed_cursor import ConsumedCursor
+        from ..models.queue_counts import QueueCounts
 
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
@@ -112,7 +112,7 @@ class PartitionStatus:
                 last_activity_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_activity_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -131,7 +131,7 @@ class PartitionStatus:
                 newest_message_type_0 = datetime.datetime.fromisoformat(data)
 
                 return newest_message_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -146,7 +146,7 @@ class PartitionStatus:
                 oldest_message_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_message_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -128,9 +128,9 @@ class PopResponse:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.pop_autopilot import PopAutopilot  # noqa: PLC0415
-        from ..models.popped_message import PoppedMessage  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.pop_autopilot import PopAutopilot
+        from ..models.popped_message import PoppedMessage
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")

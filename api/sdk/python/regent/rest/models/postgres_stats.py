@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -143,43 +143,23 @@ class PostgresStats:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         from ..models.postgres_stats_active_queries_item import (
-            PostgresStatsActiveQueriesItem,  # noqa: PLC0415
+            PostgresStatsActiveQueriesItem,
         )
         from ..models.postgres_stats_autovacuum_status_item import (
-            PostgresStatsAutovacuumStatusItem,  # noqa: PLC0415
+            PostgresStatsAutovacuumStatusItem,
         )
-        from ..models.postgres_stats_buffer_config import (
-            PostgresStatsBufferConfig,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_buffer_usage import (
-            PostgresStatsBufferUsage,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_cache_summary import (
-            PostgresStatsCacheSummary,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_database import (
-            PostgresStatsDatabase,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_database_cache import (
-            PostgresStatsDatabaseCache,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_dead_tuples_item import (
-            PostgresStatsDeadTuplesItem,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_hot_updates_item import (
-            PostgresStatsHotUpdatesItem,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_index_cache_item import (
-            PostgresStatsIndexCacheItem,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_table_cache_item import (
-            PostgresStatsTableCacheItem,  # noqa: PLC0415
-        )
-        from ..models.postgres_stats_table_sizes_item import (
-            PostgresStatsTableSizesItem,  # noqa: PLC0415
-        )
+        from ..models.postgres_stats_buffer_config import PostgresStatsBufferConfig
+        from ..models.postgres_stats_buffer_usage import PostgresStatsBufferUsage
+        from ..models.postgres_stats_cache_summary import PostgresStatsCacheSummary
+        from ..models.postgres_stats_database import PostgresStatsDatabase
+        from ..models.postgres_stats_database_cache import PostgresStatsDatabaseCache
+        from ..models.postgres_stats_dead_tuples_item import PostgresStatsDeadTuplesItem
+        from ..models.postgres_stats_hot_updates_item import PostgresStatsHotUpdatesItem
+        from ..models.postgres_stats_index_cache_item import PostgresStatsIndexCacheItem
+        from ..models.postgres_stats_table_cache_item import PostgresStatsTableCacheItem
+        from ..models.postgres_stats_table_sizes_item import PostgresStatsTableSizesItem
 
         d = dict(src_dict)
         active_queries = []

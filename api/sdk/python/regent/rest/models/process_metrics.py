@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -65,11 +65,11 @@ class ProcessMetrics:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.memory_metrics import MemoryMetrics  # noqa: PLC0415
-        from ..models.pool_metrics import PoolMetrics  # noqa: PLC0415
-        from ..models.processor_shares import ProcessorShares  # noqa: PLC0415
-        from ..models.throughput import Throughput  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.memory_metrics import MemoryMetrics
+        from ..models.pool_metrics import PoolMetrics
+        from ..models.processor_shares import ProcessorShares
+        from ..models.throughput import Throughput
 
         d = dict(src_dict)
         cpu = ProcessorShares.from_dict(d.pop("cpu"))

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -50,7 +50,7 @@ class QueueDefinition:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
+        from ..models.rate_limit_type_0 import RateLimitType0
 
         max_concurrency: int | None | Unset
         if isinstance(self.max_concurrency, Unset):
@@ -142,10 +142,10 @@ class QueueDefinition:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.job_rules import JobRules  # noqa: PLC0415
-        from ..models.rate_limit_type_0 import RateLimitType0  # noqa: PLC0415
-        from ..models.task_schedule import TaskSchedule  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.job_rules import JobRules
+        from ..models.rate_limit_type_0 import RateLimitType0
+        from ..models.task_schedule import TaskSchedule
 
         d = dict(src_dict)
 
@@ -182,7 +182,7 @@ class QueueDefinition:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0 | Unset, data)
 
@@ -199,7 +199,7 @@ class QueueDefinition:
                 componentsschemas_rate_limit_type_0 = RateLimitType0.from_dict(data)
 
                 return componentsschemas_rate_limit_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | RateLimitType0 | Unset, data)
 

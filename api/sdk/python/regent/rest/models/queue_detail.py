@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 from uuid import UUID
 
 from attrs import define as _attrs_define
@@ -167,12 +167,12 @@ class QueueDetail:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.queue_counts import QueueCounts  # noqa: PLC0415
-        from ..models.queue_options import QueueOptions  # noqa: PLC0415
-        from ..models.queue_partition import QueuePartition  # noqa: PLC0415
-        from ..models.queue_segments import QueueSegments  # noqa: PLC0415
-        from ..models.queue_task import QueueTask  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.queue_counts import QueueCounts
+        from ..models.queue_options import QueueOptions
+        from ..models.queue_partition import QueuePartition
+        from ..models.queue_segments import QueueSegments
+        from ..models.queue_task import QueueTask
 
         d = dict(src_dict)
         created_at = datetime.datetime.fromisoformat(d.pop("createdAt"))
@@ -226,7 +226,7 @@ class QueueDetail:
                 paused_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return paused_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None | Unset, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -56,9 +56,9 @@ class QueueOps:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.queue_ops_point import QueueOpsPoint  # noqa: PLC0415
-        from ..models.time_range import TimeRange  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.queue_ops_point import QueueOpsPoint
+        from ..models.time_range import TimeRange
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

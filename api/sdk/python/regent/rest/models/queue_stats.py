@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -176,7 +176,7 @@ class QueueStats:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         d = dict(src_dict)
         cleanup_policy = d.pop("cleanupPolicy")
 
@@ -191,7 +191,7 @@ class QueueStats:
                 counted_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return counted_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -218,7 +218,7 @@ class QueueStats:
                 oldest_pending_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return oldest_pending_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -281,7 +281,7 @@ class QueueStats:
                 paused_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return paused_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None | Unset, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -67,12 +67,10 @@ class QueueStatus:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.partition_status import PartitionStatus  # noqa: PLC0415
-        from ..models.queue_identity import QueueIdentity  # noqa: PLC0415
-        from ..models.queue_status_totals_doc import (
-            QueueStatusTotalsDoc,  # noqa: PLC0415
-        )
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.partition_status import PartitionStatus
+        from ..models.queue_identity import QueueIdentity
+        from ..models.queue_status_totals_doc import QueueStatusTotalsDoc
 
         d = dict(src_dict)
         partitions = []

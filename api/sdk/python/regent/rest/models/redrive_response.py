@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -93,9 +93,9 @@ class RedriveResponse:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.kept_dead_letter import KeptDeadLetter  # noqa: PLC0415
-        from ..models.redrive_result import RedriveResult  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.kept_dead_letter import KeptDeadLetter
+        from ..models.redrive_result import RedriveResult
 
         d = dict(src_dict)
         busy = d.pop("busy")

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -105,16 +105,14 @@ class RetentionPreview:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.retention_compaction import RetentionCompaction  # noqa: PLC0415
-        from ..models.retention_cut import RetentionCut  # noqa: PLC0415
-        from ..models.retention_dead_letters import (
-            RetentionDeadLetters,  # noqa: PLC0415
-        )
-        from ..models.retention_hashes import RetentionHashes  # noqa: PLC0415
-        from ..models.retention_rule_sum import RetentionRuleSum  # noqa: PLC0415
-        from ..models.retention_rules import RetentionRules  # noqa: PLC0415
-        from ..models.retention_sums import RetentionSums  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.retention_compaction import RetentionCompaction
+        from ..models.retention_cut import RetentionCut
+        from ..models.retention_dead_letters import RetentionDeadLetters
+        from ..models.retention_hashes import RetentionHashes
+        from ..models.retention_rule_sum import RetentionRuleSum
+        from ..models.retention_rules import RetentionRules
+        from ..models.retention_sums import RetentionSums
 
         d = dict(src_dict)
         at = datetime.datetime.fromisoformat(d.pop("at"))

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -95,7 +95,7 @@ class RetentionRules:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         d = dict(src_dict)
 
         def _parse_age_before(data: object) -> datetime.datetime | None:
@@ -107,7 +107,7 @@ class RetentionRules:
                 age_before_type_0 = datetime.datetime.fromisoformat(data)
 
                 return age_before_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -122,7 +122,7 @@ class RetentionRules:
                 completed_before_type_0 = datetime.datetime.fromisoformat(data)
 
                 return completed_before_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -137,7 +137,7 @@ class RetentionRules:
                 evict_before_type_0 = datetime.datetime.fromisoformat(data)
 
                 return evict_before_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -152,7 +152,7 @@ class RetentionRules:
                 hashes_before_type_0 = datetime.datetime.fromisoformat(data)
 
                 return hashes_before_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -174,7 +174,7 @@ class RetentionRules:
                 hold_before_type_0 = datetime.datetime.fromisoformat(data)
 
                 return hold_before_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -71,11 +71,11 @@ class RetentionSeries:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.retention_bucket import RetentionBucket  # noqa: PLC0415
-        from ..models.retention_deleted import RetentionDeleted  # noqa: PLC0415
-        from ..models.retention_grouped import RetentionGrouped  # noqa: PLC0415
-        from ..models.retention_range import RetentionRange  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.retention_bucket import RetentionBucket
+        from ..models.retention_deleted import RetentionDeleted
+        from ..models.retention_grouped import RetentionGrouped
+        from ..models.retention_range import RetentionRange
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

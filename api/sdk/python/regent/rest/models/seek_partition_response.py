@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -88,8 +88,8 @@ class SeekPartitionResponse:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.seek_preview import SeekPreview  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.seek_preview import SeekPreview
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
@@ -111,7 +111,7 @@ class SeekPartitionResponse:
                 target_timestamp_type_0 = datetime.datetime.fromisoformat(data)
 
                 return target_timestamp_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import Any, TypeVar, cast
+from typing import Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -126,7 +126,7 @@ class SinkStatus:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         d = dict(src_dict)
 
         def _parse_archived_until(data: object) -> datetime.datetime | None:
@@ -138,7 +138,7 @@ class SinkStatus:
                 archived_until_type_0 = datetime.datetime.fromisoformat(data)
 
                 return archived_until_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -166,7 +166,7 @@ class SinkStatus:
                 last_commit_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_commit_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 
@@ -188,7 +188,7 @@ class SinkStatus:
                 last_error_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return last_error_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -77,16 +77,12 @@ class StatsSummary:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
         from ..models.stats_summary_namespaces_struct import (
-            StatsSummaryNamespacesStruct,  # noqa: PLC0415
+            StatsSummaryNamespacesStruct,
         )
-        from ..models.stats_summary_system_struct import (
-            StatsSummarySystemStruct,  # noqa: PLC0415
-        )
-        from ..models.stats_summary_tasks_struct import (
-            StatsSummaryTasksStruct,  # noqa: PLC0415
-        )
+        from ..models.stats_summary_system_struct import StatsSummarySystemStruct
+        from ..models.stats_summary_tasks_struct import StatsSummaryTasksStruct
 
         d = dict(src_dict)
         engine = StatsSummaryEngine(d.pop("engine"))

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -111,15 +111,15 @@ class Status:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.consumed_queue import ConsumedQueue  # noqa: PLC0415
-        from ..models.status_errors import StatusErrors  # noqa: PLC0415
-        from ..models.status_leases import StatusLeases  # noqa: PLC0415
-        from ..models.status_letters import StatusLetters  # noqa: PLC0415
-        from ..models.status_messages import StatusMessages  # noqa: PLC0415
-        from ..models.status_worker import StatusWorker  # noqa: PLC0415
-        from ..models.throughput_point import ThroughputPoint  # noqa: PLC0415
-        from ..models.time_range import TimeRange  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.consumed_queue import ConsumedQueue
+        from ..models.status_errors import StatusErrors
+        from ..models.status_leases import StatusLeases
+        from ..models.status_letters import StatusLetters
+        from ..models.status_messages import StatusMessages
+        from ..models.status_worker import StatusWorker
+        from ..models.throughput_point import ThroughputPoint
+        from ..models.time_range import TimeRange
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -73,9 +73,9 @@ class StatusMessages:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.request_counts import RequestCounts  # noqa: PLC0415
-        from ..models.request_efficiency import RequestEfficiency  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.request_counts import RequestCounts
+        from ..models.request_efficiency import RequestEfficiency
 
         d = dict(src_dict)
         batch_efficiency = RequestEfficiency.from_dict(d.pop("batchEfficiency"))

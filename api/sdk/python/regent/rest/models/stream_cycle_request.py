@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -89,10 +89,10 @@ class StreamCycleRequest:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.stream_ack import StreamAck  # noqa: PLC0415
-        from ..models.stream_push_item import StreamPushItem  # noqa: PLC0415
-        from ..models.stream_state_op import StreamStateOp  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.stream_ack import StreamAck
+        from ..models.stream_push_item import StreamPushItem
+        from ..models.stream_state_op import StreamStateOp
 
         d = dict(src_dict)
         partition_id = d.pop("partition_id")

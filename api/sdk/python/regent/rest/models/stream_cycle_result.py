@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -48,9 +48,7 @@ class StreamCycleResult:
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
-        from ..models.stream_ack_result_type_0 import (
-            StreamAckResultType0,  # noqa: PLC0415
-        )
+        from ..models.stream_ack_result_type_0 import StreamAckResultType0
 
         ack_result: dict[str, Any] | None
         if isinstance(self.ack_result, StreamAckResultType0):
@@ -108,11 +106,9 @@ class StreamCycleResult:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.stream_ack_result_type_0 import (
-            StreamAckResultType0,  # noqa: PLC0415
-        )
-        from ..models.stream_push_result import StreamPushResult  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.stream_ack_result_type_0 import StreamAckResultType0
+        from ..models.stream_push_result import StreamPushResult
 
         d = dict(src_dict)
 
@@ -127,7 +123,7 @@ class StreamCycleResult:
                 )
 
                 return componentsschemas_stream_ack_result_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(None | StreamAckResultType0, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -67,19 +67,13 @@ class SystemValues:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.leaf import Leaf  # noqa: PLC0415
-        from ..models.system_values_cpu_struct import (
-            SystemValuesCPUStruct,  # noqa: PLC0415
-        )
-        from ..models.system_values_database_struct import (
-            SystemValuesDatabaseStruct,  # noqa: PLC0415
-        )
-        from ..models.system_values_memory_struct import (
-            SystemValuesMemoryStruct,  # noqa: PLC0415
-        )
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.leaf import Leaf
+        from ..models.system_values_cpu_struct import SystemValuesCPUStruct
+        from ..models.system_values_database_struct import SystemValuesDatabaseStruct
+        from ..models.system_values_memory_struct import SystemValuesMemoryStruct
         from ..models.system_values_shared_state_struct import (
-            SystemValuesSharedStateStruct,  # noqa: PLC0415
+            SystemValuesSharedStateStruct,
         )
 
         d = dict(src_dict)

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -134,11 +134,11 @@ class TaskStats:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.task_activity import TaskActivity  # noqa: PLC0415
-        from ..models.task_function import TaskFunction  # noqa: PLC0415
-        from ..models.task_health import TaskHealth  # noqa: PLC0415
-        from ..models.unfinished_jobs import UnfinishedJobs  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.task_activity import TaskActivity
+        from ..models.task_function import TaskFunction
+        from ..models.task_health import TaskHealth
+        from ..models.unfinished_jobs import UnfinishedJobs
 
         d = dict(src_dict)
         consumer_group = d.pop("consumerGroup")
@@ -152,7 +152,7 @@ class TaskStats:
                 counted_at_type_0 = datetime.datetime.fromisoformat(data)
 
                 return counted_at_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(datetime.datetime | None, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -92,10 +92,10 @@ class TransactionRequest:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.kv_operation import KVOperation  # noqa: PLC0415
-        from ..models.timer_operation import TimerOperation  # noqa: PLC0415
-        from ..models.transaction_operation import TransactionOperation  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.kv_operation import KVOperation
+        from ..models.timer_operation import TimerOperation
+        from ..models.transaction_operation import TransactionOperation
 
         d = dict(src_dict)
         operations = []
@@ -116,7 +116,7 @@ class TransactionRequest:
                 required_leases_type_0 = cast(list[str], data)
 
                 return required_leases_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(list[str] | None | Unset, data)
 
@@ -138,7 +138,7 @@ class TransactionRequest:
                     kv_type_0.append(kv_type_0_item)
 
                 return kv_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(list[KVOperation] | None | Unset, data)
 
@@ -162,7 +162,7 @@ class TransactionRequest:
                     timers_type_0.append(timers_type_0_item)
 
                 return timers_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(list[TimerOperation] | None | Unset, data)
 

@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -80,12 +80,12 @@ class WorkerMetrics:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.delivered_lag import DeliveredLag  # noqa: PLC0415
-        from ..models.time_range import TimeRange  # noqa: PLC0415
-        from ..models.worker_point import WorkerPoint  # noqa: PLC0415
-        from ..models.worker_status import WorkerStatus  # noqa: PLC0415
-        from ..models.worker_summary import WorkerSummary  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.delivered_lag import DeliveredLag
+        from ..models.time_range import TimeRange
+        from ..models.worker_point import WorkerPoint
+        from ..models.worker_status import WorkerStatus
+        from ..models.worker_summary import WorkerSummary
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

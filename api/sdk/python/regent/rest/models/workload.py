@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -72,10 +72,10 @@ class Workload:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.time_range import TimeRange  # noqa: PLC0415
-        from ..models.workload_row import WorkloadRow  # noqa: PLC0415
-        from ..models.workload_sums import WorkloadSums  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.time_range import TimeRange
+        from ..models.workload_row import WorkloadRow
+        from ..models.workload_sums import WorkloadSums
 
         d = dict(src_dict)
         bucket_minutes = d.pop("bucketMinutes")

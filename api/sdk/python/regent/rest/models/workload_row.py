@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -73,10 +73,10 @@ class WorkloadRow:
         return field_dict
 
     @classmethod
-    def from_dict(cls: type[T], src_dict: Mapping[str, Any]) -> T:
-        from ..models.workload_now import WorkloadNow  # noqa: PLC0415
-        from ..models.workload_series import WorkloadSeries  # noqa: PLC0415
-        from ..models.workload_window import WorkloadWindow  # noqa: PLC0415
+    def from_dict(cls, src_dict: Mapping[str, Any]) -> Self:
+        from ..models.workload_now import WorkloadNow
+        from ..models.workload_series import WorkloadSeries
+        from ..models.workload_window import WorkloadWindow
 
         d = dict(src_dict)
         key = d.pop("key")

@@ -25,6 +25,7 @@ def _get_kwargs(
     last_offset: int | Unset = -1,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -16,6 +16,7 @@ def _get_kwargs(
     partition: str | Unset = "Default",
     key: str,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

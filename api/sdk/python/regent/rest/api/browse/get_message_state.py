@@ -15,6 +15,7 @@ def _get_kwargs(
     partition_id: str,
     offset: int,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/partitions/{partition_id}/messages/{offset}".format(

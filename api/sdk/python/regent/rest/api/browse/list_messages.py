@@ -26,6 +26,7 @@ def _get_kwargs(
     state: str | Unset = UNSET,
     preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

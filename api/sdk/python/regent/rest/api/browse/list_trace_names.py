@@ -15,6 +15,7 @@ def _get_kwargs(
     limit: int | Unset = 50,
     offset: int | Unset = 0,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["limit"] = limit

@@ -15,6 +15,7 @@ def _get_kwargs(
     partition_id: str,
     transaction_id: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/traces/{partition_id}/{transaction_id}".format(

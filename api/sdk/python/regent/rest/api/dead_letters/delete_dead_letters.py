@@ -15,6 +15,7 @@ def _get_kwargs(
     queue: str | Unset = UNSET,
     consumer_group: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -22,6 +22,7 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

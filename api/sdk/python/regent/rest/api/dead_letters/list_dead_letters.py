@@ -18,6 +18,7 @@ def _get_kwargs(
     offset: int | Unset = 0,
     preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -39,7 +39,7 @@ def _get_kwargs(
 
 def _parse_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
     if response.status_code == 200:
         response_200 = ReplayResponse.from_dict(response.json())
 
@@ -89,7 +89,7 @@ def _parse_response(
                 response_500_type_0 = ReplayFailure.from_dict(data)
 
                 return response_500_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             if not isinstance(data, dict):
                 raise TypeError()
@@ -110,7 +110,7 @@ def _parse_response(
                 response_503_type_0 = ReplayFailure.from_dict(data)
 
                 return response_503_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             if not isinstance(data, dict):
                 raise TypeError()
@@ -130,7 +130,7 @@ def _parse_response(
 
 def _build_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Response[Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
     return Response(
         status_code=HTTPStatus(response.status_code),
         content=response.content,
@@ -144,7 +144,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     body: ReplayRequest | Unset = UNSET,
-) -> Response[Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
@@ -182,7 +182,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     body: ReplayRequest | Unset = UNSET,
-) -> Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
@@ -215,7 +215,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     body: ReplayRequest | Unset = UNSET,
-) -> Response[Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingDeadLetter | ReplayResponse]:
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes
@@ -251,7 +251,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     body: ReplayRequest | Unset = UNSET,
-) -> Error | Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingDeadLetter | ReplayResponse | None:
     """Move a dead letter back to its queue
 
      In one transaction, appends the message to a partition with the transactionId dlq:<id> and deletes

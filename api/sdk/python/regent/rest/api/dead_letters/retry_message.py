@@ -20,6 +20,7 @@ def _get_kwargs(
     only_group: str | Unset = UNSET,
     all_groups: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["onlyGroup"] = only_group
@@ -42,7 +43,7 @@ def _get_kwargs(
 
 def _parse_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     if response.status_code == 200:
         response_200 = ReplayResponse.from_dict(response.json())
 
@@ -92,7 +93,7 @@ def _parse_response(
                 response_500_type_0 = ReplayFailure.from_dict(data)
 
                 return response_500_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             if not isinstance(data, dict):
                 raise TypeError()
@@ -113,7 +114,7 @@ def _parse_response(
                 response_503_type_0 = ReplayFailure.from_dict(data)
 
                 return response_503_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             if not isinstance(data, dict):
                 raise TypeError()
@@ -133,7 +134,7 @@ def _parse_response(
 
 def _build_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingMessage | ReplayResponse]:
     return Response(
         status_code=HTTPStatus(response.status_code),
         content=response.content,
@@ -149,7 +150,7 @@ def sync_detailed(
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
     all_groups: str | Unset = UNSET,
-) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
      Equivalent to redriving that dead letter.
@@ -191,7 +192,7 @@ def sync(
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
     all_groups: str | Unset = UNSET,
-) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
      Equivalent to redriving that dead letter.
@@ -228,7 +229,7 @@ async def asyncio_detailed(
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
     all_groups: str | Unset = UNSET,
-) -> Response[Error | Error | ReplayFailure | MissingMessage | ReplayResponse]:
+) -> Response[Error | ReplayFailure | MissingMessage | ReplayResponse]:
     """Move the newest dead letter of a message back to its queue
 
      Equivalent to redriving that dead letter.
@@ -268,7 +269,7 @@ async def asyncio(
     client: AuthenticatedClient,
     only_group: str | Unset = UNSET,
     all_groups: str | Unset = UNSET,
-) -> Error | Error | ReplayFailure | MissingMessage | ReplayResponse | None:
+) -> Error | ReplayFailure | MissingMessage | ReplayResponse | None:
     """Move the newest dead letter of a message back to its queue
 
      Equivalent to redriving that dead letter.

@@ -24,6 +24,7 @@ def _get_kwargs(
     after: str | Unset = UNSET,
     preview: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

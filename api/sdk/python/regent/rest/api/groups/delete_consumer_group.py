@@ -16,6 +16,7 @@ def _get_kwargs(
     *,
     delete_metadata: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["deleteMetadata"] = delete_metadata

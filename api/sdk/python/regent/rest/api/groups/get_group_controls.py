@@ -15,6 +15,7 @@ def _get_kwargs(
     group: str,
     queue: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/consumer-groups/{group}/queues/{queue}/controls".format(
@@ -28,7 +29,7 @@ def _get_kwargs(
 
 def _parse_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     if response.status_code == 200:
 
         def _parse_response_200(data: object) -> GroupControlsType0 | None:
@@ -42,7 +43,7 @@ def _parse_response(
                 )
 
                 return componentsschemas_group_controls_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(GroupControlsType0 | None, data)
 
@@ -142,7 +143,7 @@ def sync(
     queue: str,
     *,
     client: AuthenticatedClient,
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     """Get the pause and limits of a group
 
      The queue must exist, but the group need not.
@@ -205,7 +206,7 @@ async def asyncio(
     queue: str,
     *,
     client: AuthenticatedClient,
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     """Get the pause and limits of a group
 
      The queue must exist, but the group need not.

@@ -16,6 +16,7 @@ def _get_kwargs(
     consumer_group: str | Unset = UNSET,
     max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["minLagSeconds"] = min_lag_seconds

@@ -38,7 +38,7 @@ def _get_kwargs(
 
 def _parse_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     if response.status_code == 200:
 
         def _parse_response_200(data: object) -> GroupControlsType0 | None:
@@ -52,7 +52,7 @@ def _parse_response(
                 )
 
                 return componentsschemas_group_controls_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             return cast(GroupControlsType0 | None, data)
 
@@ -173,7 +173,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     body: GroupControlsRequest,
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent
@@ -246,7 +246,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     body: GroupControlsRequest,
-) -> Error | GroupControlsType0 | None | None:
+) -> Error | GroupControlsType0 | None:
     """Pause, resume or limit a group
 
      The controls apply to all consumers of the group together, on every server and in SQL. An absent

@@ -14,6 +14,7 @@ def _get_kwargs(
     *,
     queue: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

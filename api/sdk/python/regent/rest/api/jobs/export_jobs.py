@@ -26,6 +26,7 @@ def _get_kwargs(
     exclude_postponed: bool | Unset = UNSET,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

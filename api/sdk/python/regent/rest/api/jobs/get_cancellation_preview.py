@@ -16,6 +16,7 @@ def _get_kwargs(
     *,
     consumer_group: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["consumerGroup"] = consumer_group

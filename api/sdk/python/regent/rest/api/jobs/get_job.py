@@ -17,6 +17,7 @@ def _get_kwargs(
     consumer_group: str | Unset = UNSET,
     explain: bool | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["consumerGroup"] = consumer_group

@@ -17,6 +17,7 @@ def _get_kwargs(
     after: str | Unset = UNSET,
     limit: int | Unset = 1000,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["after"] = after

@@ -15,6 +15,7 @@ def _get_kwargs(
     queue: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -19,6 +19,7 @@ def _get_kwargs(
     limit: int | Unset = 1000,
     failed: bool | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["name"] = name

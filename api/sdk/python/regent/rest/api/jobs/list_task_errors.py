@@ -14,6 +14,7 @@ def _get_kwargs(
     *,
     queue: str,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

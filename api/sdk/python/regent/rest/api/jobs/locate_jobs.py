@@ -16,6 +16,7 @@ def _get_kwargs(
     queue: str | Unset = UNSET,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["transactionId"] = transaction_id

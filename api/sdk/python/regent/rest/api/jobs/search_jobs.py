@@ -28,6 +28,7 @@ def _get_kwargs(
     after: str | Unset = UNSET,
     sort: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -15,6 +15,7 @@ def _get_kwargs(
     ns: str,
     key: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/kv/{ns}/{key}".format(

@@ -27,6 +27,7 @@ def _get_kwargs(
     task: str | Unset = UNSET,
     worker: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["batch"] = batch

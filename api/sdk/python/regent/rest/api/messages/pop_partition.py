@@ -33,6 +33,7 @@ def _get_kwargs(
     unordered_batch: int | Unset = UNSET,
     refuse_jobs: bool | Unset = False,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["batch"] = batch

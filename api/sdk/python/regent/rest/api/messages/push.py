@@ -32,7 +32,7 @@ def _get_kwargs(
 
 def _parse_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Error | Error | list[PushResult] | list[PushResult] | None:
+) -> Error | list[PushResult] | None:
     if response.status_code == 201:
         response_201 = []
         _response_201 = response.json()
@@ -92,7 +92,7 @@ def _parse_response(
                 response_503_type_0 = Error.from_dict(data)
 
                 return response_503_type_0
-            except (TypeError, ValueError, AttributeError, KeyError):
+            except TypeError, ValueError, AttributeError, KeyError:
                 pass
             if not isinstance(data, list):
                 raise TypeError()
@@ -119,7 +119,7 @@ def _parse_response(
 
 def _build_response(
     *, client: AuthenticatedClient | Client, response: httpx.Response
-) -> Response[Error | Error | list[PushResult] | list[PushResult]]:
+) -> Response[Error | list[PushResult]]:
     return Response(
         status_code=HTTPStatus(response.status_code),
         content=response.content,
@@ -132,7 +132,7 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     body: PushRequest,
-) -> Response[Error | Error | list[PushResult] | list[PushResult]]:
+) -> Response[Error | list[PushResult]]:
     """Store messages
 
      Returns one result per item, in request order. An error status means that nothing was stored, unless
@@ -166,7 +166,7 @@ def sync(
     *,
     client: AuthenticatedClient,
     body: PushRequest,
-) -> Error | Error | list[PushResult] | list[PushResult] | None:
+) -> Error | list[PushResult] | None:
     """Store messages
 
      Returns one result per item, in request order. An error status means that nothing was stored, unless
@@ -195,7 +195,7 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     body: PushRequest,
-) -> Response[Error | Error | list[PushResult] | list[PushResult]]:
+) -> Response[Error | list[PushResult]]:
     """Store messages
 
      Returns one result per item, in request order. An error status means that nothing was stored, unless
@@ -227,7 +227,7 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     body: PushRequest,
-) -> Error | Error | list[PushResult] | list[PushResult] | None:
+) -> Error | list[PushResult] | None:
     """Store messages
 
      Returns one result per item, in request order. An error status means that nothing was stored, unless

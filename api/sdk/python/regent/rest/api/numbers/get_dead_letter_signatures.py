@@ -15,6 +15,7 @@ def _get_kwargs(
     queue: str | Unset = UNSET,
     limit: int | Unset = 200,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -19,6 +19,7 @@ def _get_kwargs(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["from"] = from_

@@ -17,6 +17,7 @@ def _get_kwargs(
     limit: int | Unset = 20,
     namespace: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

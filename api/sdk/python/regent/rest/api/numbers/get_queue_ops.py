@@ -16,6 +16,7 @@ def _get_kwargs(
     to: str | Unset = UNSET,
     queue: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["from"] = from_

@@ -16,6 +16,7 @@ def _get_kwargs(
     *,
     max_partitions: int | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["maxPartitions"] = max_partitions

@@ -17,6 +17,7 @@ def _get_kwargs(
     queue: str | Unset = UNSET,
     group_by: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["from"] = from_

@@ -16,6 +16,7 @@ def _get_kwargs(
     consumer_group: str | Unset = UNSET,
     seconds: int | Unset = 900,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

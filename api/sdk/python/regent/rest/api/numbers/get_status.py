@@ -18,6 +18,7 @@ def _get_kwargs(
     namespace: str | Unset = UNSET,
     task: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["from"] = from_

@@ -17,6 +17,7 @@ def _get_kwargs(
     hostname: str | Unset = UNSET,
     worker_id: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["from"] = from_

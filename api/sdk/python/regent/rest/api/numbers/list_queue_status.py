@@ -20,6 +20,7 @@ def _get_kwargs(
     limit: int | Unset = 100,
     offset: int | Unset = 0,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["queue"] = queue

@@ -15,6 +15,7 @@ def _get_kwargs(
     limit: int | Unset = 100,
     size_bytes: int | Unset = 107374182400,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["limit"] = limit

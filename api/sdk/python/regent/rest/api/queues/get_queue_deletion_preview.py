@@ -14,6 +14,7 @@ from ...types import Response
 def _get_kwargs(
     queue: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/resources/queues/{queue}/deletion-preview".format(

@@ -18,6 +18,7 @@ def _get_kwargs(
     max_partitions: int | Unset = UNSET,
     partitions: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["group"] = group

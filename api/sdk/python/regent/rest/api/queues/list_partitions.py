@@ -22,6 +22,7 @@ def _get_kwargs(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["consumerGroup"] = consumer_group

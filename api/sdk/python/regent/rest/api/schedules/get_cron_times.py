@@ -15,6 +15,7 @@ def _get_kwargs(
     cron: str,
     timezone: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["cron"] = cron

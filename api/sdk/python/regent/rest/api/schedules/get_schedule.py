@@ -15,6 +15,7 @@ def _get_kwargs(
     queue: str,
     name: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/schedules/{queue}/{name}".format(

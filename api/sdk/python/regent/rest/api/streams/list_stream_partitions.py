@@ -18,6 +18,7 @@ def _get_kwargs(
     after: str | Unset = UNSET,
     limit: int | Unset = 100,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["ripe_at_or_before"] = ripe_at_or_before

@@ -18,6 +18,7 @@ def _get_kwargs(
     start: str | Unset = UNSET,
     limit: int | Unset = 100,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["start"] = start

@@ -17,6 +17,7 @@ def _get_kwargs(
     *,
     txn: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["txn"] = txn

@@ -15,6 +15,7 @@ def _get_kwargs(
     queue: str,
     timer_key: str,
 ) -> dict[str, Any]:
+
     _kwargs: dict[str, Any] = {
         "method": "get",
         "url": "/api/v1/timers/{queue}/{timer_key}".format(

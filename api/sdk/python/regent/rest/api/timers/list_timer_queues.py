@@ -15,6 +15,7 @@ def _get_kwargs(
     limit: int | Unset = 100,
     after: str | Unset = UNSET,
 ) -> dict[str, Any]:
+
     params: dict[str, Any] = {}
 
     params["limit"] = limit
