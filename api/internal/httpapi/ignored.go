@@ -145,17 +145,18 @@ const maxUnusedBody = 64 << 10
 // peekBody returns the body, and leaves it and any error for Huma to read. It stops at maxBytes, unless that is 0.
 func peekBody(ctx huma.Context, r *http.Request, maxBytes int64) []byte {
 	op := ctx.Operation()
+	limit := op.MaxBodyBytes + 1 // the further byte shows that a body is too large
 	if op.BodyReadTimeout > 0 {
 		_ = ctx.SetReadDeadline(time.Now().Add(op.BodyReadTimeout))
 	}
 	if op.RequestBody == nil {
-		body, _ := io.ReadAll(io.LimitReader(r.Body, min(op.MaxBodyBytes, maxUnusedBody)))
+		body, _ := io.ReadAll(io.LimitReader(r.Body, min(limit, maxUnusedBody)))
 		// Until the body is read, net/http does not notice a disconnect, and a pop would claim messages for nobody.
-		_, _ = io.CopyN(io.Discard, r.Body, op.MaxBodyBytes)
+		_, _ = io.CopyN(io.Discard, r.Body, limit)
 		_ = ctx.SetReadDeadline(time.Time{})
 		return body
 	}
-	body, err := io.ReadAll(io.LimitReader(r.Body, min(op.MaxBodyBytes, cmp.Or(maxBytes, op.MaxBodyBytes))))
+	body, err := io.ReadAll(io.LimitReader(r.Body, min(limit, cmp.Or(maxBytes, limit))))
 	if err != nil {
 		r.Body = failedBody{r.Body, err}
 		return nil

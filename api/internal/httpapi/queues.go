@@ -58,9 +58,8 @@ func (h *queueHandler) register(api *router) {
 			"given at the top level. An option that differs from a known one only in case or punctuation is rejected, and " +
 			"other unknown ones are ignored and listed in warnings. An invalid value is rejected, " +
 			"with its name in invalid, and nothing changes.",
-		RequestBody:  jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
-		MaxBodyBytes: h.cfg.MaxBodyBytes,
-		Responses:    map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
+		RequestBody: jsonBody[wire.ConfigureRequest](api, "The queue and the options to set.", configureExample()),
+		Responses:   map[string]*huma.Response{"200": jsonReply[wire.ConfigureResponse](api, "The whole configuration as it now stands.", nil)},
 	}, h.configureQueue)
 	route(api, auth.ReadOnly, huma.Operation{
 		OperationID: "list-queues", Method: http.MethodGet, Path: "/api/v1/resources/queues", Tags: []string{"queues"},

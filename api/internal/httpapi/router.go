@@ -35,7 +35,7 @@ func newRouter(cfg Config) *router {
 func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler func(context.Context, *I) (*O, error)) {
 	api.rules[op.Method+" "+op.Path], op.Metadata = rule, map[string]any{accessKey: rule}
 	if rule != auth.Public {
-		op.MaxBodyBytes = cmp.Or(op.MaxBodyBytes, api.cfg.MaxBodyBytes+1) // Huma rejects a body of exactly its limit
+		op.MaxBodyBytes = cmp.Or(op.MaxBodyBytes, api.cfg.MaxBodyBytes)
 		op.BodyReadTimeout = api.cfg.BodyTimeout
 		op.Errors = append(op.Errors, http.StatusBadRequest, http.StatusServiceUnavailable)
 		if op.Method == http.MethodPost || op.Method == http.MethodPut || op.Method == http.MethodPatch {
