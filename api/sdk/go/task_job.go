@@ -186,7 +186,7 @@ func (j *Job[R]) status(job rest.Job) (JobStatus[R], error) {
 	}
 	if err := json.Unmarshal(job.Output, &status.Output); err != nil {
 		status.Output = nil
-		return status, fmt.Errorf("the output does not match the type that task %q returns: %w", j.task, err)
+		return status, fmt.Errorf("the output does not match the type that task %q returns: %s", j.task, describeMismatch[R](err))
 	}
 	return status, nil
 }

@@ -127,7 +127,7 @@ func decodeRecorded[T any](text json.RawMessage) (value T, err error) {
 		return value, nil
 	}
 	if err := json.Unmarshal(text, &value); err != nil {
-		return *new(T), errors.New("cannot be decoded: " + describeMismatch(err))
+		return *new(T), errors.New("cannot be decoded: " + describeMismatch[T](err))
 	}
 	return value, nil
 }

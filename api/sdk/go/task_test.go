@@ -2,6 +2,7 @@ package regent_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -178,12 +179,19 @@ func (f taskFixture) undecodableSecrets(t *testing.T) {
 		Code  int8
 		At    time.Time
 		Tries map[string]int
+		Pin   int `json:"pin,string"`
+		Seen  map[int8]bool
+		Cards []*struct {
+			Limits map[string]struct{ Day int } `json:"by_shop"`
+		}
 	}
 	task := regent.NewTask(t.Name(), regent.TaskOptions[login]{Rollout: -1}, func(context.Context, regent.Message[login]) error { return nil })
 	other := regent.NewTask[map[string]any](t.Name(), regent.TaskOptions[map[string]any]{}, nil)
 	startWorker(t, f.c, quiet, task)
 	for named, payload := range map[string]map[string]any{
 		"Code": {"Code": 493817}, "time.ParseError": {"At": "493817"}, "Tries": {"Tries": map[string]string{"493817": ""}},
+		"pin": {"pin": "x493817"}, "Seen": {"Seen": map[string]bool{"493817": true}},
+		"Cards.by_shop of type int": {"Cards": json.RawMessage(`[{"by_shop": {"a.493817": {"Day": ""}}}]`)},
 	} {
 		job := must(other.Enqueue(t.Context(), f.c, payload))
 		requireFailure(t, job, rest.JobDeadLetter, named)
