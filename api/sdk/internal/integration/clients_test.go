@@ -131,8 +131,8 @@ var (
 		product: "build/integration/tasks.test.js", sources: []string{"src", "scenarios", "integration/*.ts", "tsconfig*.json", "package.json"}}
 	python = toolChain{dir: "python", build: []string{pythonProgram, "-m", "compileall", "-q", "regent"}, fetch: []string{tool("install/python")},
 		probe: []string{"python3", "-c", "import ensurepip, sys; assert sys.version_info >= (3, 15)"}} // venv needs ensurepip
-	// pythonProgram is the virtual environment's interpreter, relative to the client's directory.
-	pythonProgram = filepath.Join("..", "..", "..", ".cache", "python", "bin", "python")
+	// pythonProgram is the virtual environment's interpreter. Python warns if its path is not absolute.
+	pythonProgram = filepath.Join(root, ".cache", "python", "bin", "python")
 )
 
 // clientEnv returns the environment of a client program. It has no root certificates, which httpx would spend a fifth of

@@ -74,7 +74,7 @@ const stub = (name: string, ...results: unknown[]) => async (...args: unknown[])
 
 func buildPythonExamples(t *testing.T, examples []*example) func(*example) []string {
 	requireTools(t, &python)
-	dir, interpreter := t.TempDir(), must(filepath.Abs(filepath.Join(python.dir, pythonProgram)))
+	dir, interpreter := t.TempDir(), pythonProgram
 	for _, e := range examples {
 		source := pythonPrelude
 		for _, s := range e.stubs {

@@ -22,7 +22,7 @@ import (
 //test:slow
 func TestManualRestartsAChangedWorker(t *testing.T) {
 	page := string(must(os.ReadFile("../../docs/jobs/workers.md")))
-	programs := filepath.Dir(must(filepath.Abs(filepath.Join(python.dir, pythonProgram))))
+	programs := filepath.Dir(pythonProgram)
 	for _, c := range []struct {
 		tools                 *toolChain
 		watcher, file, source string

@@ -1,3 +1,4 @@
+import functools
 import importlib
 import os
 import time
@@ -29,8 +30,12 @@ async def note_async(text: str) -> str:
     return text.upper()
 
 
+def plain_decorator(function: Any) -> Any:
+    return functools.wraps(function)(lambda *args: function(*args))
+
+
 @task
-@transaction.atomic
+@plain_decorator
 async def note_under_a_plain_decorator(text: str) -> str:
     await Note.objects.acreate(text=text)
     return text.upper()
