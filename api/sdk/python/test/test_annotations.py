@@ -1,10 +1,11 @@
 """Annotations that name, without quotes, a later definition or one that only the type checker imports."""
 
 import functools
+import multiprocessing
 import unittest
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from regent import Message, Regent, step
 from regent._core._decoders import handler_value_type
@@ -17,6 +18,9 @@ if TYPE_CHECKING:
 @dataclass
 class Order:
     customer: str
+
+
+OrderMessage = Message[Order]
 
 
 def logged[**P, R](function: Callable[P, R]) -> Callable[P, R]:
@@ -80,3 +84,46 @@ class Deferred(unittest.TestCase):
 
         self.assertEqual([handler_value_type(typed), handler_value_type(untyped)], [Order, Any])
         self.assertRaisesRegex(TypeError, "Decimal.*pass value_type", handler_value_type, unknown)
+
+    def test_a_handler_may_name_its_message_by_an_alias(self) -> None:
+        def one(message: OrderMessage) -> Decimal | None: ...
+
+        def batch(messages: list[OrderMessage], price: Decimal | None = None) -> None: ...
+
+        self.assertEqual([handler_value_type(one), handler_value_type(batch)], [Order, Order])
+
+    def test_another_annotation_may_be_valid_only_for_the_type_checker(self) -> None:
+        def no_operator(message: Message[Order], lock: multiprocessing.Lock | None = None) -> None: ...  # type: ignore[valid-type]
+
+        def no_attribute(message: Message[Order], info: functools._CacheParameters | None = None) -> None: ...
+
+        self.assertEqual([handler_value_type(no_operator), handler_value_type(no_attribute)], [Order, Order])
+
+    def test_a_local_class_beside_an_unknown_name(self) -> None:
+        @dataclass
+        class Refund:
+            cents: int
+
+        received = []
+
+        @self.regent.task("refund")
+        def refund(payload: Refund, message: Message[Decimal]) -> None:
+            received.append(payload)
+
+        refund.enqueue(Refund(5))
+        self.jobs.run()
+        self.assertEqual(received, [Refund(5)])
+
+    def test_the_members_of_a_protocol_for_the_message(self) -> None:
+        class CountedMessage(Protocol):
+            attempt: int | Decimal
+
+        attempts = []
+
+        def ship(number: int, message: CountedMessage) -> None:
+            attempts.append(message.attempt)
+
+        task: Any = self.regent.task("ship")(ship)
+        task.enqueue(1)
+        self.jobs.run()
+        self.assertEqual(attempts, [1])

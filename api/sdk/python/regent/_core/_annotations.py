@@ -1,5 +1,6 @@
 """Takes type annotations apart."""
 
+import contextlib
 import functools
 import inspect
 import types
@@ -10,11 +11,22 @@ from typing import Any
 
 
 def read_signature(function: Callable[..., Any], follow_wrapped: bool = True) -> inspect.Signature:
-    """Return a signature, whose annotations are text if one of them names something that is not defined, or not yet."""
-    try:
-        return inspect.signature(function, follow_wrapped=follow_wrapped)
-    except NameError:
-        return inspect.signature(function, follow_wrapped=follow_wrapped, annotation_format=Format.STRING)
+    """Return a signature in which an annotation is text if it cannot be evaluated, or not yet."""
+    read = functools.partial(inspect.signature, function, follow_wrapped=follow_wrapped)
+    with contextlib.suppress(Exception):  # an error that no annotation has caused is raised again below
+        return read()
+    values, texts = read(annotation_format=Format.FORWARDREF), read(annotation_format=Format.STRING)
+
+    def choose(value: Any, text: Any) -> Any:
+        return text if "ForwardRef(" in repr(value) else value
+
+    return values.replace(
+        parameters=[
+            parameter.replace(annotation=choose(parameter.annotation, texts.parameters[name].annotation))
+            for name, parameter in values.parameters.items()
+        ],
+        return_annotation=choose(values.return_annotation, texts.return_annotation),
+    )
 
 
 def evaluate(function: Any, annotation: Any) -> Any:

@@ -8,6 +8,7 @@ import json
 import re
 import types
 import typing
+from annotationlib import Format, get_annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
@@ -103,7 +104,7 @@ class TaskFunction(abc.ABC):
             name = _MESSAGE_NAME.match(str(parameter.annotation))
             return bool(name and (name[1] in ("", "Regent") or parameter.default is parameter.empty))
         if getattr(kinds[0], "_is_protocol", False) and "Message" in kinds[0].__name__:
-            members = {*vars(kinds[0]), *inspect.get_annotations(kinds[0])}
+            members = {*vars(kinds[0]), *get_annotations(kinds[0], format=Format.STRING)}
             return all(name.startswith("_") for name in members - {*dir(Message), *Message.__dataclass_fields__})
         return any(isinstance(kind, type) and issubclass(kind, Message) for kind in kinds)
 
