@@ -214,7 +214,7 @@ func (p *pusher) send(ctx context.Context, batch []job) error {
 		failed = term.WithCode(term.ExitServer, fmt.Errorf("line %d: the server could not store it: %s", batch[0].line, why))
 		return retry.RetryableError(failed)
 	})
-	if err != nil && errors.Is(err, failed) {
+	if err != nil && ctx.Err() == nil && errors.Is(err, failed) { // after an interrupt, err wraps failed too
 		p.counts.failed.Add(int64(len(batch)))
 	}
 	return err

@@ -178,3 +178,17 @@ func TestPushLargerThanMemoryLimit(t *testing.T) {
 	require.NoError(t, err)
 	require.EqualValues(t, 6, p.counts.queued.Load())
 }
+
+func TestItemsOfAnInterruptedPushHaveNotFailed(t *testing.T) {
+	t.Parallel()
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	f := newFake()
+	f.fail = func(client.PushItem) bool {
+		interrupt()
+		return true
+	}
+	p := &pusher{client: f}
+	require.ErrorIs(t, p.send(ctx, []job{{line: 1}}), context.Canceled)
+	require.Zero(t, p.counts.failed.Load())
+}
