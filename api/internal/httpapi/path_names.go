@@ -70,8 +70,8 @@ func insertPlaceholders(w http.ResponseWriter, u *url.URL) {
 func restoreNames(in reflect.Value) {
 	switch {
 	case in.Kind() == reflect.Struct:
-		for _, field := range in.Fields() {
-			restoreNames(field)
+		for i := range in.NumField() { // Fields would allocate, for every request
+			restoreNames(in.Field(i))
 		}
 	case in.Kind() != reflect.String || !in.CanSet():
 	case strings.HasPrefix(in.String(), placeholderPrefix):

@@ -65,8 +65,8 @@ func (r *request) room() int { return maxResponseBytes - r.response.Bytes()/resp
 func elementsIn(v reflect.Value) (n int) {
 	switch v = reflect.Indirect(v); {
 	case v.Kind() == reflect.Struct:
-		for _, field := range v.Fields() {
-			n += elementsIn(field)
+		for i := range v.NumField() { // Fields would allocate, for every element
+			n += elementsIn(v.Field(i))
 		}
 	case v.Kind() == reflect.Slice && v.Type().Elem().Kind() != reflect.Uint8:
 		for i := range v.Len() {
