@@ -161,21 +161,8 @@ func peekBody(ctx huma.Context, r *http.Request, maxBytes int64) []byte {
 		r.Body = failedBody{r.Body, err}
 		return nil
 	}
-	r.Body = readBody{r.Body, bytes.NewReader(body), ctx}
+	r.Body = io.NopCloser(bytes.NewReader(body)) // net/http closes the original
 	return body
-}
-
-// A readBody has arrived already, so it removes the deadline that Huma sets for it. net/http would otherwise cancel a
-// request that waits beyond that time.
-type readBody struct {
-	io.Closer
-	text    *bytes.Reader
-	request huma.Context
-}
-
-func (b readBody) Read(p []byte) (int, error) {
-	_ = b.request.SetReadDeadline(time.Time{})
-	return b.text.Read(p)
 }
 
 type failedBody struct {
