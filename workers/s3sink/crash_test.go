@@ -180,4 +180,5 @@ func TestOnlyDatabaseOutagesAreRetriedQuickly(t *testing.T) {
 		require.WithinRange(t, failures["bucket"].until, before.Add(time.Second), time.Now().Add(time.Minute))
 		require.WithinRange(t, failures["database"].until, before, time.Now().Add(databaseRetry))
 	}
+	require.Greater(t, time.Until(failures["bucket"].until), 30*time.Second, "the pause grows")
 }

@@ -155,6 +155,7 @@ func (f taskFixture) outputs(t *testing.T) {
 	require.ErrorIs(t, err, regent.ErrNoOutput)
 	_, err = wait(t, must(regent.NewTaskWithOutput[order, string](t.Name(), orderOptions{}, nil).Job(f.c, job.Reference())))
 	require.ErrorContains(t, err, "the output does not match")
+	require.ErrorContains(t, err, "returns: cannot unmarshal number into a value of type string", "the decoder's own text can quote the output")
 	requireFailure(t, must(doubling.Job(f.c, regent.JobReference(t.Name(), "", "none"))), rest.JobUnknown, "")
 }
 
