@@ -21,7 +21,7 @@ require (
 	github.com/klauspost/compress v1.21.1
 	github.com/minio/minio-go/v7 v7.4.1
 	github.com/oapi-codegen/runtime v1.11.1
-	github.com/parquet-go/parquet-go v0.34.2
+	github.com/parquet-go/parquet-go v0.33.0 // later versions write other bytes, and the sink must reproduce the objects of earlier releases
 	github.com/pierrec/lz4/v4 v4.2.1
 	github.com/pressly/goose/v3 v3.30.2
 	github.com/prometheus/client_golang v1.25.0
