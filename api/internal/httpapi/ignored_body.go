@@ -16,8 +16,8 @@ import (
 	"regent.local/regent/db/input"
 )
 
-// largeBody is the size from which a body's shape is checked before Huma decodes it. Huma collects every violation, which
-// can take 300 times the size of the body in memory.
+// largeBody is the size from which a body's shape is checked before Huma decodes it. Huma decodes all of it before it
+// validates anything, which can take many times the size of the body in memory.
 const largeBody = 64 << 10
 
 // A bodyWalk compares a body with its schema, without decoding it.

@@ -145,7 +145,7 @@ func TestQueueApply(t *testing.T) {
 			require.Equal(t, 0, got.Code, got.Err)
 			var q queueInfo
 			require.NoError(t, json.Unmarshal([]byte(got.Out), &q))
-			return fmt.Sprintf("%s %s %s %s", q.Options["leaseTime"], q.Options["retryLimit"], q.Options["retentionMessages"], q.Options["namespace"])
+			return fmt.Sprintf("%s %s %s %s", q.Options["leaseTime"], q.Options["retryLimit"], string(q.Options["retentionMessages"]), q.Options["namespace"])
 		}
 		require.Equal(t, 0, clitest.Call(t, "", clitest.With(backend, "queue", "configure", a, "--retry-limit", "9")...).Code)
 		two := "queue: qa\nnamespace: shop\noptions: {leaseTime: 30}\n---\nqueue: qb\n"

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"io"
@@ -69,11 +70,11 @@ func (j *jsonReader) explain(err error) error {
 
 // CurlyQuote returns advice if text stops being JSON at a typographic quote, and otherwise "".
 func CurlyQuote(text []byte) string {
-	invalid, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(json.RawMessage)))
-	if !ok || invalid.Offset < 1 {
+	invalid, ok := errors.AsType[*jsontext.SyntacticError](jsonv2.Unmarshal(text, new(jsontext.Value), jsontext.AllowDuplicateNames(true)))
+	if !ok {
 		return ""
 	}
-	if quote, _ := utf8.DecodeRune(text[invalid.Offset-1:]); strings.ContainsRune("“”„‘’‚«»", quote) {
+	if quote, _ := utf8.DecodeRune(text[invalid.ByteOffset:]); strings.ContainsRune("“”„‘’‚«»", quote) {
 		return fmt.Sprintf("%c is a curly quote, but JSON and shells need straight ones", quote)
 	}
 	return ""
