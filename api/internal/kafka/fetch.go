@@ -162,10 +162,13 @@ func (p *fetchedPartition) isPassedOver() bool { return len(p.RecordBatches) == 
 // coverGap moves a consumer past offsets that have no records, so that it reaches the end of the log. An empty batch
 // would say the same, but kafka-go starts again at offset 1 after it. So the batch has a blank record just before the
 // requested offset. Every client drops such a record, because Kafka sends whole batches wherever a fetch begins.
+// At offset 0 the batch is empty: franz-go rejects a negative offset, and kafka-go misses nothing by continuing at 1.
 func (p *fetchedPartition) coverGap() {
-	first := p.first - 1
+	first := max(p.first-1, 0)
 	w := newBatchWriter(nil, first, min(p.next-1, first+math.MaxInt32))
-	w.add(first, record{headers: []byte{0}})
+	if first < p.first {
+		w.add(first, record{headers: []byte{0}})
+	}
 	p.RecordBatches = w.finish()
 }
 
