@@ -69,8 +69,8 @@ var inputScenarios = []scenario{
 		if f.language.name == "TypeScript" {
 			return // it decodes every payload
 		}
-		deep := strings.Repeat("[", 2000) + strings.Repeat("]", 2000)
-		f.query(`SELECT status FROM queen.push_many_v1('q', ARRAY[$1, '1', '2', $1, '4']::json[], NULL, '{a,b,c,d,e}')`, deep)
+		huge := strings.Repeat("9", 5000)
+		f.query(`SELECT status FROM queen.push_many_v1('q', ARRAY[$1, '1', '2', $1, '4']::json[], NULL, '{a,b,c,d,e}')`, huge)
 		require.Equal(f, []string{"3", "7"}, f.runProgram("streamSteps"))
 		require.Regexp(f, `^a .+\nd .+$`, strings.Join(f.deadLetters(), "\n"))
 	}},

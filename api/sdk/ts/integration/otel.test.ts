@@ -179,7 +179,7 @@ await test('given providers and a propagator replace the global ones', async () 
   const queue = randomUUID();
   const [ownExporter, ownReader] = [new InMemorySpanExporter(), new Reader()];
   const client = traced({
-    tracerProvider: new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(ownExporter)] }),
+    tracerProvider: new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter: ownExporter })] }),
     meterProvider: new MeterProvider({ readers: [ownReader] }),
     propagator: { inject: (_, carrier, setter) => setter.set(carrier, 'own', 'yes'), extract: (parent) => parent, fields: () => ['own'] },
   });
