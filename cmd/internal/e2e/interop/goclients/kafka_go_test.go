@@ -83,6 +83,23 @@ func TestKafkaGoPassesARedriveToAnotherGroup(t *testing.T) {
 	requireNext(ctx, t, reader, 4, `"last"`)
 }
 
+func TestKafkaGoPassesAGapAtTheStart(t *testing.T) {
+	ctx, topic := setup(t)
+	createTopic(t, 1)
+	sql(t, `SELECT queen.push_v1($topic, '"lost"') FROM generate_series(0, 2);
+		UPDATE queen.log_segments SET payloads[1] = NULL
+		WHERE partition_id IN (SELECT p.id FROM queen.log_partitions p JOIN queen.queues q ON q.id = p.queue_id AND q.name = $topic)`)
+	reader, fetches := newReader(t, topic), int64(0)
+	go func() {
+		for fetches < 2 && ctx.Err() == nil { // the reader meets the gap while no record follows it
+			time.Sleep(10 * time.Millisecond)
+			fetches += reader.Stats().Fetches
+		}
+		sql(t, `SELECT queen.push_v1($topic, '"last"')`)
+	}()
+	requireNext(ctx, t, reader, 3, `"last"`)
+}
+
 func TestKafkaGoAdministers(t *testing.T) {
 	ctx, topic := setup(t)
 	client := &kafka.Client{Addr: kafka.TCP(broker)}
