@@ -8,6 +8,7 @@ import dis
 import importlib.util
 import inspect
 import re
+from annotationlib import Format
 from collections.abc import Callable, Iterator
 from inspect import Parameter
 from itertools import pairwise
@@ -18,7 +19,7 @@ import regent
 
 def describe_function(name: str, function: Callable[..., object]) -> Iterator[str]:
     yield f"{name} is {'async' if inspect.iscoroutinefunction(function) else 'synchronous'}"
-    parameters = inspect.signature(function).parameters.values()
+    parameters = inspect.signature(function, annotation_format=Format.FORWARDREF).parameters.values()
     required = 0
     for position, p in enumerate(parameters):
         if get_origin(p.annotation) in (Unpack, Annotated) and p.kind is Parameter.VAR_KEYWORD:

@@ -30,7 +30,7 @@ func TestGoAPIIsKept(t *testing.T) {
 			for _, name := range pkg.Scope().Names() {
 				if token.IsExported(name) && (isDocumented || strings.Contains(shown, pkg.Name()+"."+name)) {
 					for _, property := range describe(pkg.Scope().Lookup(name)) {
-						items = append(items, pkg.Path()+"."+name+": "+property)
+						items = append(items, pkg.Path()+"."+name+": "+strings.ReplaceAll(property, "interface{}", "any"))
 					}
 				}
 			}

@@ -123,6 +123,7 @@ func compileTypeScript(t *testing.T, client *tree, sources ...source) (programs 
 	project := sources[0].buildPath(client)
 	require.NoError(t, os.RemoveAll(project))
 	require.NoError(t, os.CopyFS(project, os.DirFS(sources[0].dir)))
+	require.NoError(t, os.RemoveAll(filepath.Join(project, "tsconfig.json"))) // tsc refuses it beside files in its arguments
 	require.NoError(t, os.WriteFile(filepath.Join(project, "package.json"), []byte(readFile(t, current.path("testdata/compat/package.json"))), 0o644))
 	require.NoError(t, os.Mkdir(filepath.Join(project, "node_modules"), 0o755))
 	require.NoError(t, os.Symlink(client.client(t, "ts"), filepath.Join(project, "node_modules/regent-client")))
