@@ -13,7 +13,6 @@ import httpx
 from .._core._pool import GrowingPool
 from .._django_support import _django
 from .._transport._requests import Requests
-from .._worker._advice import add_advice
 from .._worker._calls import Calls
 from .._worker._options import Options
 from .._worker._threads import ThreadedWorker
@@ -56,7 +55,6 @@ class SharedLoop:
                 runner.run(run_all())
                 ended.set()
             except BaseException as error:
-                add_advice(error)
                 self._on_exit(error)
             try:
                 runner.close()  # after an error, this cancels the loops, which release their leases

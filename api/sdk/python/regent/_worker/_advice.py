@@ -12,21 +12,16 @@ _FULL_POOLER = (
 )
 
 
-def advice_on_greenlets() -> str | None:
-    """Return the remedy if this process has greenlets in place of threads."""
+def refuse_greenlets() -> None:
+    """Raise RuntimeError if greenlets have replaced threads, because their results would not wake the event loop."""
     if (gevent := sys.modules.get("gevent.monkey")) and gevent.is_module_patched("threading"):
-        return _GREENLETS.format(library="gevent")
+        raise RuntimeError(_GREENLETS.format(library="gevent"))
     if (eventlet := sys.modules.get("eventlet.patcher")) and eventlet.is_monkey_patched("thread"):
-        return _GREENLETS.format(library="eventlet")
-    return None
+        raise RuntimeError(_GREENLETS.format(library="eventlet"))
 
 
 def add_advice(error: BaseException) -> None:
-    """Add a note to an error of a handler or of an event loop, if its text would mislead."""
-    advice, kind = None, type(error).__name__
-    if kind == "SynchronousOnlyOperation" or (kind == "RuntimeError" and "running event loop" in str(error)):
-        advice = advice_on_greenlets()
-    elif kind in ("OperationalError", "ProtocolViolation") and "query_wait_timeout" in str(error):
-        advice = _FULL_POOLER
-    if advice and advice not in getattr(error, "__notes__", ()):
-        error.add_note(advice)
+    """Add a note to an error of a handler, if its text would mislead."""
+    is_pooler = type(error).__name__ in ("OperationalError", "ProtocolViolation") and "query_wait_timeout" in str(error)
+    if is_pooler and _FULL_POOLER not in getattr(error, "__notes__", ()):
+        error.add_note(_FULL_POOLER)

@@ -18,6 +18,7 @@ from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
 from .._transport._requests import Requests
 from ..rest.models.popped_message import PoppedMessage
+from ._advice import refuse_greenlets
 from ._alone import process_gate
 from ._exits import ends_consume
 from ._idle import IdleTasks
@@ -71,6 +72,7 @@ class WorkerBase:
     _earlier_cancellations: int  # that this task had received when consume began
 
     def __init__(self, options: Options, requests: Requests, batches: bool):
+        refuse_greenlets()
         self.options = options
         self.batches = batches  # a call may have a whole lease
         self.lease_seconds = int(options.lease)

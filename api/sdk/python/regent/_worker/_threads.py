@@ -22,7 +22,6 @@ from .._core._waiting import Interrupted
 from .._django_support import _django
 from .._transport._hangup import Hangup
 from .._transport._requests import Requests
-from ._advice import add_advice
 from ._calls import Calls
 from ._options import Options
 from ._worker import Worker
@@ -111,7 +110,6 @@ class BlockingWorker(ThreadedWorker):
         try:
             runner.run(self.run())
         except BaseException as error:
-            add_advice(error)
             self._error = self._error or error
         if self.abandoned.running():  # the loop cannot close while their tasks and threads hang
             self._caller.close()

@@ -156,7 +156,6 @@ class ProductionTest(ProjectTest):
         self.migrate()
         patched = "from gevent import monkey; monkey.patch_all(); import django.core.management as m; "
         self.variables["DJANGO_SETTINGS_MODULE"] = "settings"
-        self.start("-c", patched + "m.execute_from_command_line()", "regent_worker", "default")
-        self.wait_for(lambda: self.sql("SELECT error FROM queen.log_dlq"))
-        self.assertIn("Start the worker without the patch", self.sql("SELECT error FROM queen.log_dlq")[0])
-        self.assertIn("Tasks that use the database will fail. gevent has patched", self.log())
+        log = self.python("-c", patched + "m.execute_from_command_line()", "regent_worker", "default", status=1)
+        self.assertIn("Start the worker without the patch", log)
+        self.assertEqual(self.sql("SELECT state FROM queen.jobs WHERE task = 'shop.tasks.note'"), ["pending"])

@@ -1,7 +1,6 @@
 """manage.py regent_worker."""
 
 import contextlib
-import os
 from argparse import ArgumentParser
 from typing import Any
 
@@ -11,7 +10,6 @@ from django.db import connections
 
 from ...._registry import add_all
 from ...._supervisor import _processes
-from ...._worker._advice import advice_on_greenlets
 from ...._worker._lifetime import Lifetime
 from ..._client import regent
 from ..._discovery import discover
@@ -38,8 +36,6 @@ class Command(BaseCommand):
         worker._lifetime = Lifetime.inherit(arguments["max_jobs"])
         if not worker._lifetime and (arguments["processes"] or arguments["max_jobs"] or arguments["start_timeout"]):
             return self._run_processes(arguments["processes"] or 1, arguments["start_timeout"])
-        if (advice := advice_on_greenlets()) and not os.environ.get("DJANGO_ALLOW_ASYNC_UNSAFE"):
-            self.stderr.write(f"Tasks that use the database will fail. {advice}")
         try:
             regent._transport.start()
         except RuntimeError as error:
