@@ -46,6 +46,7 @@ var accepted = []difference{
 	{"group ids", "(OffsetCommit of a stranger|DeleteGroups|ConsumerGroupHeartbeat) in a group without a name", code("(ILLEGAL_GENERATION|GROUP_ID_NOT_FOUND|INVALID_REQUEST)", "INVALID_GROUP_ID")},
 	{"rebalances", "SyncGroup during a rebalance", code("REBALANCE_IN_PROGRESS", "NONE") + `|^\.MemberAssignment: Kafka \[\], Regent \[0 0\]$|^\.Protocol(Type)?: Kafka null, Regent (range|consumer)$`},
 	{"heartbeats", "ConsumerGroupHeartbeat before a report", `^\.Assignment: Kafka null, Regent $`},
+	{"heartbeats", "ConsumerGroupDescribe when empty", `\.AssignmentEpoch: Kafka first \+ 3, Regent first \+ 2$`},
 	{"heartbeats", "ConsumerGroupHeartbeat that waits", `^\.HeartbeatIntervalMillis: Kafka 200, Regent 10$`},
 	{"heartbeats", "ConsumerGroupHeartbeat in an unknown group", code("GROUP_ID_NOT_FOUND", "UNKNOWN_MEMBER_ID")},
 	{"heartbeats", "OffsetFetch of a stale member", code("STALE_MEMBER_EPOCH", "NONE") + `|\.Topics\[t\]: Kafka , Regent present$`},

@@ -19,7 +19,7 @@ func testTools(t *testing.T, r *installation) {
 			return regexp.MustCompile(`[ \t]+`).ReplaceAllString(out, " ")
 		}
 	}
-	topics, configs := tool("org.apache.kafka.tools.TopicCommand"), tool("kafka.admin.ConfigCommand")
+	topics, configs := tool("org.apache.kafka.tools.TopicCommand"), tool("org.apache.kafka.tools.ConfigCommand")
 	groups := tool("org.apache.kafka.tools.consumer.group.ConsumerGroupCommand")
 
 	topics("--create --topic orders --partitions 1 --replication-factor 3 --config retention.bytes=1000000")
