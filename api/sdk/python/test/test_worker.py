@@ -8,6 +8,7 @@ import sys
 import threading
 import time
 import unittest
+from unittest import mock
 
 from regent import AsyncRegent, Item, Message, Regent
 from regent.testing import drain
@@ -32,6 +33,17 @@ class WorkerTest(unittest.TestCase):
         self.assertEqual(received, [])
         signal.raise_signal(signal.SIGTERM)
         self.assertEqual(received, [signal.SIGTERM])
+
+    def test_a_signal_is_logged_however_soon_the_worker_stops(self) -> None:
+        async def main() -> None:
+            async with AsyncRegent(URL) as regent:
+                worker = regent.worker()
+                worker.handle(self.id(), lambda _: signal.raise_signal(signal.SIGTERM))
+                await worker.run()
+
+        with mock.patch("regent._supervisor._supervisor._POLL_INTERVAL", 60), self.assertLogs("regent") as logs:
+            asyncio.run(main())
+        self.assertEqual(logs.output, ["WARNING:regent:regent: stopping; a second signal cancels the running handlers"])
 
     def test_a_job_that_fails_just_after_a_signal_runs_again(self) -> None:
         async def main(name: str) -> None:

@@ -123,6 +123,7 @@ class _Supervisor:
             if len(tasks := [consumer.options for consumer in consumers if consumer.is_task]) > 1:
                 self._idle = stack.enter_context(contextlib.closing(IdleTasks(tasks, start_waiting)))
             yield
+        self._log_signal()  # idle loops can notice a signal and end between two polls
         self._raise_error()
 
     def _add(self, consumer: Consumer, loop: Loop) -> None:
@@ -161,13 +162,11 @@ class _Supervisor:
         self._reporter.show_alive()
         if self.lifetime:
             self._follow(self.lifetime)
-        first, second = self._signals.first, self._signals.second
+        second = self._signals.second
         # A loop that has failed waits for its handlers before it raises. The others stop meanwhile.
         if self._is_told_to_stop() or any(loop.is_stopping() for loop in self._loops):
             self._stopping.set()
-        if first and not self._signal_logged:
-            self._signal_logged = True
-            _log.warning("regent: stopping; a second signal cancels the running handlers")
+        self._log_signal()
         if second:
             self._cancel()
         if self._slots and not self._stopping.is_set():
@@ -175,6 +174,11 @@ class _Supervisor:
             if self._slots.is_hopeless():
                 self._stopping.set()
         return not second or time.monotonic() < second + _FORCED_STOP_TIME
+
+    def _log_signal(self) -> None:
+        if self._signals.first and not self._signal_logged:
+            self._signal_logged = True
+            _log.warning("regent: stopping; a second signal cancels the running handlers")
 
     def _follow(self, lifetime: Lifetime) -> None:
         """Stop if the parent says so, or when a retiring process has only abandoned handlers left.
