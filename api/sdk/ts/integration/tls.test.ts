@@ -16,11 +16,15 @@ async function start(dsn: string): Promise<string> {
 }
 
 await test('a mode that node-postgres verifies and the server does not has a warning', async () => {
-  for (const mode of ['sslmode=require', 'sslmode=prefer', 'sslmode=verify-ca', 'ssl=true']) {
-    const dsn = url('localhost', mode);
+  for (const query of ['sslmode=require', 'sslmode=prefer', `sslmode=verify-ca&sslrootcert=${process.env.SSL_CERT_FILE}`, 'ssl=true']) {
+    const [dsn, mode] = [url('localhost', query), query.split('&')[0]];
     await assert.rejects(new pg.Client(dsn).connect(), { code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
     assert.match(await start(dsn), new RegExp(`^regent: with ${mode}, .* use sslmode=verify-full$`));
   }
+});
+
+await test("with the system's authorities, verify-ca also checks the name", async () => {
+  await assert.rejects(start(url('localhost', 'sslmode=verify-ca')), /certificate is valid for/);
 });
 
 await test('a URL in quotes, with a final newline or with another scheme has the same warning', async () => {
