@@ -20,6 +20,9 @@ import (
 // maxPreallocation limits the memory that a Content-Length header reserves.
 const maxPreallocation = 32 << 20
 
+// errNotRegent is the error of a successful response that has no result, such as a proxy's page.
+var errNotRegent = errors.New("the response is not from Regent")
+
 // call sends a request, repeats it after the errors that retryable accepts, and decodes the response.
 func call[R any](ctx context.Context, c *Client, retryable func(error) bool, send func(context.Context) (*http.Response, error)) (result R, err error) {
 	var body []byte
@@ -76,7 +79,7 @@ func receive[R any](r *http.Response, err error) (result R, _ error) {
 	return result, err
 }
 
-// readBody returns the body of a successful response, and an error for any other.
+// readBody returns the body of a successful response, which is empty only for the status 204, and an error for any other.
 func readBody(r *http.Response, err error) ([]byte, error) {
 	if err != nil {
 		return nil, err
@@ -89,13 +92,19 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 	if err := Check(r, body.Bytes()); err != nil {
 		return nil, err
 	}
+	if text := bytes.TrimSpace(body.Bytes()); r.StatusCode != http.StatusNoContent && (len(text) == 0 || text[0] != '{' && text[0] != '[') {
+		return nil, errNotRegent
+	}
 	return body.Bytes(), nil
 }
 
 // postOne is post for a batch of one operation.
 func postOne[R any](ctx context.Context, c *Client, retryable func(error) bool, route bodyRoute, operation any) (result R, err error) {
-	response, err := post[struct{ Results [1]R }](ctx, c, retryable, route, map[string][]any{"operations": {operation}})
-	return response.Results[0], err
+	response, err := post[struct{ Results []R }](ctx, c, retryable, route, map[string][]any{"operations": {operation}})
+	if err != nil || len(response.Results) != 1 {
+		return result, cmp.Or(err, errNotRegent)
+	}
+	return response.Results[0], nil
 }
 
 // rateLimited accepts the only error after which a write is known not to have committed.

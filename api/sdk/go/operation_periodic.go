@@ -137,5 +137,9 @@ func (s *Schedules) Delete(ctx context.Context, name string) (bool, error) {
 
 // repeat sends a change that has the same effect if it is applied twice.
 func (s *Schedules) repeat(ctx context.Context, send func(context.Context) (*http.Response, error)) (rest.PeriodicSchedule, error) {
-	return call[rest.PeriodicSchedule](ctx, s.client, transient, send)
+	schedule, err := call[rest.PeriodicSchedule](ctx, s.client, transient, send)
+	if err == nil && schedule.Name == "" {
+		err = errNotRegent
+	}
+	return schedule, err
 }

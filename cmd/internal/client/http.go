@@ -1,6 +1,7 @@
 package client
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -123,6 +124,9 @@ func (c *Routes) once(ctx context.Context, timeout time.Duration, send send) ([]
 		refusal := NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
 		refusal.isDirect = c.IsDirect()
 		return nil, refusal
+	}
+	if text := bytes.TrimSpace(body); resp.StatusCode != http.StatusNoContent && (len(text) == 0 || text[0] != '{' && text[0] != '[') {
+		return nil, term.WithCode(term.ExitServer, errors.New("the response is not from Regent"))
 	}
 	return body, nil
 }

@@ -124,6 +124,16 @@ func TestRetries(t *testing.T) {
 	}
 }
 
+func TestAProxysSuccessIsAnError(t *testing.T) {
+	t.Parallel()
+	for _, body := range []string{"", "<h1>Please log in</h1>"} {
+		c := serveHTTP(t, 0, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) })
+		_, err := c.SetQueuePaused(t.Context(), "q", true)
+		require.ErrorContains(t, err, "the response is not from Regent", "%q", body)
+		require.Equal(t, term.ExitServer, term.ExitCode(err))
+	}
+}
+
 func TestRetriesStopAtLimit(t *testing.T) {
 	t.Parallel()
 	c, err := NewHTTP("http://"+clitest.ClosedAddr, "", Retrier{limit: 300 * time.Millisecond})

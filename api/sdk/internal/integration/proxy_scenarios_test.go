@@ -62,6 +62,7 @@ var proxyPages = []struct {
 	{http.StatusMethodNotAllowed, "text/html", "<h1>Not allowed</h1>"},
 	{http.StatusBadRequest, "application/json", `{"message":"no route"}`},
 	{http.StatusOK, "application/json", `{"status":"maintenance"}`},
+	{http.StatusOK, "text/plain", ""},
 }
 
 // proxyScenarios are about responses that are not Regent's.

@@ -141,11 +141,33 @@ await test("a proxy's page is an error with any type, and without one", async (t
   }
 });
 
-await test('an empty body, JSON that is read as text and a response with the release are no pages', async (t) => {
+await test('an empty body with the status 200 is an error', async (t) => {
+  const json = { 'Content-Type': 'application/json', 'Content-Length': '0' };
+  for (const headers of [{}, { 'Content-Length': '0' }, { 'Content-Type': 'text/plain' }, { 'Content-Type': 'application/octet-stream' }, json]) {
+    const { client } = await serve(t, (_, response) => response.writeHead(200, headers).end());
+    for (const usesFetch of [false, true]) {
+      if (usesFetch) client.client.interceptors.request.use((request) => request);
+      await assert.rejects(client.queue('q').pause(), { message: 'the response is not from Regent', status: 200 }, `${JSON.stringify(headers)}, fetch: ${usesFetch}`);
+    }
+  }
+});
+
+await test('nothing counts as stored without its result', async (t) => {
+  const { client } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end('{"status": "maintenance"}'));
+  const calls = [
+    () => client.task('t', {}, () => undefined).enqueue(undefined, { delayMs: 1000 }),
+    () => client.timers('q').schedule('k', 1, { delayMs: 0 }),
+    () => client.schedules('q').set('daily', '@daily', 1),
+    () => client.kv('n').put('k', 1),
+    () => client.kv('n').get('k'),
+    () => client.job('cR9EZWZhdWx0H2EfMA').sendSignal('approved'),
+  ];
+  for (const call of calls) await assert.rejects(call, { name: 'RegentError', message: 'the response is not from Regent' }, String(call));
+});
+
+await test('the status 204, JSON that is read as text and a response with the release are no pages', async (t) => {
   const responses: [number, Record<string, string>, string][] = [
     [204, {}, ''],
-    [200, { 'Content-Length': '0' }, ''],
-    [200, { 'Content-Type': 'application/octet-stream' }, ''],
     [200, { 'Content-Type': 'text/plain' }, ' {}'],
     [200, { 'Regent-Release': '1000' }, '{}'],
   ];
@@ -182,7 +204,7 @@ await test('failures are reported as with fetch', async (t) => {
 });
 
 await test('an empty response has the same result as with fetch', async (t) => {
-  const { client, requests } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end());
+  const { client, requests } = await serve(t, (_, response) => response.writeHead(204, { 'Content-Type': 'application/json' }).end());
   const results = () => Promise.all(([undefined, 'text'] as const).map((parseAs) =>
     client['caller'].once((client) => popQueue({ client, path: { queue: 'q' }, ...(parseAs && { parseAs }) }))));
   assert.deepEqual(await results(), [{}, '']);

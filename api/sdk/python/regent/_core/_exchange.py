@@ -244,8 +244,7 @@ def _decode(request: Request, http: _release.HttpClient, response: httpx.Respons
         return None
     if request.outage_ok and response.status_code == 503 and "Regent-Release" in response.headers:
         return None
-    if not response.is_success:
-        raise _http.response_error(response.status_code, response.headers, response.content)
+    _http.raise_unless_result(response)
     body = request.decode(response.content) if response.content else None
     if request.verify:
         request.verify(body)

@@ -91,10 +91,10 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
 
 
 def raise_unless_result(response: httpx.Response) -> None:
-    """Raise RegentError for an error response, and for a page that a proxy has sent in place of a result."""
+    """Raise RegentError for an error response, and for a proxy's page or empty body in place of a result."""
     if not response.is_success:
         raise response_error(response.status_code, response.headers, response.content)
-    if response.content.lstrip()[:1] not in b"{[":
+    if response.status_code != 204 and not response.content.lstrip().startswith((b"{", b"[")):
         raise response_error(response.status_code, response.headers, b'{"error": "the response is not from Regent"}')
 
 

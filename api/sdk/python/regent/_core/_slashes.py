@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import httpx
 
-from ._http import response_error, transient
+from ._http import raise_unless_result, transient
 from ._types import RegentError
 
 PROBE = "/api/v1/timers/a%2Fb?limit=1"
@@ -35,8 +35,7 @@ def unless_rejected() -> Iterator[None]:
 
 def reject_decoding_proxy(response: httpx.Response) -> None:
     """Examine the response to PROBE."""
-    if not response.is_success:
-        raise response_error(response.status_code, response.headers, response.content)
+    raise_unless_result(response)
     if "found" in response.json():
         text = "a name contains /, and a proxy decodes %2F in paths; make it pass them unchanged"
         raise RegentError(text, 400, "proxy")

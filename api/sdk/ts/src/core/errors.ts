@@ -3,6 +3,8 @@ import { inspect, types } from 'node:util';
 /** The code of the error for a server or schema that is too old for this client. */
 export const UNSUPPORTED = 'unsupported';
 
+const NOT_REGENT = 'the response is not from Regent';
+
 /** An error response from the server. */
 export class RegentError extends Error {
   constructor(
@@ -54,19 +56,26 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   throw responseError(response, error);
 }
 
-/** Is check for a route that returns JSON. It also throws for a page that a proxy has sent in place of the result. */
+/** Is check for a route that returns JSON. It also throws for a proxy's page or empty body in place of the result. */
 export function checkJSON<D>(result: { data?: D; error?: unknown; response?: Response }): D | undefined {
   const data = check(result);
   if (!isPage(data, result.response!)) return data;
   if (data instanceof ReadableStream) data.cancel().catch(() => undefined); // frees the connection
-  throw responseError(result.response!, { error: 'the response is not from Regent' });
+  throw responseError(result.response!, { error: NOT_REGENT });
 }
 
 function isPage(data: unknown, response: Response): boolean {
-  if (typeof data === 'string') return /^\s*[^\s{[]/.test(data);
-  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream if there is no type.
-  const isUnread = data instanceof Blob ? data.size > 0 : data instanceof ReadableStream && response.headers.get('Content-Length') !== '0';
-  return isUnread && !response.headers.has('Regent-Release');
+  if (response.status === 204) return false;
+  if (typeof data === 'string') return !/^\s*[{[]/.test(data);
+  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream or null if there is no type.
+  const isUnread = data === null || data instanceof Blob || data instanceof ReadableStream;
+  return response.headers.get('Content-Length') === '0' || (isUnread && !response.headers.has('Regent-Release'));
+}
+
+/** Returns a member that every result of a route has. It throws without one, so that a proxy's JSON does not count as success. */
+export function requireMember<V>(value: V | null | undefined): V {
+  if (value === undefined || value === null) throw new RegentError(NOT_REGENT, 200, '', false, 0);
+  return value;
 }
 
 function responseError(response: Response, error: unknown): RegentError {

@@ -79,7 +79,7 @@ async function send(dispatcher: Dispatcher, client: Client, method: Method, opti
     if (REDIRECTS.includes(response.status)) return await client[method](options); // fetch knows how to follow it
     if (!response.ok) return { response, error: parseError(text) };
     const isJSON = options.parseAs !== 'text' && response.headers.get('Content-Type')?.includes('json');
-    return { response, data: text === '' && options.parseAs !== 'text' ? {} : isJSON ? (JSON.parse(text) as unknown) : text };
+    return { response, data: response.status === 204 && options.parseAs !== 'text' ? {} : isJSON && text ? (JSON.parse(text) as unknown) : text };
   } catch (error) {
     return { response, error };
   }

@@ -1,6 +1,7 @@
 // What any program can do with the journal of a job: read it, and send a signal.
 import { inspect } from 'node:util';
 import type { Caller } from '../core/caller.js';
+import { requireMember } from '../core/errors.js';
 import { getJournal, signalJob } from '../gen/sdk.gen.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 
@@ -28,5 +29,5 @@ export async function readJournal(caller: Caller, reference: string): Promise<Jo
 /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
 export async function sendSignal(caller: Caller, reference: string, name: string, text: string): Promise<boolean> {
   const body = { name, value: JSON.parse(text) as unknown };
-  return (await caller.read((client) => signalJob({ client, path: { reference }, body }))).duplicate;
+  return requireMember((await caller.read((client) => signalJob({ client, path: { reference }, body }))).duplicate);
 }

@@ -1,6 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { checked, requiredText, toText } from '../core/encoding.js';
-import { RegentError } from '../core/errors.js';
+import { RegentError, requireMember } from '../core/errors.js';
 import { withPriority } from '../core/headers.js';
 import { checkNumbers } from '../core/numbers.js';
 import type { Priority } from '../core/types.js';
@@ -30,6 +30,7 @@ export class Schedules<T> {
     const body = scheduleRequest(cron, value, options);
     const path = this.path(name);
     const schedule = await this.caller.read((client) => setSchedule({ client, path, body }));
+    requireMember(schedule.name);
     schedule.warnings?.forEach(warnOnce);
     return schedule;
   }

@@ -1,4 +1,5 @@
 import type { Caller, Checks } from '../core/caller.js';
+import { requireMember } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
 import type { EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
@@ -48,7 +49,7 @@ export class DatabaseStore implements JobStore {
       const text = `{"queue":${JSON.stringify(queue)},"applyDefinition":false,"jobs":[${texts.join(',')}]}`;
       return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }));
     });
-    return response.jobs.map((row, i) => ({
+    return requireMember(response.jobs).map((row, i) => ({
       ...row,
       // A generated id can only have been taken by an earlier attempt at this request.
       duplicate: jobs[i].members.transactionId ? row.duplicate : row.transactionId !== messages[i].transactionId,

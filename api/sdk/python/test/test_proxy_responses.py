@@ -1,0 +1,53 @@
+"""Successful responses that a proxy has sent in place of Regent's."""
+
+import unittest
+from collections.abc import Callable
+
+import httpx
+
+from regent import AsyncRegent, Item, Regent, RegentError
+
+URL = "http://proxy.invalid"
+PAGES = b"", b"\n", b"<h1>Please log in</h1>"
+REFUSAL = "the response is not from Regent"
+
+
+def proxy(body: bytes) -> httpx.MockTransport:
+    return httpx.MockTransport(lambda _: httpx.Response(200, content=body))
+
+
+class ProxyResponses(unittest.IsolatedAsyncioTestCase):
+    def connect(self, body: bytes) -> Regent:
+        regent = self.enterContext(Regent(URL, tries=1))
+        regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=proxy(body)))
+        return regent
+
+    def writes(self, regent: Regent) -> dict[str, Callable[[], object]]:
+        return {
+            "push": lambda: regent.push("q", Item(1)),
+            "delayed job": lambda: regent.task("t")(lambda _: None).enqueue(1, delay=60),
+            "timer": lambda: regent.timers("q").schedule("k", 1, delay=0),
+            "schedule": lambda: regent.schedules("q").set("daily", "@daily", 1),
+            "key": lambda: regent.kv("n").put("k", 1),
+            "name with a slash": lambda: regent.timers("a/b").get("k"),
+            "signal": lambda: regent.job("cR9EZWZhdWx0H2EfMA").send_signal("approved"),
+        }
+
+    def test_a_page_or_an_empty_body_is_an_error(self) -> None:
+        for body in PAGES:
+            regent = self.connect(body)
+            for name, call in (self.writes(regent) | {"pause": regent.queue("q").pause}).items():
+                with self.subTest(name, body=body), self.assertRaisesRegex(RegentError, REFUSAL):
+                    call()
+
+    async def test_the_same_with_asyncio(self) -> None:
+        for body in PAGES:
+            regent = await self.enterAsyncContext(AsyncRegent(URL, tries=1))
+            regent.rest.set_async_httpx_client(httpx.AsyncClient(base_url=URL, transport=proxy(body)))
+            with self.subTest(body=body), self.assertRaisesRegex(RegentError, REFUSAL):
+                await regent.queue("q").pause()
+
+    def test_nothing_counts_as_stored_without_its_result(self) -> None:
+        for name, call in self.writes(self.connect(b'{"status": "maintenance"}')).items():
+            with self.subTest(name), self.assertRaises((RegentError, KeyError)):
+                call()
