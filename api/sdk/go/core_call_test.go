@@ -46,6 +46,7 @@ func TestNothingCountsAsStoredWithoutItsResult(t *testing.T) {
 			"key":         errorOf(regent.NewKV[int](c, "n").Put(ctx, "k", 1)),
 			"signal":      errorOf(job.SendSignal(ctx, "approved", nil)),
 			"schedule":    errorOf(regent.NewSchedules(c, "q").Set(ctx, regent.Schedule{Name: "daily", Cron: "@daily"})),
+			"firing":      errorOf(regent.NewSchedules(c, "q").Fire(ctx, "daily")),
 			"delayed job": errorOf(task.EnqueueWith(ctx, c, 1, regent.EnqueueOptions{Delay: time.Hour})),
 		} {
 			require.Error(t, err, "%s, %q", name, body)

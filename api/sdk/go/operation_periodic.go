@@ -126,7 +126,11 @@ func (s *Schedules) Resume(ctx context.Context, name string) (rest.PeriodicSched
 
 // Fire sends the message of a schedule now, in addition to its regular times.
 func (s *Schedules) Fire(ctx context.Context, name string) (rest.ScheduleFiring, error) {
-	return call[rest.ScheduleFiring](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
+	firing, err := call[rest.ScheduleFiring](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
+	if err == nil && firing.TransactionID == "" {
+		err = errNotRegent
+	}
+	return firing, err
 }
 
 // Delete deletes a schedule. It returns false if there was none.

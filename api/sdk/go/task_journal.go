@@ -113,6 +113,9 @@ func transientForRun(err error) bool { return transient(err) && !isUndecryptable
 
 func (r *jobRun) openJournal() error {
 	response, err := r.send(r.ctx, r.worker.client.OpenJournalWithBody, map[string]any{})
+	if err == nil && response.JournalID == uuid.Nil { // the recorded steps would run again
+		return r.stop(errNotRegent)
+	}
 	r.journalID, r.entries = response.JournalID, make(map[entryKey]rest.JournalEntry, len(response.Entries))
 	for _, e := range response.Entries {
 		r.entries[entryKey{e.Kind, e.Name, e.Number}] = e

@@ -53,6 +53,32 @@ func (f stepFixture) failedSteps(t *testing.T) {
 	require.Contains(t, f.query(t, `SELECT d::text FROM queen.log_dlq d WHERE error LIKE '%step "last"%'`), "task_step_failure_test.go", "the stack trace")
 }
 
+// The job must neither pass its wait nor run a step without its journal.
+func TestAProxysJSONDoesNotAnswerForTheJournal(t *testing.T) {
+	t.Parallel()
+	for route, steps := range map[string][]string{"/journal/open": nil, "/journal/await": {"before"}} {
+		c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
+			answers := strings.HasSuffix(r.URL.Path, route)
+			if answers {
+				fmt.Fprint(w, `{"status": "maintenance"}`)
+			}
+			return answers
+		})
+		var ran trail
+		job := start(t, c, stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (string, error) {
+			if _, err := ran.step(ctx, "before", nil); err != nil {
+				return "", err
+			}
+			if _, err := regent.WaitForSignal[any](ctx, "approved", 0); err != nil {
+				return "", err
+			}
+			return ran.step(ctx, "after", nil)
+		}))
+		requireFailure(t, job, rest.JobDeadLetter, "the response is not from Regent")
+		require.ElementsMatch(t, steps, ran.all(), route)
+	}
+}
+
 // Postpone uses no retry, and RetryAfter has its own delay, also in a step with a limit.
 func (f stepFixture) stepOptions(t *testing.T) {
 	var calls atomic.Int32

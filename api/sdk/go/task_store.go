@@ -1,7 +1,6 @@
 package regent
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -119,12 +118,12 @@ func (c *Client) postJobs(ctx context.Context, jobs []newJob) (handles []jobHand
 	response, err := post[rest.EnqueueResponse](ctx, c, transient, c.EnqueueJobsWithBody, map[string]any{
 		"queue": jobs[0].queue, "jobs": jobRequests(jobs), "applyDefinition": false,
 	})
-	if err != nil || len(response.Jobs) != len(jobs) {
-		return nil, cmp.Or(err, errNotRegent)
+	if err != nil {
+		return nil, err
 	}
 	for i, result := range response.Jobs {
 		// A job that is a duplicate under its own generated ID was stored by a request whose response was lost.
-		repeats := result.Duplicate && !(jobs[i].generatedID && result.TransactionID == jobs[i].ID)
+		repeats := result.Duplicate && !(i < len(jobs) && jobs[i].generatedID && result.TransactionID == jobs[i].ID)
 		handles = append(handles, jobHandle{client: c, reference: result.Reference, duplicate: repeats, canceling: repeats && orZero(result.Canceling)})
 	}
 	return handles, nil

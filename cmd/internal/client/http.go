@@ -29,6 +29,9 @@ const (
 	JSONType = "application/json"
 )
 
+// errNotRegent is the error of a successful response that has no result, such as a proxy's page.
+var errNotRegent = term.WithCode(term.ExitServer, errors.New("the response is not from Regent"))
+
 // Routes calls the routes of the HTTP API. It reads the generated client's raw responses, so that
 // payloads are unchanged, and does its own retries.
 type Routes struct {
@@ -126,7 +129,7 @@ func (c *Routes) once(ctx context.Context, timeout time.Duration, send send) ([]
 		return nil, refusal
 	}
 	if text := bytes.TrimSpace(body); resp.StatusCode != http.StatusNoContent && (len(text) == 0 || text[0] != '{' && text[0] != '[') {
-		return nil, term.WithCode(term.ExitServer, errors.New("the response is not from Regent"))
+		return nil, errNotRegent
 	}
 	return body, nil
 }
@@ -164,6 +167,15 @@ func Decoded[T any](body []byte, err error) (T, error) {
 		err = Decode(body, &value)
 	}
 	return value, err
+}
+
+// confirmed is Decoded for a call that stores something. Its result must have a member, which a proxy's own JSON would lack.
+func confirmed[T any](member string, body []byte, err error) (T, error) {
+	members, err := Decoded[map[string]json.RawMessage](body, err)
+	if err == nil && members[member] == nil {
+		err = errNotRegent
+	}
+	return Decoded[T](body, err)
 }
 
 // Close implements Backend.

@@ -17,9 +17,10 @@ func (c *HTTP) PutSchedule(ctx context.Context, queue, name string, definition w
 	if err != nil {
 		return wire.PeriodicSchedule{}, fmt.Errorf("set schedule: %w", err)
 	}
-	return Decoded[wire.PeriodicSchedule](c.request(ctx, "set schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
+	response, err := c.request(ctx, "set schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.SetScheduleWithBody(ctx, queue, name, JSONType, bytes.NewReader(body))
-	}, queue, name))
+	}, queue, name)
+	return confirmed[wire.PeriodicSchedule]("cron", response, err)
 }
 
 // Schedule returns a schedule with its payload, or nil. Only a server decrypts the payload.
@@ -53,9 +54,10 @@ func (c *Routes) SetSchedulePaused(ctx context.Context, queue, name string, paus
 
 // FireScheduleNow sends the message of a schedule once more.
 func (c *Routes) FireScheduleNow(ctx context.Context, queue, name string) (wire.ScheduleFiring, error) {
-	return Decoded[wire.ScheduleFiring](c.request(ctx, "fire schedule", RetryUnsent, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.request(ctx, "fire schedule", RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.FireSchedule(ctx, c.segment(queue), c.segment(name))
-	}, queue, name))
+	}, queue, name)
+	return confirmed[wire.ScheduleFiring]("messageId", body, err)
 }
 
 // RemoveSchedule deletes a schedule and reports whether it existed.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -131,6 +132,19 @@ func TestAProxysSuccessIsAnError(t *testing.T) {
 		_, err := c.SetQueuePaused(t.Context(), "q", true)
 		require.ErrorContains(t, err, "the response is not from Regent", "%q", body)
 		require.Equal(t, term.ExitServer, term.ExitCode(err))
+	}
+}
+
+func TestNothingCountsAsStoredWithoutItsResult(t *testing.T) {
+	t.Parallel()
+	c := serveHTTP(t, 0, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"status": "maintenance"}`) })
+	value := json.RawMessage("1")
+	_, job := c.Enqueue(t.Context(), "t", wire.NewJob{Payload: value})
+	_, signal := c.Signal(t.Context(), "reference", "approved", value)
+	_, schedule := c.PutSchedule(t.Context(), "q", "daily", wire.ScheduleRequest{Cron: "@daily", Payload: value})
+	_, firing := c.FireScheduleNow(t.Context(), "q", "daily")
+	for name, err := range map[string]error{"job": job, "signal": signal, "schedule": schedule, "firing": firing} {
+		require.ErrorContains(t, err, "the response is not from Regent", name)
 	}
 }
 

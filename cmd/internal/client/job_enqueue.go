@@ -32,9 +32,10 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 		members = append(members, ',')
 	}
 	request := fmt.Appendf(nil, `{"queue":%s,"jobs":[{%s"payload":%s}]}`, JSONText(task), members, job.Payload)
-	response, err := Decoded[struct{ Jobs [1]wire.EnqueuedJob }](c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
 		return c.EnqueueTaskJobsWithBody(ctx, JSONType, bytes.NewReader(request))
-	}))
+	})
+	response, err := confirmed[struct{ Jobs [1]wire.EnqueuedJob }]("jobs", body, err)
 	return response.Jobs[0], err
 }
 

@@ -47,9 +47,10 @@ func (c *Routes) Children(ctx context.Context, r ChildrenRequest) (wire.ChildPag
 // Signal implements Backend. It inserts the value into the request as it is, because an encoder would reformat it.
 func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.RawMessage) (wire.SignalResponse, error) {
 	request := fmt.Appendf(nil, `{"name":%s,"value":%s}`, JSONText(name), value)
-	return Decoded[wire.SignalResponse](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.SignalJobWithBody(ctx, reference, JSONType, bytes.NewReader(request))
-	}))
+	})
+	return confirmed[wire.SignalResponse]("duplicate", body, err)
 }
 
 // Signal implements Backend.

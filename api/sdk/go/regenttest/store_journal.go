@@ -115,7 +115,7 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 		if e.Kind == "signal_wait" && e.State == "completed" {
 			j.marked = append(j.marked, j.entry("signal", e.Name, 0))
 		}
-		return http.StatusOK, nil
+		return http.StatusNoContent, nil
 	}
 }
 

@@ -26,6 +26,9 @@ func (s *store) RoundTrip(r *http.Request) (*http.Response, error) {
 	response := httptest.NewRecorder()
 	response.Header().Set("Content-Type", "application/json")
 	response.WriteHeader(status)
+	if status == http.StatusNoContent {
+		return response.Result(), nil
+	}
 	err := json.NewEncoder(response).Encode(body)
 	if _, isSlow := body.(slowResponse); isSlow {
 		time.Sleep(time.Millisecond)
@@ -102,5 +105,5 @@ func (s *store) setValue(r *http.Request) (status int, body any) {
 	default:
 		j.status.Output, j.status.OutputError = request.Output, request.Error
 	}
-	return http.StatusOK, nil
+	return http.StatusNoContent, nil
 }

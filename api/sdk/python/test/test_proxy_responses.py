@@ -47,6 +47,12 @@ class ProxyResponses(unittest.IsolatedAsyncioTestCase):
             with self.subTest(body=body), self.assertRaisesRegex(RegentError, REFUSAL):
                 await regent.queue("q").pause()
 
+    def test_a_page_does_not_pass_the_check_of_slashes(self) -> None:
+        regent = self.connect(b"<h1>Please log in</h1>")
+        self.assertRaisesRegex(RegentError, REFUSAL, regent.timers("a/b").get, "k")
+        regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=proxy(b'{"found": false}')))
+        self.assertRaisesRegex(RegentError, "a proxy decodes", regent.timers("a/b").get, "k")
+
     def test_nothing_counts_as_stored_without_its_result(self) -> None:
         for name, call in self.writes(self.connect(b'{"status": "maintenance"}')).items():
             with self.subTest(name), self.assertRaises((RegentError, KeyError)):

@@ -153,16 +153,29 @@ await test('an empty body with the status 200 is an error', async (t) => {
 });
 
 await test('nothing counts as stored without its result', async (t) => {
-  const { client } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end('{"status": "maintenance"}'));
+  let body: string;
+  const { client } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end(body));
+  const task = client.task('t', {}, () => undefined);
   const calls = [
-    () => client.task('t', {}, () => undefined).enqueue(undefined, { delayMs: 1000 }),
+    () => task.enqueue(undefined, { delayMs: 1000 }),
+    () => task.setSchedule('daily', '@daily', undefined),
+    () => client.schedules('q').fire('daily'),
     () => client.timers('q').schedule('k', 1, { delayMs: 0 }),
     () => client.schedules('q').set('daily', '@daily', 1),
     () => client.kv('n').put('k', 1),
     () => client.kv('n').get('k'),
     () => client.job('cR9EZWZhdWx0H2EfMA').sendSignal('approved'),
   ];
-  for (const call of calls) await assert.rejects(call, { name: 'RegentError', message: 'the response is not from Regent' }, String(call));
+  for (body of ['{"status": "maintenance"}', '{"jobs": [], "results": []}', 'null', 'true']) {
+    for (const call of calls) await assert.rejects(call, { name: 'RegentError', message: 'the response is not from Regent' }, `${body}: ${String(call)}`);
+  }
+});
+
+await test('a page does not pass the check of slashes', async (t) => {
+  const bodies = ['<h1>Please log in</h1>', '{"found": false}'];
+  const { client } = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': bodies.length > 1 ? 'text/html' : 'application/json' }).end(bodies.shift()));
+  await assert.rejects(client.timers('a/b').get('k'), { message: 'the response is not from Regent' });
+  await assert.rejects(client.timers('a/b').get('k'), { code: 'proxy' });
 });
 
 await test('the status 204, JSON that is read as text and a response with the release are no pages', async (t) => {

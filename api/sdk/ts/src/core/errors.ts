@@ -67,9 +67,9 @@ export function checkJSON<D>(result: { data?: D; error?: unknown; response?: Res
 function isPage(data: unknown, response: Response): boolean {
   if (response.status === 204) return false;
   if (typeof data === 'string') return !/^\s*[{[]/.test(data);
-  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream or null if there is no type.
-  const isUnread = data === null || data instanceof Blob || data instanceof ReadableStream;
-  return response.headers.get('Content-Length') === '0' || (isUnread && !response.headers.has('Regent-Release'));
+  if (typeof data !== 'object' || data === null || response.headers.get('Content-Length') === '0') return true;
+  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream if there is no type.
+  return (data instanceof Blob || data instanceof ReadableStream) && !response.headers.has('Regent-Release');
 }
 
 /** Returns a member that every result of a route has. It throws without one, so that a proxy's JSON does not count as success. */

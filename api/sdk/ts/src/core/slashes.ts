@@ -19,7 +19,7 @@ export async function rejectDecodingProxy(client: Client, signal: AbortSignal): 
     // Once decoded, this list of timers becomes a lookup of one.
     probe = checkJSON(await listTimers({ client, path: { queue: 'a/b' }, query: { limit: 1 }, signal }));
   } catch (error) {
-    if (transient(error)) throw error;
+    if (transient(error) || (error as RegentError).status < 300) throw error; // a page proves nothing
   }
   if (probe && 'found' in probe) {
     throw new RegentError('a name contains /, and a proxy decodes %2F in paths; make it pass them unchanged', 400, 'proxy', false, 0);

@@ -149,7 +149,7 @@ export class ChildTransport {
       const checked = (text: unknown) => {
         if (typeof text !== 'string') throw new TypeError(`it must return a string, not ${typeof text}`);
         const mode = isFirst && weakerSSLMode(text);
-        if (mode) logger.warn(`regent: with ${mode}, the server may not check the name in the database's certificate, although node-postgres does; use sslmode=verify-full`);
+        if (mode) logger.warn(`regent: with ${mode}, the server might not check the name in the database's certificate, although node-postgres does; use sslmode=verify-full`);
         isFirst = false;
         return text;
       };

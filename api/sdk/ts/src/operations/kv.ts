@@ -55,7 +55,7 @@ export class KV<T> {
   async get(key: string): Promise<Entry<T> | undefined> {
     const operations: KvOperation[] = [{ op: 'get', ns: this.ns, key }];
     const { results } = await this.caller.read((client) => applyKv({ client, body: { operations } }));
-    const [entry] = requireMember(results);
+    const entry = requireMember(results?.[0]);
     return entry.found ? (entry as Entry<T>) : undefined;
   }
 
@@ -98,6 +98,6 @@ export class KV<T> {
 
   private async write<V>(operation: KvOperation): Promise<WriteResult<V>> {
     const { results } = await this.caller.write((client) => applyKv({ client, body: { operations: [operation] } }));
-    return requireMember(results)[0] as WriteResult<V>;
+    return requireMember(results?.[0]) as WriteResult<V>;
   }
 }

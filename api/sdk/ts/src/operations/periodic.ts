@@ -71,7 +71,9 @@ export class Schedules<T> {
   /** Sends the message of a schedule now, in addition to its regular times. */
   async fire(name: string): Promise<ScheduleFiring> {
     const path = this.path(name);
-    return this.caller.write((client) => fireSchedule({ client, path }));
+    const firing = await this.caller.write((client) => fireSchedule({ client, path }));
+    requireMember(firing.messageId);
+    return firing;
   }
 
   /** Deletes a schedule. Resolves to false if there was none. */

@@ -98,6 +98,6 @@ export class Timers<T> {
 
   private async apply(operation: TimerOperation): Promise<TimerResult> {
     const { results } = await this.caller.write((client) => applyTimers({ client, body: { operations: [operation] } }));
-    return requireMember(results)[0];
+    return requireMember(results?.[0]);
   }
 }

@@ -49,7 +49,8 @@ export class DatabaseStore implements JobStore {
       const text = `{"queue":${JSON.stringify(queue)},"applyDefinition":false,"jobs":[${texts.join(',')}]}`;
       return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }));
     });
-    return requireMember(response.jobs).map((row, i) => ({
+    requireMember(response.jobs?.[jobs.length - 1]);
+    return response.jobs.map((row, i) => ({
       ...row,
       // A generated id can only have been taken by an earlier attempt at this request.
       duplicate: jobs[i].members.transactionId ? row.duplicate : row.transactionId !== messages[i].transactionId,
