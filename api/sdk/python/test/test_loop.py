@@ -226,16 +226,18 @@ class MissingResults(QuietTest):
         return client
 
     def test_an_ack_is_repeated(self) -> None:
-        bodies: list[object] = [[], {}, b""]
+        missing = "the response does not have results for 1 acks"
+        cases: list[tuple[object, str]] = [([], missing), ({}, missing), (b"", "the response is not from Regent")]
         regent.push(self.queue, Item(1))
         errors: list[object] = []
-        for i, body in enumerate(bodies):
+        for i, (body, expected) in enumerate(cases):
             errors.clear()
             with self.subTest(body):
                 client = self.client_that_loses("/api/v1/ack/batch", body)
                 options: Any = {"group": str(i), "on_error": lambda e, _: errors.append(str(e))}
                 self.assertEqual(drain(client, self.queue, id, **options), 1)
-                self.assertEqual(errors, ["the response does not have results for 1 acks"])
+                [error] = errors
+                self.assertIn(expected, str(error))
 
     def test_a_renewal_is_reported_and_the_handler_goes_on(self) -> None:
         errors: list[str] = []
