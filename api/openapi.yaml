@@ -13260,7 +13260,7 @@ info:
   license:
     name: Apache-2.0
   title: Regent
-  version: 0.9.0
+  version: 0.10.0
 openapi: 3.1.0
 paths:
   /api/v1/ack:

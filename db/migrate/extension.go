@@ -30,6 +30,7 @@ func publishedExtensions() []extensionVersion {
 	return []extensionVersion{
 		{migration: 14, release: 1}, {migration: 23, release: 2}, {migration: 37, release: 3}, {migration: 46, release: 4},
 		{migration: 72, release: 5}, {migration: 89, release: 6}, {migration: 97, release: 7}, {migration: 107, release: 8},
+		{migration: 122, release: 9},
 	}
 }
 

@@ -22,11 +22,11 @@ import (
 // Release numbers the set of stored functions in this binary. It rises with
 // every release that changes a function, so that an older binary can tell that
 // the functions in the database are not its own.
-const Release = 9
+const Release = 10
 
 // oldestServer is the oldest release whose servers may run on the schema of this one, and during the upgrade to it. It is
 // stored in the database, where they read it.
-const oldestServer = 8
+const oldestServer = 9
 
 // Numbers of the schema that are never changed.
 const (

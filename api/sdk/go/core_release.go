@@ -14,7 +14,7 @@ import (
 )
 
 // version is that of this client. Version 0.N.0 is release N.
-const version = "0.9.0"
+const version = "0.10.0"
 
 var release, _ = strconv.Atoi(strings.Split(version, ".")[1])
 

@@ -22,6 +22,7 @@ import (
 var releases = []*tree{
 	{name: "f5c5c15", release: 1}, {name: "e9ead55", release: 2}, {name: "1261fe6", release: 3}, {name: "6180ea2", release: 4},
 	{name: "db08ad2", release: 5}, {name: "71471dac", release: 6}, {name: "efec87f1", release: 7}, {name: "caa64a77", release: 8},
+	{name: "ef3e335c", release: 9},
 }
 
 var latest = releases[len(releases)-1]

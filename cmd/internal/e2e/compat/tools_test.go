@@ -35,7 +35,7 @@ var migrationTools = []migrationTool{{
 	name: "Alembic",
 	create: `alembic init alembic
 		sed -i.bak 's|^config = .*|&; import os; config.set_main_option("sqlalchemy.url", os.environ["ALEMBIC_URL"])|' alembic/env.py`,
-	edit: `echo "$CODE" >> alembic/versions/regent9_schema.py`,
+	edit: `echo "$CODE" >> alembic/versions/regent10_schema.py`,
 	follow: `alembic revision --rev-id orders -m table
 		echo 'def upgrade(): op.create_table("my_orders")' >> alembic/versions/orders_table.py`,
 	migrate: `alembic upgrade head`,
@@ -46,7 +46,7 @@ var migrationTools = []migrationTool{{
 DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql", "NAME": os.environ["PGDATABASE"]}}' >> project/settings.py
 		echo 'urlpatterns = []' > shop/views.py`,
 	edit: `printf '    %s\nfrom pathlib import Path\n' "$CODE" > edit
-		{ tail -n 1 edit; cat shop/migrations/0001_regent9.py; head -n 1 edit; } > edited && mv edited shop/migrations/0001_regent9.py`,
+		{ tail -n 1 edit; cat shop/migrations/0001_regent10.py; head -n 1 edit; } > edited && mv edited shop/migrations/0001_regent10.py`,
 	follow: `echo 'class Order(models.Model): Meta = type("Meta", (), {"db_table": "my_orders"})' >> shop/models.py
 		python manage.py makemigrations shop`,
 	migrate: `python manage.py migrate`,
@@ -91,7 +91,7 @@ func TestMigrationTools(t *testing.T) {
 			old.runFixtures(latest, "before.sql")
 			old.exec(`SELECT queen.push_v1('by-the-old-release', '"kept"')`)
 			before := old.snapshot(latest)
-			old.shell(fmt.Sprintf(`regent migrate print --from %d > "$(find . -path '*regent9*.sql')"`, latest.release))
+			old.shell(fmt.Sprintf(`regent migrate print --from %d > "$(find . -path '*regent10*.sql')"`, latest.release))
 			old.shell(tool.migrate)
 			require.Equal(t, before, old.snapshot(latest))
 			old.requireCurrent()

@@ -14,7 +14,7 @@ import httpx
 from ._http import absolute_url
 from ._types import RegentError
 
-VERSION = "0.9.0"
+VERSION = "0.10.0"
 RELEASE = int(VERSION.split(".")[1])
 
 HttpClient = httpx.Client | httpx.AsyncClient

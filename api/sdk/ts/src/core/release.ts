@@ -2,7 +2,7 @@ import type { Client } from '../gen/client/index.js';
 import { getLivez } from '../gen/sdk.gen.js';
 import { RegentError, UNSUPPORTED } from './errors.js';
 
-const VERSION = '0.9.0';
+const VERSION = '0.10.0';
 /** Release N has the version 0.N.0. */
 const RELEASE = Number(VERSION.split('.')[1]);
 
