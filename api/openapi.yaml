@@ -319,6 +319,11 @@ components:
       type: object
     AwaitRequest:
       properties:
+        call:
+          description: One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+          format: int32
+          minimum: 0
+          type: integer
         consumerGroup:
           description: Group that received the message.
           examples:
@@ -565,6 +570,9 @@ components:
       type: object
     CanceledMessage:
       properties:
+        deferred:
+          description: "Do not interrupt its handler, because the hook on_cancel must see what that does. Keep asking: a forced cancellation ends this."
+          type: boolean
         offset:
           format: int64
           type: integer
@@ -2580,7 +2588,7 @@ components:
           format: date-time
           type: string
         state:
-          description: "canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."
+          description: "canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted."
           enum:
             - scheduled
             - pending
@@ -2603,7 +2611,7 @@ components:
           type: string
         why:
           $ref: "#/components/schemas/JobWait"
-          description: Only with explain, and while it is scheduled, pending or retrying.
+          description: Only with explain, and while it is scheduled, pending, retrying or canceling.
         worker:
           description: Name of the worker that has it or had it last.
           type:
@@ -3099,7 +3107,7 @@ components:
           format: date-time
           type: string
         state:
-          description: "canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."
+          description: "canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted."
           enum:
             - scheduled
             - pending
@@ -3117,7 +3125,7 @@ components:
           type: string
         why:
           $ref: "#/components/schemas/JobWait"
-          description: Only with explain, and while it is scheduled, pending or retrying.
+          description: Only with explain, and while it is scheduled, pending, retrying or canceling.
         worker:
           description: Name of the worker that has it or had it last.
           type:
@@ -3341,6 +3349,9 @@ components:
           type: boolean
         needsUniqueKey:
           description: The code computes a uniqueKey, so other callers must give it.
+          type: boolean
+        onCancel:
+          description: The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run.
           type: boolean
         priority:
           description: high, normal or low. A job with a partition does not get it.
@@ -3598,7 +3609,7 @@ components:
           description: The reference of the job that must finish first.
           type: string
         cause:
-          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
+          description: One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
           examples:
             - no_worker
           type: string
@@ -3617,6 +3628,10 @@ components:
       type: object
     JournalEntry:
       properties:
+        call:
+          description: Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+          format: int32
+          type: integer
         children:
           $ref: "#/components/schemas/ChildCounts"
           description: Only for a spawn, and only when the journal is read by the job's reference.
@@ -3656,6 +3671,10 @@ components:
           description: Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
           format: int32
           type: integer
+        outputs:
+          description: "Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order."
+          items: {}
+          type: array
         state:
           description: One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
           examples:
@@ -4538,7 +4557,7 @@ components:
           format: date-time
           type: string
         state:
-          description: "canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."
+          description: "canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted."
           enum:
             - scheduled
             - pending
@@ -4556,7 +4575,7 @@ components:
           type: string
         why:
           $ref: "#/components/schemas/JobWait"
-          description: Only with explain, and while it is scheduled, pending or retrying.
+          description: Only with explain, and while it is scheduled, pending, retrying or canceling.
         worker:
           description: Name of the worker that has it or had it last.
           type:
@@ -5444,6 +5463,15 @@ components:
         lastAttempt:
           description: The job has no retry left. It replaces the value from the popped message.
           type: boolean
+        postponeMs:
+          description: Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end.
+          format: int64
+          type: integer
+        retrying:
+          description: The steps that have had an error, and will run again.
+          items:
+            $ref: "#/components/schemas/JournalEntry"
+          type: array
       required:
         - journalId
         - entries
@@ -8217,6 +8245,11 @@ components:
         - "null"
     RecordResultRequest:
       properties:
+        call:
+          description: One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+          format: int32
+          minimum: 0
+          type: integer
         consumerGroup:
           description: Group that received the message.
           examples:
@@ -9870,6 +9903,11 @@ components:
       type: object
     SpawnRequest:
       properties:
+        call:
+          description: One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+          format: int32
+          minimum: 0
+          type: integer
         consumerGroup:
           description: Group that received the message.
           examples:
@@ -20815,7 +20853,7 @@ paths:
       x-access-level: read-only
   /api/v1/jobs/{reference}/cancel:
     post:
-      description: Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+      description: Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
       operationId: cancel-job
       parameters:
         - description: The reference from the result of a push or timer.
@@ -20836,6 +20874,13 @@ paths:
             examples:
               - billing
             type: string
+        - description: Interrupt whatever still runs of the job, its descendants and its hook on_cancel, and skip their hooks.
+          explode: false
+          in: query
+          name: force
+          schema:
+            description: Interrupt whatever still runs of the job, its descendants and its hook on_cancel, and skip their hooks.
+            type: boolean
       responses:
         "200":
           content:

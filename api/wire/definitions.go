@@ -29,6 +29,7 @@ type JobRules struct {
 	NeedsPartition bool    `json:"needsPartition,omitempty" doc:"The code computes a partition, so other callers must give it."`
 	Priority       *string `json:"priority,omitempty" nullable:"true" doc:"high, normal or low. A job with a partition does not get it." example:"high"`
 	ExpiresMs      *int64  `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due." example:"300000"`
+	OnCancel       bool    `json:"onCancel,omitempty" doc:"The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run."`
 }
 
 // TaskSchedule is a periodic job of a task. Like the rest of a definition, its payload is never encrypted.

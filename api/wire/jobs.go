@@ -9,7 +9,7 @@ import (
 // Job tells what has become of a message in one consumer group.
 type Job struct {
 	Reference     string          `json:"reference" doc:"Identifies the job in later calls."`
-	State         string          `json:"state" enum:"scheduled,pending,running,retrying,canceling,canceled,completed,dead_letter,unknown" doc:"canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted."`
+	State         string          `json:"state" enum:"scheduled,pending,running,retrying,canceling,canceled,completed,dead_letter,unknown" doc:"canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted."`
 	Queue         string          `json:"queue" doc:"After a redrive, queue, partition and offset are those of the new message." example:"orders"`
 	Partition     string          `json:"partition" example:"customer-17"`
 	TransactionID string          `json:"transactionId" example:"order-4711"`
@@ -30,7 +30,7 @@ type Job struct {
 	Progress      json.RawMessage `json:"progress,omitempty" doc:"The JSON value that its handler has last reported as its progress."`
 	ExpiresAt     *time.Time      `json:"expiresAt,omitempty" doc:"The time after which no attempt starts."`
 	Expired       bool            `json:"expired,omitempty" doc:"Whether it is canceled because expiresAt has passed."`
-	Why           *JobWait        `json:"why,omitempty" doc:"Only with explain, and while it is scheduled, pending or retrying."`
+	Why           *JobWait        `json:"why,omitempty" doc:"Only with explain, and while it is scheduled, pending, retrying or canceling."`
 	OutputPending bool            `json:"outputPending,omitempty" doc:"Its handler has completed it in a transaction, and the worker has yet to store the result."`
 	Postponed     bool            `json:"postponed,omitempty" doc:"Whether it is retrying because it waits for a time, a signal or children, and not because it has failed."`
 	Details       *JobDetails     `json:"details,omitempty" doc:"Only with explain, and if the job was found."`
@@ -130,6 +130,7 @@ type CancellationsResponse struct {
 type CanceledMessage struct {
 	PartitionID string `json:"partitionId" example:"7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11"`
 	Offset      int64  `json:"offset"`
+	Deferred    bool   `json:"deferred,omitempty" doc:"Do not interrupt its handler, because the hook on_cancel must see what that does. Keep asking: a forced cancellation ends this."`
 }
 
 // JobCounts counts the timers and stored messages of a queue by their state in one group.

@@ -10,6 +10,7 @@ type JournalEntry struct {
 	Kind      string          `json:"kind" doc:"One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others." example:"step"`
 	Name      string          `json:"name" example:"charge"`
 	Number    int32           `json:"number" doc:"Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."`
+	Call      int32           `json:"call,omitempty" doc:"Orders the steps, waits and spawns as the job's function has called them. A signal has none."`
 	State     string          `json:"state" doc:"One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items)." example:"completed"`
 	Value     json.RawMessage `json:"value,omitempty" doc:"The result of a step or the value of a signal. A completed child_wait has an object with the numbers completed and failed, and the task of the children."`
 	Encrypted bool            `json:"encrypted,omitempty" doc:"The value is still encrypted, because this server lacks its key. The routes for workers return 503 instead."`
@@ -20,6 +21,8 @@ type JournalEntry struct {
 	EndedAt   *time.Time      `json:"endedAt,omitempty" doc:"When the end of a wait or spawn was recorded."`
 	Until     *time.Time      `json:"until,omitempty" doc:"When a sleep ends, or a wait times out."`
 	Children  *ChildCounts    `json:"children,omitempty" doc:"Only for a spawn, and only when the journal is read by the job's reference."`
+
+	Outputs []json.RawMessage `json:"outputs,omitempty" doc:"Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order."`
 }
 
 // ChildCounts counts the children of a spawn.
@@ -101,6 +104,8 @@ type OpenJournalRequest struct {
 type OpenJournalResponse struct {
 	JournalID   string         `json:"journalId" doc:"A UUID that is unique to the job, and changes only in a redrive with fromStep. The key of a step is the UUID version 5 of its name in this namespace."`
 	Entries     []JournalEntry `json:"entries" nullable:"false" doc:"The steps, waits and spawns that have ended. It has no signals."`
+	Retrying    []JournalEntry `json:"retrying,omitempty" doc:"The steps that have had an error, and will run again."`
+	PostponeMs  int64          `json:"postponeMs,omitempty" doc:"Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end."`
 	Canceled    bool           `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
 	LastAttempt bool           `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
 }
@@ -109,6 +114,7 @@ type OpenJournalResponse struct {
 type RecordResultRequest struct {
 	JobLease
 	Name       string          `json:"name" example:"charge"`
+	Call       int32           `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others."`
 	Value      json.RawMessage `json:"value,omitempty" doc:"Any JSON value of at most 1 MiB; by default null."`
 	Error      *string         `json:"error,omitempty" nullable:"true" doc:"The error of the step, in place of a value. It is counted once for each lease."`
 	ErrorType  *string         `json:"errorType,omitempty" nullable:"true" doc:"The name of the error's type." example:"TimeoutError"`
@@ -130,6 +136,7 @@ type RecordResultResponse struct {
 type SpawnRequest struct {
 	JobLease
 	Name     string            `json:"name" example:"pages"`
+	Call     int32             `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others."`
 	Queue    string            `json:"queue" minLength:"1" maxLength:"255" doc:"The queue of the children's task, which the caller has already defined." example:"pages"`
 	Position int32             `json:"position" minimum:"0" doc:"The number of items that this lease has sent in its earlier chunks."`
 	Last     bool              `json:"last,omitempty" doc:"Whether this chunk ends the spawn. It may be empty."`
@@ -148,6 +155,7 @@ type AwaitRequest struct {
 	Kind      string     `json:"kind" enum:"sleep,signal_wait,child_wait"`
 	Name      string     `json:"name" doc:"The name of the sleep, signal or spawn." example:"approved"`
 	Number    int32      `json:"number,omitempty" minimum:"0" doc:"How often the job's function has already waited for this signal or these children."`
+	Call      int32      `json:"call,omitempty" minimum:"0" doc:"One more than the highest call among the entries that this run has reached. By default, the entry follows all others."`
 	TimeoutMs *int64     `json:"timeoutMs,omitempty" nullable:"true" minimum:"0" doc:"The duration of a sleep, or the timeout of another wait. Only the request that begins the wait counts."`
 	Until     *time.Time `json:"until,omitempty" nullable:"true" doc:"Instead of timeoutMs."`
 }

@@ -30,6 +30,12 @@ type jobInput struct {
 	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
 }
 
+type cancelJobInput struct {
+	Reference     string `path:"reference" doc:"The reference from the result of a push or timer." example:"b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA"`
+	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
+	Force         bool   `query:"force" doc:"Interrupt whatever still runs of the job, its descendants and its hook on_cancel, and skip their hooks."`
+}
+
 type getJobInput struct {
 	Reference     string `path:"reference" doc:"The reference from the result of a push or timer." example:"b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA"`
 	ConsumerGroup string `query:"consumerGroup" doc:"Selects one group. __QUEUE_MODE__ means consumers without a group." example:"billing"`
@@ -69,7 +75,8 @@ func (h *jobHandler) register(api *router) {
 		OperationID: "cancel-job", Method: http.MethodPost, Path: one + "/cancel", Tags: tags, Summary: "Cancel a job",
 		Errors: []int{http.StatusNotFound, http.StatusConflict},
 		Description: "Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the " +
-			"state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.",
+			"state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task " +
+			"with the hook on_cancel. The request is safe to retry.",
 		Responses: reply("The status afterward.", "canceling"),
 	}, h.cancel)
 	route(api, auth.ReadWrite, huma.Operation{
@@ -115,9 +122,9 @@ func (h *jobHandler) find(ctx context.Context, in *findJobInput) (*typedReply[wi
 	return h.get(ctx, &getJobInput{reference, in.ConsumerGroup, in.Explain})
 }
 
-func (h *jobHandler) cancel(ctx context.Context, in *jobInput) (*typedReply[wire.Job], error) {
+func (h *jobHandler) cancel(ctx context.Context, in *cancelJobInput) (*typedReply[wire.Job], error) {
 	defer h.waiting.Poke() // the messages behind it may be ready now
-	return h.call(ctx, "cancel a job", in, h.pool.Write, func(ctx context.Context, q db.Querier, args db.GetJobV2Params) (db.JobRow, error) {
+	return h.call(ctx, "cancel a job", &jobInput{in.Reference, in.ConsumerGroup}, h.pool.Write, func(ctx context.Context, q db.Querier, args db.GetJobV2Params) (db.JobRow, error) {
 		return q.CancelJob(ctx, db.CancelJobParams(args))
 	})
 }

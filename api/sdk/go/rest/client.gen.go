@@ -1162,6 +1162,9 @@ type AckResult struct {
 
 // AwaitRequest defines model for AwaitRequest.
 type AwaitRequest struct {
+	// Call One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+	Call *int32 `json:"call,omitempty"`
+
 	// ConsumerGroup Group that received the message.
 	//
 	// Example: billing
@@ -1308,7 +1311,9 @@ type BusStatus struct {
 
 // CanceledMessage defines model for CanceledMessage.
 type CanceledMessage struct {
-	Offset int64 `json:"offset"`
+	// Deferred Do not interrupt its handler, because the hook on_cancel must see what that does. Keep asking: a forced cancellation ends this.
+	Deferred *bool `json:"deferred,omitempty"`
+	Offset   int64 `json:"offset"`
 
 	// PartitionID Example: 7d9f3b1e-4a52-4c1b-9a60-2f1d8f0c5e11
 	PartitionID string `json:"partitionId"`
@@ -2569,7 +2574,7 @@ type FoundJob struct {
 	// StartedAt When it was last delivered.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 
-	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+	// State canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
 	State JobState `json:"state"`
 
 	// Task The dotted path of a Django task, or else the name of the queue.
@@ -2888,7 +2893,7 @@ type Job struct {
 	// StartedAt When it was last delivered.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 
-	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+	// State canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
 	State JobState `json:"state"`
 
 	// TransactionID Example: order-4711
@@ -2899,7 +2904,7 @@ type Job struct {
 	Worker *string `json:"worker"`
 }
 
-// JobState canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+// JobState canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
 type JobState string
 
 // JobAwaiting defines model for JobAwaiting.
@@ -3058,6 +3063,9 @@ type JobRules struct {
 
 	// NeedsUniqueKey The code computes a uniqueKey, so other callers must give it.
 	NeedsUniqueKey *bool `json:"needsUniqueKey,omitempty"`
+
+	// OnCancel The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run.
+	OnCancel *bool `json:"onCancel,omitempty"`
 
 	// Priority high, normal or low. A job with a partition does not get it.
 	//
@@ -3275,7 +3283,7 @@ type JobWait struct {
 	// BlockedBy The reference of the job that must finish first.
 	BlockedBy *string `json:"blockedBy,omitempty"`
 
-	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
+	// Cause One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
 	//
 	// Example: no_worker
 	Cause string `json:"cause"`
@@ -3291,6 +3299,8 @@ type JobWait struct {
 
 // JournalEntry defines model for JournalEntry.
 type JournalEntry struct {
+	// Call Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+	Call     *int32       `json:"call,omitempty"`
 	Children *ChildCounts `json:"children,omitempty"`
 
 	// CreatedAt When a step or signal was recorded, or when a wait or spawn began.
@@ -3323,6 +3333,9 @@ type JournalEntry struct {
 
 	// Number Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
 	Number int32 `json:"number"`
+
+	// Outputs Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order.
+	Outputs *[]any `json:"outputs,omitempty"`
 
 	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
 	//
@@ -3899,7 +3912,7 @@ type ListedJob struct {
 	// StartedAt When it was last delivered.
 	StartedAt *time.Time `json:"startedAt,omitempty"`
 
-	// State canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+	// State canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
 	State JobState `json:"state"`
 
 	// TransactionID Example: order-4711
@@ -4419,6 +4432,12 @@ type OpenJournalResponse struct {
 
 	// LastAttempt The job has no retry left. It replaces the value from the popped message.
 	LastAttempt *bool `json:"lastAttempt,omitempty"`
+
+	// PostponeMs Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end.
+	PostponeMs *int64 `json:"postponeMs,omitempty"`
+
+	// Retrying The steps that have had an error, and will run again.
+	Retrying *[]JournalEntry `json:"retrying,omitempty"`
 }
 
 // OutputRequest defines model for OutputRequest.
@@ -6105,6 +6124,9 @@ type RateLimit struct {
 
 // RecordResultRequest defines model for RecordResultRequest.
 type RecordResultRequest struct {
+	// Call One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+	Call *int32 `json:"call,omitempty"`
+
 	// ConsumerGroup Group that received the message.
 	//
 	// Example: billing
@@ -7125,6 +7147,9 @@ type SinkStatus struct {
 
 // SpawnRequest defines model for SpawnRequest.
 type SpawnRequest struct {
+	// Call One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+	Call *int32 `json:"call,omitempty"`
+
 	// ConsumerGroup Group that received the message.
 	//
 	// Example: billing
@@ -9583,6 +9608,9 @@ type GetJobParams struct {
 type CancelJobParams struct {
 	// ConsumerGroup Selects one group. __QUEUE_MODE__ means consumers without a group.
 	ConsumerGroup *string `form:"consumerGroup,omitempty" json:"consumerGroup,omitempty"`
+
+	// Force Interrupt whatever still runs of the job, its descendants and its hook on_cancel, and skip their hooks.
+	Force *bool `form:"force,omitempty" json:"force,omitempty"`
 }
 
 // GetCancellationPreviewParams defines parameters for GetCancellationPreview.
@@ -11405,7 +11433,7 @@ type ClientInterface interface {
 
 	// CancelJob Cancel a job
 	//
-	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
 	//
 	// Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 	CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -14039,7 +14067,7 @@ func (c *Client) GetJob(ctx context.Context, reference string, params *GetJobPar
 
 // CancelJob Cancel a job
 //
-// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
 //
 // Corresponds with POST /api/v1/jobs/{reference}/cancel (the `CancelJob` operationId).
 func (c *Client) CancelJob(ctx context.Context, reference string, params *CancelJobParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -20696,6 +20724,18 @@ func NewCancelJobRequest(server string, reference string, params *CancelJobParam
 		if params.ConsumerGroup != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "consumerGroup", *params.ConsumerGroup, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Force != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "force", *params.Force, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "boolean", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -28158,7 +28198,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobWithResponse Cancel a job
 	//
-	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+	// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -48883,7 +48923,7 @@ func (c *ClientWithResponses) GetJobWithResponse(ctx context.Context, reference 
 
 // CancelJobWithResponse Cancel a job
 //
-// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+// Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
 //
 // Returns a wrapper object for the known response body format(s).
 //

@@ -714,7 +714,7 @@ export const getJob = <ThrowOnError extends boolean = false>(options: Options<Ge
 /**
  * Cancel a job
  *
- * Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state. The request is safe to retry.
+ * Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all. After the state canceled, the job is not delivered again. A finished job keeps its state, except for a dead letter of a task with the hook on_cancel. The request is safe to retry.
  */
 export const cancelJob = <ThrowOnError extends boolean = false>(options: Options<CancelJobData, ThrowOnError>): RequestResult<CancelJobResponses, CancelJobErrors, ThrowOnError> => (options.client ?? client).post<CancelJobResponses, CancelJobErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -219,6 +219,10 @@ export type AckResult = {
 
 export type AwaitRequest = {
     /**
+     * One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+     */
+    call?: number;
+    /**
      * Group that received the message.
      */
     consumerGroup?: string | null;
@@ -366,6 +370,10 @@ export type BusStatus = {
 };
 
 export type CanceledMessage = {
+    /**
+     * Do not interrupt its handler, because the hook on_cancel must see what that does. Keep asking: a forced cancellation ends this.
+     */
+    deferred?: boolean;
     offset: number;
     partitionId: string;
 };
@@ -1625,7 +1633,7 @@ export type FoundJob = {
      */
     startedAt?: string;
     /**
-     * canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+     * canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
      */
     state: 'scheduled' | 'pending' | 'running' | 'retrying' | 'canceling' | 'canceled' | 'completed' | 'dead_letter' | 'unknown';
     /**
@@ -1634,7 +1642,7 @@ export type FoundJob = {
     task: string;
     transactionId: string;
     /**
-     * Only with explain, and while it is scheduled, pending or retrying.
+     * Only with explain, and while it is scheduled, pending, retrying or canceling.
      */
     why?: JobWait;
     /**
@@ -1954,12 +1962,12 @@ export type Job = {
      */
     startedAt?: string;
     /**
-     * canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+     * canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
      */
     state: 'scheduled' | 'pending' | 'running' | 'retrying' | 'canceling' | 'canceled' | 'completed' | 'dead_letter' | 'unknown';
     transactionId: string;
     /**
-     * Only with explain, and while it is scheduled, pending or retrying.
+     * Only with explain, and while it is scheduled, pending, retrying or canceling.
      */
     why?: JobWait;
     /**
@@ -2144,6 +2152,10 @@ export type JobRules = {
      * The code computes a uniqueKey, so other callers must give it.
      */
     needsUniqueKey?: boolean;
+    /**
+     * The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run.
+     */
+    onCancel?: boolean;
     /**
      * high, normal or low. A job with a partition does not get it.
      */
@@ -2379,7 +2391,7 @@ export type JobWait = {
      */
     blockedBy?: string;
     /**
-     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready. Later releases may add others.
+     * One of scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children and ready, or for a canceling job running, children and hook. Later releases may add others.
      */
     cause: string;
     /**
@@ -2393,6 +2405,10 @@ export type JobWait = {
 };
 
 export type JournalEntry = {
+    /**
+     * Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+     */
+    call?: number;
     /**
      * Only for a spawn, and only when the journal is read by the job's reference.
      */
@@ -2430,6 +2446,10 @@ export type JournalEntry = {
      * Counts from 0 the waits for the same signal or children. It is 0 for the other kinds.
      */
     number: number;
+    /**
+     * Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order.
+     */
+    outputs?: Array<unknown>;
     /**
      * One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
      */
@@ -3040,12 +3060,12 @@ export type ListedJob = {
      */
     startedAt?: string;
     /**
-     * canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or has been deleted.
+     * canceling: it will not be retried, but a consumer has it, or its children or its hook on_cancel have not ended. unknown: it was not stored, or has been deleted.
      */
     state: 'scheduled' | 'pending' | 'running' | 'retrying' | 'canceling' | 'canceled' | 'completed' | 'dead_letter' | 'unknown';
     transactionId: string;
     /**
-     * Only with explain, and while it is scheduled, pending or retrying.
+     * Only with explain, and while it is scheduled, pending, retrying or canceling.
      */
     why?: JobWait;
     /**
@@ -3524,6 +3544,14 @@ export type OpenJournalResponse = {
      * The job has no retry left. It replaces the value from the popped message.
      */
     lastAttempt?: boolean;
+    /**
+     * Children that a rewind has forgotten have not ended, so postpone the job before its first call. It is delivered earlier when they end.
+     */
+    postponeMs?: number;
+    /**
+     * The steps that have had an error, and will run again.
+     */
+    retrying?: Array<JournalEntry>;
 };
 
 export type OutputRequest = {
@@ -5095,6 +5123,10 @@ export type RateLimit = {
 
 export type RecordResultRequest = {
     /**
+     * One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+     */
+    call?: number;
+    /**
      * Group that received the message.
      */
     consumerGroup?: string | null;
@@ -6033,6 +6065,10 @@ export type SinkStatus = {
 };
 
 export type SpawnRequest = {
+    /**
+     * One more than the highest call among the entries that this run has reached. By default, the entry follows all others.
+     */
+    call?: number;
     /**
      * Group that received the message.
      */
@@ -11546,6 +11582,10 @@ export type CancelJobData = {
          * Selects one group. __QUEUE_MODE__ means consumers without a group.
          */
         consumerGroup?: string;
+        /**
+         * Interrupt whatever still runs of the job, its descendants and its hook on_cancel, and skip their hooks.
+         */
+        force?: boolean;
     };
     url: '/api/v1/jobs/{reference}/cancel';
 };

@@ -27,6 +27,8 @@ class AwaitRequest:
         timeout_ms (int | None | Unset): The duration of a sleep, or the timeout of another wait. Only the request that
             begins the wait counts.
         until (datetime.datetime | None | Unset): Instead of timeoutMs.
+        call (int | Unset): One more than the highest call among the entries that this run has reached. By default, the
+            entry follows all others.
     """
 
     kind: AwaitRequestKind
@@ -38,6 +40,7 @@ class AwaitRequest:
     number: int | Unset = UNSET
     timeout_ms: int | None | Unset = UNSET
     until: datetime.datetime | None | Unset = UNSET
+    call: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -73,6 +76,8 @@ class AwaitRequest:
         else:
             until = self.until
 
+        call = self.call
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -92,6 +97,8 @@ class AwaitRequest:
             field_dict["timeoutMs"] = timeout_ms
         if until is not UNSET:
             field_dict["until"] = until
+        if call is not UNSET:
+            field_dict["call"] = call
 
         return field_dict
 
@@ -145,6 +152,8 @@ class AwaitRequest:
 
         until = _parse_until(d.pop("until", UNSET))
 
+        call = d.pop("call", UNSET)
+
         await_request = cls(
             kind=kind,
             lease_id=lease_id,
@@ -155,6 +164,7 @@ class AwaitRequest:
             number=number,
             timeout_ms=timeout_ms,
             until=until,
+            call=call,
         )
 
         await_request.additional_properties = d

@@ -6,6 +6,8 @@ from typing import Any, Self, TypeVar
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
 
+from ..types import UNSET, Unset
+
 T = TypeVar("T", bound="CanceledMessage")
 
 
@@ -15,16 +17,21 @@ class CanceledMessage:
     Attributes:
         offset (int):
         partition_id (str):
+        deferred (bool | Unset): Do not interrupt its handler, because the hook on_cancel must see what that does. Keep
+            asking: a forced cancellation ends this.
     """
 
     offset: int
     partition_id: str
+    deferred: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
         offset = self.offset
 
         partition_id = self.partition_id
+
+        deferred = self.deferred
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -34,6 +41,8 @@ class CanceledMessage:
                 "partitionId": partition_id,
             }
         )
+        if deferred is not UNSET:
+            field_dict["deferred"] = deferred
 
         return field_dict
 
@@ -44,9 +53,12 @@ class CanceledMessage:
 
         partition_id = d.pop("partitionId")
 
+        deferred = d.pop("deferred", UNSET)
+
         canceled_message = cls(
             offset=offset,
             partition_id=partition_id,
+            deferred=deferred,
         )
 
         canceled_message.additional_properties = d

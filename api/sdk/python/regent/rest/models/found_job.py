@@ -41,8 +41,8 @@ class FoundJob:
         queue (str): After a redrive, queue, partition and offset are those of the new message.
         reference (str): Identifies the job in later calls.
         run_at (datetime.datetime | None): The time of its timer or of its next retry.
-        state (FoundJobState): canceling: a consumer has it, and it will not be retried. unknown: it was not stored, or
-            has been deleted.
+        state (FoundJobState): canceling: it will not be retried, but a consumer has it, or its children or its hook
+            on_cancel have not ended. unknown: it was not stored, or has been deleted.
         task (str): The dotted path of a Django task, or else the name of the queue.
         transaction_id (str):
         worker (None | str): Name of the worker that has it or had it last.

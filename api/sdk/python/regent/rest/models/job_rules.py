@@ -20,6 +20,8 @@ class JobRules:
         needs_unique_key (bool | Unset): The code computes a uniqueKey, so other callers must give it.
         priority (None | str | Unset): high, normal or low. A job with a partition does not get it.
         unique (bool | Unset): A job is a duplicate while one with an equal payload is unfinished.
+        on_cancel (bool | Unset): The task has the hook on_cancel, so a job that has been delivered stays canceling
+            until that has run.
     """
 
     expires_ms: int | None | Unset = UNSET
@@ -27,6 +29,7 @@ class JobRules:
     needs_unique_key: bool | Unset = UNSET
     priority: None | str | Unset = UNSET
     unique: bool | Unset = UNSET
+    on_cancel: bool | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -48,6 +51,8 @@ class JobRules:
 
         unique = self.unique
 
+        on_cancel = self.on_cancel
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -61,6 +66,8 @@ class JobRules:
             field_dict["priority"] = priority
         if unique is not UNSET:
             field_dict["unique"] = unique
+        if on_cancel is not UNSET:
+            field_dict["onCancel"] = on_cancel
 
         return field_dict
 
@@ -92,12 +99,15 @@ class JobRules:
 
         unique = d.pop("unique", UNSET)
 
+        on_cancel = d.pop("onCancel", UNSET)
+
         job_rules = cls(
             expires_ms=expires_ms,
             needs_partition=needs_partition,
             needs_unique_key=needs_unique_key,
             priority=priority,
             unique=unique,
+            on_cancel=on_cancel,
         )
 
         job_rules.additional_properties = d

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import datetime
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Self, TypeVar
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast
 
 from attrs import define as _attrs_define
 from attrs import field as _attrs_field
@@ -36,6 +36,9 @@ class JournalEntry:
             the numbers completed and failed, and the task of the children.
         error_type (str | Unset): The name of the type of a step's error.
         errors (int | Unset): How often a step that is retrying or has failed has had an error.
+        call (int | Unset): Orders the steps, waits and spawns as the job's function has called them. A signal has none.
+        outputs (list[Any] | Unset): Only for a worker, and only if a child_wait has few and small outputs: those of all
+            its children, in order.
     """
 
     created_at: datetime.datetime
@@ -51,6 +54,8 @@ class JournalEntry:
     value: Any | Unset = UNSET
     error_type: str | Unset = UNSET
     errors: int | Unset = UNSET
+    call: int | Unset = UNSET
+    outputs: list[Any] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -86,6 +91,12 @@ class JournalEntry:
 
         errors = self.errors
 
+        call = self.call
+
+        outputs: list[Any] | Unset = UNSET
+        if not isinstance(self.outputs, Unset):
+            outputs = self.outputs
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -113,6 +124,10 @@ class JournalEntry:
             field_dict["errorType"] = error_type
         if errors is not UNSET:
             field_dict["errors"] = errors
+        if call is not UNSET:
+            field_dict["call"] = call
+        if outputs is not UNSET:
+            field_dict["outputs"] = outputs
 
         return field_dict
 
@@ -162,6 +177,10 @@ class JournalEntry:
 
         errors = d.pop("errors", UNSET)
 
+        call = d.pop("call", UNSET)
+
+        outputs = cast(list[Any], d.pop("outputs", UNSET))
+
         journal_entry = cls(
             created_at=created_at,
             kind=kind,
@@ -176,6 +195,8 @@ class JournalEntry:
             value=value,
             error_type=error_type,
             errors=errors,
+            call=call,
+            outputs=outputs,
         )
 
         journal_entry.additional_properties = d

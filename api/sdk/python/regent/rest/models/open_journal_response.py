@@ -24,12 +24,17 @@ class OpenJournalResponse:
             step is the UUID version 5 of its name in this namespace.
         canceled (bool | Unset): Whether the job has been canceled.
         last_attempt (bool | Unset): The job has no retry left. It replaces the value from the popped message.
+        postpone_ms (int | Unset): Children that a rewind has forgotten have not ended, so postpone the job before its
+            first call. It is delivered earlier when they end.
+        retrying (list[JournalEntry] | Unset): The steps that have had an error, and will run again.
     """
 
     entries: list[JournalEntry]
     journal_id: str
     canceled: bool | Unset = UNSET
     last_attempt: bool | Unset = UNSET
+    postpone_ms: int | Unset = UNSET
+    retrying: list[JournalEntry] | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -44,6 +49,15 @@ class OpenJournalResponse:
 
         last_attempt = self.last_attempt
 
+        postpone_ms = self.postpone_ms
+
+        retrying: list[dict[str, Any]] | Unset = UNSET
+        if not isinstance(self.retrying, Unset):
+            retrying = []
+            for retrying_item_data in self.retrying:
+                retrying_item = retrying_item_data.to_dict()
+                retrying.append(retrying_item)
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -56,6 +70,10 @@ class OpenJournalResponse:
             field_dict["canceled"] = canceled
         if last_attempt is not UNSET:
             field_dict["lastAttempt"] = last_attempt
+        if postpone_ms is not UNSET:
+            field_dict["postponeMs"] = postpone_ms
+        if retrying is not UNSET:
+            field_dict["retrying"] = retrying
 
         return field_dict
 
@@ -77,11 +95,24 @@ class OpenJournalResponse:
 
         last_attempt = d.pop("lastAttempt", UNSET)
 
+        postpone_ms = d.pop("postponeMs", UNSET)
+
+        _retrying = d.pop("retrying", UNSET)
+        retrying: list[JournalEntry] | Unset = UNSET
+        if _retrying is not UNSET:
+            retrying = []
+            for retrying_item_data in _retrying:
+                retrying_item = JournalEntry.from_dict(retrying_item_data)
+
+                retrying.append(retrying_item)
+
         open_journal_response = cls(
             entries=entries,
             journal_id=journal_id,
             canceled=canceled,
             last_attempt=last_attempt,
+            postpone_ms=postpone_ms,
+            retrying=retrying,
         )
 
         open_journal_response.additional_properties = d

@@ -25,6 +25,8 @@ class RecordResultRequest:
         error_type (None | str | Unset): The name of the error's type.
         may_retry (bool | Unset): The error is final only if the step has no retry left. Without this, it is final.
         retry_limit (int | None | Unset): Replaces the limit of the job's task for this step.
+        call (int | Unset): One more than the highest call among the entries that this run has reached. By default, the
+            entry follows all others.
     """
 
     lease_id: str
@@ -37,6 +39,7 @@ class RecordResultRequest:
     error_type: None | str | Unset = UNSET
     may_retry: bool | Unset = UNSET
     retry_limit: int | None | Unset = UNSET
+    call: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -76,6 +79,8 @@ class RecordResultRequest:
         else:
             retry_limit = self.retry_limit
 
+        call = self.call
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -98,6 +103,8 @@ class RecordResultRequest:
             field_dict["mayRetry"] = may_retry
         if retry_limit is not UNSET:
             field_dict["retryLimit"] = retry_limit
+        if call is not UNSET:
+            field_dict["call"] = call
 
         return field_dict
 
@@ -152,6 +159,8 @@ class RecordResultRequest:
 
         retry_limit = _parse_retry_limit(d.pop("retryLimit", UNSET))
 
+        call = d.pop("call", UNSET)
+
         record_result_request = cls(
             lease_id=lease_id,
             name=name,
@@ -163,6 +172,7 @@ class RecordResultRequest:
             error_type=error_type,
             may_retry=may_retry,
             retry_limit=retry_limit,
+            call=call,
         )
 
         record_result_request.additional_properties = d

@@ -31,6 +31,8 @@ class SpawnRequest:
         items (list[Any] | Unset): For jobs whose id or payload has a generated part: one value for each job, by which a
             later run recognizes it. null means its id, or else its payload.
         last (bool | Unset): Whether this chunk ends the spawn. It may be empty.
+        call (int | Unset): One more than the highest call among the entries that this run has reached. By default, the
+            entry follows all others.
     """
 
     jobs: list[NewJob]
@@ -43,6 +45,7 @@ class SpawnRequest:
     consumer_group: None | str | Unset = UNSET
     items: list[Any] | Unset = UNSET
     last: bool | Unset = UNSET
+    call: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -75,6 +78,8 @@ class SpawnRequest:
 
         last = self.last
 
+        call = self.call
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -94,6 +99,8 @@ class SpawnRequest:
             field_dict["items"] = items
         if last is not UNSET:
             field_dict["last"] = last
+        if call is not UNSET:
+            field_dict["call"] = call
 
         return field_dict
 
@@ -134,6 +141,8 @@ class SpawnRequest:
 
         last = d.pop("last", UNSET)
 
+        call = d.pop("call", UNSET)
+
         spawn_request = cls(
             jobs=jobs,
             lease_id=lease_id,
@@ -145,6 +154,7 @@ class SpawnRequest:
             consumer_group=consumer_group,
             items=items,
             last=last,
+            call=call,
         )
 
         spawn_request.additional_properties = d

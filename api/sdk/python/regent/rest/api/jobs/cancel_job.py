@@ -15,11 +15,14 @@ def _get_kwargs(
     reference: str,
     *,
     consumer_group: str | Unset = UNSET,
+    force: bool | Unset = UNSET,
 ) -> dict[str, Any]:
 
     params: dict[str, Any] = {}
 
     params["consumerGroup"] = consumer_group
+
+    params["force"] = force
 
     params = {k: v for k, v in params.items() if v is not UNSET and v is not None}
 
@@ -114,17 +117,20 @@ def sync_detailed(
     *,
     client: AuthenticatedClient,
     consumer_group: str | Unset = UNSET,
+    force: bool | Unset = UNSET,
 ) -> Response[Error | Job]:
     """Cancel a job
 
      Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all.
-    After the state canceled, the job is not delivered again. A finished job keeps its state. The
-    request is safe to retry.
+    After the state canceled, the job is not delivered again. A finished job keeps its state, except for
+    a dead letter of a task with the hook on_cancel. The request is safe to retry.
 
     Args:
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
+        force (bool | Unset): Interrupt whatever still runs of the job, its descendants and its
+            hook on_cancel, and skip their hooks.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -137,6 +143,7 @@ def sync_detailed(
     kwargs = _get_kwargs(
         reference=reference,
         consumer_group=consumer_group,
+        force=force,
     )
 
     response = client.get_httpx_client().request(
@@ -151,17 +158,20 @@ def sync(
     *,
     client: AuthenticatedClient,
     consumer_group: str | Unset = UNSET,
+    force: bool | Unset = UNSET,
 ) -> Error | Job | None:
     """Cancel a job
 
      Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all.
-    After the state canceled, the job is not delivered again. A finished job keeps its state. The
-    request is safe to retry.
+    After the state canceled, the job is not delivered again. A finished job keeps its state, except for
+    a dead letter of a task with the hook on_cancel. The request is safe to retry.
 
     Args:
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
+        force (bool | Unset): Interrupt whatever still runs of the job, its descendants and its
+            hook on_cancel, and skip their hooks.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -175,6 +185,7 @@ def sync(
         reference=reference,
         client=client,
         consumer_group=consumer_group,
+        force=force,
     ).parsed
 
 
@@ -183,17 +194,20 @@ async def asyncio_detailed(
     *,
     client: AuthenticatedClient,
     consumer_group: str | Unset = UNSET,
+    force: bool | Unset = UNSET,
 ) -> Response[Error | Job]:
     """Cancel a job
 
      Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all.
-    After the state canceled, the job is not delivered again. A finished job keeps its state. The
-    request is safe to retry.
+    After the state canceled, the job is not delivered again. A finished job keeps its state, except for
+    a dead letter of a task with the hook on_cancel. The request is safe to retry.
 
     Args:
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
+        force (bool | Unset): Interrupt whatever still runs of the job, its descendants and its
+            hook on_cancel, and skip their hooks.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -206,6 +220,7 @@ async def asyncio_detailed(
     kwargs = _get_kwargs(
         reference=reference,
         consumer_group=consumer_group,
+        force=force,
     )
 
     response = await client.get_async_httpx_client().request(**kwargs)
@@ -218,17 +233,20 @@ async def asyncio(
     *,
     client: AuthenticatedClient,
     consumer_group: str | Unset = UNSET,
+    force: bool | Unset = UNSET,
 ) -> Error | Job | None:
     """Cancel a job
 
      Applies to all groups unless consumerGroup is given; a scheduled job is always canceled for all.
-    After the state canceled, the job is not delivered again. A finished job keeps its state. The
-    request is safe to retry.
+    After the state canceled, the job is not delivered again. A finished job keeps its state, except for
+    a dead letter of a task with the hook on_cancel. The request is safe to retry.
 
     Args:
         reference (str): The reference from the result of a push or timer.
         consumer_group (str | Unset): Selects one group. __QUEUE_MODE__ means consumers without a
             group.
+        force (bool | Unset): Interrupt whatever still runs of the job, its descendants and its
+            hook on_cancel, and skip their hooks.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -243,5 +261,6 @@ async def asyncio(
             reference=reference,
             client=client,
             consumer_group=consumer_group,
+            force=force,
         )
     ).parsed
