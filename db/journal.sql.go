@@ -21,10 +21,11 @@ SELECT queen.log_await_entry_v1(
     p_kind => $4::text,
     p_name => $5::text,
     p_number => $6::integer,
-    p_timeout_ms => $7::bigint,
-    p_until => $8::timestamptz,
-    p_group => $9::text,
-    p_tenant_id => $10::uuid)
+    p_call => $7::integer,
+    p_timeout_ms => $8::bigint,
+    p_until => $9::timestamptz,
+    p_group => $10::text,
+    p_tenant_id => $11::uuid)
 `
 
 type AwaitEntryParams struct {
@@ -34,6 +35,7 @@ type AwaitEntryParams struct {
 	Kind          string
 	Name          string
 	Number        int32
+	CallNumber    int32
 	TimeoutMs     *int64
 	Until         *time.Time
 	ConsumerGroup *string
@@ -49,6 +51,7 @@ func (q *Queries) AwaitEntry(ctx context.Context, arg AwaitEntryParams) ([]byte,
 		arg.Kind,
 		arg.Name,
 		arg.Number,
+		arg.CallNumber,
 		arg.TimeoutMs,
 		arg.Until,
 		arg.ConsumerGroup,
@@ -323,17 +326,18 @@ SELECT queen.log_spawn_jobs_v1(
     p_offset => $2::bigint,
     p_lease_id => $3::text,
     p_name => $4::text,
-    p_position => $5::integer,
-    p_last => $6::boolean,
-    p_queue => $7::text,
-    p_payloads => $8::text[],
-    p_options => $9::jsonb,
-    p_items => $10::text[],
-    p_keyed => $11::boolean,
-    p_sealed => $12::boolean,
-    p_producer_sub => $13::text,
-    p_group => $14::text,
-    p_tenant_id => $15::uuid)
+    p_call => $5::integer,
+    p_position => $6::integer,
+    p_last => $7::boolean,
+    p_queue => $8::text,
+    p_payloads => $9::text[],
+    p_options => $10::jsonb,
+    p_items => $11::text[],
+    p_keyed => $12::boolean,
+    p_sealed => $13::boolean,
+    p_producer_sub => $14::text,
+    p_group => $15::text,
+    p_tenant_id => $16::uuid)
 `
 
 type SpawnJobsParams struct {
@@ -341,6 +345,7 @@ type SpawnJobsParams struct {
 	MessageOffset int64
 	LeaseID       string
 	Name          string
+	CallNumber    int32
 	ItemPosition  int32
 	IsLast        bool
 	Queue         string
@@ -361,6 +366,7 @@ func (q *Queries) SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, e
 		arg.MessageOffset,
 		arg.LeaseID,
 		arg.Name,
+		arg.CallNumber,
 		arg.ItemPosition,
 		arg.IsLast,
 		arg.Queue,
@@ -414,9 +420,10 @@ SELECT queen.log_record_result_v1(
     p_error => $6::text,
     p_error_type => $7::text,
     p_may_retry => $8::boolean,
-    p_retry_limit => $9::integer,
-    p_group => $10::text,
-    p_tenant_id => $11::uuid)
+    p_call => $9::integer,
+    p_retry_limit => $10::integer,
+    p_group => $11::text,
+    p_tenant_id => $12::uuid)
 `
 
 type StoreResultParams struct {
@@ -428,6 +435,7 @@ type StoreResultParams struct {
 	Error         *string
 	ErrorType     *string
 	MayRetry      bool
+	CallNumber    int32
 	RetryLimit    *int32
 	ConsumerGroup *string
 	TenantID      uuid.UUID
@@ -444,6 +452,7 @@ func (q *Queries) StoreResult(ctx context.Context, arg StoreResultParams) ([]byt
 		arg.Error,
 		arg.ErrorType,
 		arg.MayRetry,
+		arg.CallNumber,
 		arg.RetryLimit,
 		arg.ConsumerGroup,
 		arg.TenantID,

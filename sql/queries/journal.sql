@@ -54,6 +54,7 @@ SELECT queen.log_record_result_v1(
     p_error => sqlc.narg('error')::text,
     p_error_type => sqlc.narg('error_type')::text,
     p_may_retry => @may_retry::boolean,
+    p_call => @call_number::integer,
     p_retry_limit => sqlc.narg('retry_limit')::integer,
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => @tenant_id::uuid);
@@ -65,6 +66,7 @@ SELECT queen.log_spawn_jobs_v1(
     p_offset => @message_offset::bigint,
     p_lease_id => @lease_id::text,
     p_name => @name::text,
+    p_call => @call_number::integer,
     p_position => @item_position::integer,
     p_last => @is_last::boolean,
     p_queue => @queue::text,
@@ -86,6 +88,7 @@ SELECT queen.log_await_entry_v1(
     p_kind => @kind::text,
     p_name => @name::text,
     p_number => @number::integer,
+    p_call => @call_number::integer,
     p_timeout_ms => sqlc.narg('timeout_ms')::bigint,
     p_until => sqlc.narg('until')::timestamptz,
     p_group => sqlc.narg('consumer_group')::text,

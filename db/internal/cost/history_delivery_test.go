@@ -97,6 +97,7 @@ var journalHistory = []historyTopic{{
 		{name: "record_result_v1", sql: `SELECT queen.record_result_v1(p.id, p.at, p.lease, 'new', '1') FROM parent p`},
 		{name: "begin_step_v1", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'begun') FROM parent p`},
 		{name: "finish_step_v1", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'whole'), queen.finish_step_v1(p.id, p.at, p.lease, 'whole', '1') FROM parent p`},
+		{name: "finish_step_v2", sql: `SELECT queen.begin_step_v1(p.id, p.at, p.lease, 'third'), queen.finish_step_v2(p.id, p.at, p.lease, 'third', '1', 3) FROM parent p`},
 		{name: "log_record_result_v1", sql: `SELECT queen.log_record_result_v1(p.id, p.at, p.lease, '1', '1') FROM parent p`},
 		{name: "log_open_journal_v1, one step", sql: `SELECT queen.log_open_journal_v1(p.id, p.at, p.lease, p_step => '1') FROM parent p`},
 		{name: "log_await_entry_v1", sql: `SELECT queen.log_await_entry_v1(p.id, p.at, p.lease, 'signal_wait', 'go', 0, 0),

@@ -11,10 +11,10 @@ BEGIN
 END $$;
 
 -- Returns a page of documents under the member p_name.
-CREATE OR REPLACE FUNCTION queen._numbered_page(p_name text, p_documents json[], p_next integer) RETURNS json
+CREATE OR REPLACE FUNCTION queen._numbered_page(p_name text, p_documents json[], p_next text) RETURNS json
 LANGUAGE sql STABLE AS $$
     SELECT CASE WHEN p_next IS NULL THEN json_build_object(p_name, p_documents)
-        ELSE json_build_object(p_name, p_documents, 'next', p_next::text) END
+        ELSE json_build_object(p_name, p_documents, 'next', p_next) END
 $$;
 
 -- Returns an object without its null members, and with one more unless p_value is NULL. That keeps its text and its own nulls.
@@ -32,7 +32,7 @@ BEGIN
         SELECT s.value, s.encrypted INTO e.value, e.encrypted FROM queen._entry(e.partition_id, e."offset", 'signal', e.name, 0) s;
     END IF;
     RETURN queen._with_json_member(json_build_object('kind', e.kind, 'name', e.name, 'number', e.number, 'state', e.state, 'error', e.error,
-        'errorType', e.error_type, 'errors', e.errors,
+        'errorType', e.error_type, 'errors', e.errors, 'call', CASE WHEN e.kind <> 'signal' THEN nullif(queen._call_of(e), 0) END,
         'createdAt', queen._utc_ms(e.created_at), 'endedAt', CASE WHEN e.ended_at IS NOT NULL THEN queen._utc_ms(e.ended_at) END,
         'until', CASE WHEN e.until IS NOT NULL THEN queen._utc_ms(e.until) END,
         'children', p_children, 'encrypted', nullif(e.encrypted, false)), 'value', e.value);

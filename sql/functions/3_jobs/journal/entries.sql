@@ -42,11 +42,37 @@ BEGIN
     RETURN r;
 END $$;
 
+-- Returns the place of an entry among the calls of its job's function. The function is inlined, and job_journal_call_idx has its result.
+CREATE OR REPLACE FUNCTION queen._call_of(e queen.job_journal) RETURNS integer
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT coalesce(e.call_number, e.position)
+$$;
+
+/*
+ * Returns the call_number of a new entry of a kind. If p_call is 0, the entry follows all others. A signal is no call, so it
+ * shares the number of the last one.
+ *
+ * Raises:    QN400 for an invalid p_call.
+ */
+CREATE OR REPLACE FUNCTION queen._call_number(p_partition_id uuid, p_offset bigint, p_kind text, p_call integer) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF (p_call BETWEEN 0 AND 1000000) IS NOT TRUE THEN
+        PERFORM queen._raise('QN400', 'call must be from 0 to 1000000', 'call');
+    ELSIF p_call > 0 THEN
+        RETURN p_call;
+    END IF;
+    RETURN (p_kind <> 'signal')::integer + coalesce((
+        SELECT queen._call_of(e) FROM queen.job_journal e
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.position > 0
+        ORDER BY queen._call_of(e) DESC LIMIT 1), 0);
+END $$;
+
 /*
  * Returns an entry as the next one of a journal. p_bytes is the size of its value.
  *
- * Each entry has the totals up to itself, so the limits need no count and no lock. Concurrent entries miss each other, which
- * an occasional count corrects.
+ * Positions are in the order of writing. Each entry has the totals up to itself, so the limits need no count and no lock.
+ * Concurrent entries miss each other, which an occasional count corrects.
  */
 CREATE OR REPLACE FUNCTION queen._next_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer)
 RETURNS queen.job_journal
@@ -82,21 +108,27 @@ BEGIN
 END $$;
 
 /*
- * Adds a wait, signal or spawn to a journal, and reports whether it is new. p_bytes is the size of its value.
+ * Adds a wait, signal or spawn to a journal, and reports whether it is new. p_bytes is the size of its value, and p_call is as in
+ * _call_number.
  *
  * Locks:     the new row. It waits for a transaction that is adding the same one.
- * Raises:    as _check_journal_size.
+ * Raises:    as _call_number and _check_journal_size.
  */
-CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._add_entry(p_partition_id uuid, p_offset bigint, r queen.job_journal, p_bytes integer, p_call integer)
+RETURNS boolean
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     r := queen._next_entry(p_partition_id, p_offset, r, p_bytes);
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, ended_at, until, number, position, total_bytes, encrypted,
-        reopened, kind, name, state, error, value)
+        reopened, kind, name, state, error, value, call_number)
     VALUES (r.partition_id, r."offset", r.created_at, r.ended_at, r.until, r.number, r.position, r.total_bytes, r.encrypted,
-        false, r.kind, r.name, r.state, r.error, r.value)
+        false, r.kind, r.name, r.state, r.error, r.value, queen._call_number(p_partition_id, p_offset, r.kind, p_call))
     ON CONFLICT DO NOTHING;
     IF NOT FOUND THEN
+        -- The position of an open entry from release 9 counts signals too, so it could exceed the numbers of the next calls.
+        UPDATE queen.job_journal e SET call_number = p_call
+        WHERE p_call > 0 AND e.partition_id = p_partition_id AND e."offset" = p_offset AND e.kind = r.kind AND e.name = r.name
+          AND e.number = r.number AND (e.call_number IS NULL AND e.state IN ('waiting', 'started')) IS TRUE;
         RETURN false;
     END IF;
     PERFORM queen._check_journal_size(r, p_bytes);

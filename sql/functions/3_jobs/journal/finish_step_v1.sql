@@ -1,9 +1,9 @@
 /*
- * Records the result of a step that begin_step_v1 has begun.
+ * Calls finish_step_v2 without the number of a call.
  *
- * Locks:     as _leased_job and _store_own_result; waits at most 5 s for each.
- * Isolation: any; above READ COMMITTED, a deleted job causes 40001.
- * Raises:    QN400 in another transaction than that of begin_step_v1; as _leased_job and _store_own_result; 55P03.
+ * Locks:     as finish_step_v2.
+ * Isolation: as finish_step_v2.
+ * Raises:    as finish_step_v2.
  */
 CREATE OR REPLACE FUNCTION queen.finish_step_v1(
     p_partition_id uuid,
@@ -15,15 +15,8 @@ CREATE OR REPLACE FUNCTION queen.finish_step_v1(
 ) RETURNS boolean
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
-DECLARE
-    v_timeout text := queen._limit_lock_wait();
-    j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, NULL);
 BEGIN
-    IF (queen._store_own_result(j, p_name, p_value)).begun_xid IS DISTINCT FROM pg_current_xact_id()::text::bigint THEN
-        PERFORM queen._refuse_own_commit(p_name);
-    END IF;
-    v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN j.canceled;
+    RETURN queen.finish_step_v2(p_partition_id, p_offset, p_lease_id, p_name, p_value, p_call => 0, p_group => p_group);
 END $$;
 COMMENT ON FUNCTION queen.finish_step_v1(uuid, bigint, text, text, json, text) IS
 'Like record_result_v1, for a step that begin_step_v1 has begun. It raises QN400 if the transaction has ended in between.';

@@ -15,29 +15,34 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_after integer := queen._page_start(p_after, p_limit);
+    -- A page ends with a call and a position.
+    v_call integer := queen._page_start(split_part(p_after, '.', 1), p_limit);
+    v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*\.?', ''), p_limit);
     r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, NULL));
     e queen.job_journal;
     v_entries json[] := '{}';
-    v_next integer;
+    v_next text;
 BEGIN
-    -- A loop, because a page must not end between two entries with the same position.
+    -- A loop, because a page must not end between two entries with the same call and position.
     FOR e IN
         SELECT * FROM queen.job_journal x
-        WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.position > 0 AND x.position > v_after
+        WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND x.position > 0
+          AND (queen._call_of(x), x.position) > (v_call, v_position)
           AND (r_place."offset" <> -1 OR x.number = r_place.number)
-        ORDER BY x.position
+        ORDER BY queen._call_of(x), x.position
     LOOP
-        IF cardinality(v_entries) >= p_limit AND e.position > v_after THEN
-            v_next := v_after;
+        IF cardinality(v_entries) >= p_limit AND (queen._call_of(e), e.position) > (v_call, v_position) THEN
+            v_next := v_call || '.' || v_position;
             EXIT;
         END IF;
-        v_after := e.position;
+        v_call := queen._call_of(e);
+        v_position := e.position;
         e.number := CASE WHEN e.kind = 'signal' THEN 0 ELSE e.number END;
         v_entries := array_append(v_entries, queen._entry_document(e, queen._children_document(e)));
     END LOOP;
     RETURN queen._numbered_page('entries', v_entries, v_next);
 END $$;
 COMMENT ON FUNCTION queen.get_journal_v1(text, text, integer, uuid) IS
-'Returns a page of the steps, waits, signals and spawns of a job, in the order of their creation. A spawn has the counts of its '
-'children. If the result has the member next, pass that as p_after.';
+'Returns a page of the steps, waits, signals and spawns of a job, in the order in which its function has called them. A signal '
+'follows the entries that existed at its arrival. A spawn has the counts of its children. '
+'If the result has the member next, pass that as p_after.';

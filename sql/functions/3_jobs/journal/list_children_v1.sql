@@ -42,7 +42,8 @@ BEGIN
            AND p_failed AND x.state NOT IN ('unfinished', 'completed')
          ORDER BY x.item LIMIT p_limit + 1)
     ) c;
-    RETURN queen._numbered_page('children', v_children[: p_limit], CASE WHEN cardinality(v_items) > p_limit THEN v_items[p_limit] END);
+    RETURN queen._numbered_page('children', v_children[: p_limit],
+        CASE WHEN cardinality(v_items) > p_limit THEN v_items[p_limit]::text END);
 END $$;
 COMMENT ON FUNCTION queen.list_children_v1(text, text, text, integer, boolean, uuid) IS
 'Returns a page of the children that a job has spawned under a name, in the order of enqueueing, each with its reference, state, '

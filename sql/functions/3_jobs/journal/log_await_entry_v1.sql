@@ -15,7 +15,8 @@ CREATE OR REPLACE FUNCTION queen.log_await_entry_v1(
     p_timeout_ms bigint DEFAULT NULL,
     p_until timestamptz DEFAULT NULL,
     p_group text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_call integer DEFAULT 0
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -37,7 +38,7 @@ BEGIN
     v_is_new := queen._add_entry(j.journal_id, j.journal_offset, w, CASE WHEN p_kind = 'signal_wait' AND p_number > 0 THEN (
         SELECT coalesce(max(queen._value_bytes(s.value, s.encrypted)), 0)
         FROM queen._entry(j.journal_id, j.journal_offset, 'signal', p_name, 0) s)
-        ELSE 0 END);
+        ELSE 0 END, p_call);
     SELECT * INTO w FROM queen.job_journal e
     WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = p_kind COLLATE "C" AND e.name = p_name COLLATE "C"
       AND e.number = p_number
@@ -62,7 +63,7 @@ BEGIN
         'postponeMs', CASE WHEN w.state = 'waiting'
         THEN greatest(ceil(1000 * least(date_part('epoch', w.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
 END $$;
-COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid) IS
+COMMENT ON FUNCTION queen.log_await_entry_v1(uuid, bigint, text, text, text, integer, bigint, timestamptz, text, uuid, integer) IS
 'Returns how a sleep or a wait for a signal or children has ended, or else the milliseconds for which to postpone the leased job. '
 'The first call for an entry sets its time limit.';
 

@@ -22,6 +22,7 @@ DECLARE
     j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     v_id_hash bigint;
     v_entries json[];
+    v_retrying json[];
 BEGIN
     DELETE FROM queen.log_cancellations x
     WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
@@ -35,10 +36,11 @@ BEGIN
             WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
     END IF;
     IF p_step IS NULL THEN
-        v_entries := ARRAY(
-            SELECT queen._entry_document(e) FROM queen.job_journal e
-            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-              AND e.state NOT IN ('waiting', 'started', 'retrying'));
+        SELECT coalesce(array_agg(queen._entry_document(e)) FILTER (WHERE e.state <> 'retrying'), '{}'),
+            array_agg(queen._entry_document(e)) FILTER (WHERE e.state = 'retrying')
+        INTO v_entries, v_retrying FROM queen.job_journal e
+        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
+          AND e.state NOT IN ('waiting', 'started');
     ELSE
         v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e
             WHERE e.state IN ('completed', 'failed'));
@@ -48,8 +50,8 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
-        'entries', v_entries, 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
+        'entries', v_entries, 'retrying', v_retrying, 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
-'Returns the steps, waits and spawns of a leased job that have ended, or with p_step only that step. If that has '
-'ended, the job gets all of its attempts again.';
+'Returns the steps, waits and spawns of a leased job that have ended, and the steps that will run again. With p_step, it '
+'returns only that step; if that has ended, the job gets all of its attempts again.';

@@ -17,7 +17,8 @@ CREATE OR REPLACE FUNCTION queen.log_record_result_v1(
     p_tenant_id uuid DEFAULT NULL,
     p_error_type text DEFAULT NULL,
     p_may_retry boolean DEFAULT false,
-    p_retry_limit integer DEFAULT NULL
+    p_retry_limit integer DEFAULT NULL,
+    p_call integer DEFAULT 0
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -33,7 +34,7 @@ BEGIN
         r := queen._error_entry(j, p_name, p_error, p_may_retry, p_retry_limit);
         r.error_type := nullif(left(p_error_type, 255), '');
     END IF;
-    r := queen._store_step(j, r);
+    r := queen._store_step(j, r, p_call);
     IF r.name IS NULL THEN
         v_earlier := queen._entry_document(queen._ended_step(j, p_name));
     END IF;
@@ -48,6 +49,6 @@ BEGIN
         'retryAfterMs', CASE WHEN r.state = 'retrying' AND p_retry_limit IS NOT NULL
             THEN queen._backoff_ms(queen._held_queue(j), r.errors - 1) END);
 END $$;
-COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid, text, boolean, integer) IS
+COMMENT ON FUNCTION queen.log_record_result_v1(uuid, bigint, text, text, json, text, text, uuid, text, boolean, integer, integer) IS
 'Records the result or an error of a step of a leased job, and tells whether the error is final. If the step has already ended, '
 'that entry counts and is returned.';

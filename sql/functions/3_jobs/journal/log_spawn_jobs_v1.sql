@@ -24,7 +24,8 @@ CREATE OR REPLACE FUNCTION queen.log_spawn_jobs_v1(
     p_sealed boolean DEFAULT false,
     p_producer_sub text DEFAULT NULL,
     p_group text DEFAULT NULL,
-    p_tenant_id uuid DEFAULT NULL
+    p_tenant_id uuid DEFAULT NULL,
+    p_call integer DEFAULT 0
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -42,7 +43,7 @@ BEGIN
         PERFORM queen._raise('QN400', 'items must have one element for each job', 'items');
     END IF;
     j := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
-    s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE);
+    s := queen._lock_spawn(j, p_name, p_queue, p_keyed IS TRUE, p_call);
     IF s.name IS NULL OR p_position < s.items THEN
         v_jobs := NULL; -- the request has been repeated
     ELSIF (p_position = s.items) IS NOT TRUE THEN
@@ -74,5 +75,5 @@ BEGIN
         FROM unnest(v_stored) e WHERE NOT e.duplicate);
 END $$;
 COMMENT ON FUNCTION queen.log_spawn_jobs_v1(uuid, bigint, text, text, integer, boolean, text, text[], jsonb, text[],
-    boolean, boolean, text, text, uuid) IS
+    boolean, boolean, text, text, uuid, integer) IS
 'Enqueues up to 1,000 children of a leased job. A repeated call has no effect, and an item of an interrupted spawn gets no second child.';

@@ -19,7 +19,7 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, NULL);
 BEGIN
-    IF (queen._store_own_result(j, p_name, p_value)).name IS NULL THEN
+    IF (queen._store_own_result(j, p_name, p_value, p_call => 0)).name IS NULL THEN
         PERFORM queen._refuse_recorded(j, p_name);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);

@@ -37,8 +37,8 @@ BEGIN
     v_forgotten := queen._entries_to_forget(r_place.partition_id, r_place."offset", p_from_step);
     v_spawns := ARRAY(SELECT f.name FROM unnest(v_forgotten) f WHERE f.kind = 'spawn');
     SELECT json_build_object(
-        'kept', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
-        'forgotten', coalesce(json_agg(e.document ORDER BY e.created_at) FILTER (WHERE e.is_forgotten), '[]'),
+        'kept', coalesce(json_agg(e.document ORDER BY e.call, e.created_at) FILTER (WHERE NOT e.is_forgotten), '[]'),
+        'forgotten', coalesce(json_agg(e.document ORDER BY e.call, e.created_at) FILTER (WHERE e.is_forgotten), '[]'),
         'canceledChildren', queen._count_following(v_tenant, ARRAY(
             SELECT s FROM queen.job_spawns s
             WHERE s.partition_id = r_place.partition_id AND s."offset" = r_place."offset" AND s.name = ANY (v_spawns))),
@@ -50,6 +50,8 @@ BEGIN
     INTO v_result
     FROM (
         SELECT x.created_at, (x.kind, x.name, x.number) IN (SELECT f.kind, f.name, f.number FROM unnest(v_forgotten) f) AS is_forgotten,
+            -- A step that has committed by itself has no number, and follows the entries that were written before it.
+            CASE WHEN x.position > 0 THEN queen._call_of(x) ELSE max(queen._call_of(x)) OVER (ORDER BY x.created_at) END AS call,
             queen._entry_document(x, queen._children_document(x)) AS document
         FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0
     ) e;

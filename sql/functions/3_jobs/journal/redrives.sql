@@ -9,12 +9,14 @@
 CREATE OR REPLACE FUNCTION queen._entries_to_forget(p_partition_id uuid, p_offset bigint, p_from_step text) RETURNS queen.job_journal[]
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    v_from integer;
+    v_from integer; -- the call
+    v_position integer; -- for signals, which count by their arrival
     v_since timestamptz; -- for a step that has committed by itself, and so has no position
 BEGIN
     IF p_from_step IS NOT NULL THEN
-        SELECT min(e.position) FILTER (WHERE e.position > 0), min(e.created_at) FILTER (WHERE e.position = 0) INTO v_from, v_since
-        FROM queen.job_journal e
+        SELECT min(queen._call_of(e)) FILTER (WHERE e.position > 0), min(e.position) FILTER (WHERE e.position > 0),
+            min(e.created_at) FILTER (WHERE e.position = 0)
+        INTO v_from, v_position, v_since FROM queen.job_journal e
         WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C" AND e.kind <> 'signal';
         IF v_from IS NULL AND v_since IS NULL THEN
             PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
@@ -23,7 +25,8 @@ BEGIN
     RETURN ARRAY(
         -- Only the keys, because a whole row would fetch its value.
         WITH entries AS MATERIALIZED (
-            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.position >= v_from OR x.created_at >= v_since
+            SELECT x.kind, x.name, x.number, x.state, (x.reopened OR x.state = 'retrying' OR x.created_at >= v_since
+                OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._call_of(x) >= v_from END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
             FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset
@@ -96,12 +99,36 @@ DECLARE
     k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
 BEGIN
     UPDATE queen.log_redrives x SET rewound = true WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset";
-    PERFORM queen._forget_entries(p_entries);
+    PERFORM queen._forget_entries(p_entries), queen._recount_entries(k);
     PERFORM queen._forget_spawn(e) FROM unnest(p_entries) e WHERE e.kind = 'spawn';
     -- A forgotten step can be in the generator of a spawn that is kept. That must read its items again.
     UPDATE queen.job_journal s SET state = 'started', ended_at = NULL
     WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.kind = 'spawn' AND EXISTS (
         SELECT FROM unnest(p_entries) e WHERE e.kind <> 'signal' AND e.created_at > s.created_at AND e.created_at < s.ended_at);
+END $$;
+
+/*
+ * Takes deleted entries out of the totals of the others, which can have been written later although they were called earlier.
+ *
+ * Locks:     the entries whose totals change.
+ */
+CREATE OR REPLACE FUNCTION queen._recount_entries(k queen._journal_key) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r record;
+BEGIN
+    FOR r IN
+        SELECT * FROM (
+            SELECT x.ctid AS row_id, x.position, x.total_bytes, rank() OVER written AS entries,
+                sum(queen._value_bytes(x.value, x.encrypted)) OVER written AS bytes
+            FROM queen.job_journal x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.position > 0
+            WINDOW written AS (ORDER BY x.position)) t
+        WHERE t.entries < t.position OR t.bytes < t.total_bytes
+    LOOP
+        UPDATE queen.job_journal e
+        SET call_number = queen._call_of(e), position = least(e.position, r.entries), total_bytes = least(e.total_bytes, r.bytes)
+        WHERE e.ctid = r.row_id;
+    END LOOP;
 END $$;
 
 /*

@@ -28,7 +28,7 @@ BEGIN
           AND e.number = r.number AND e.reopened;
     END IF;
     IF j.state NOT IN ('completed', 'canceled') THEN
-        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted));
+        v_is_new := queen._add_entry(r_place.partition_id, r_place."offset", r, queen._value_bytes(r.value, r.encrypted), p_call => 0);
     ELSIF NOT EXISTS (SELECT FROM queen._entry(r_place.partition_id, r_place."offset", 'signal', p_name, r.number)) THEN
         PERFORM queen._raise('QN409', format('the job is %s, so it takes no further signal', j.state), 'reference');
     END IF;

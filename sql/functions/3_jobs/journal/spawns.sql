@@ -37,7 +37,8 @@ END $$;
  *
  * Raises:    as _leased_job and _add_entry; QN409 with detail p_keyed if the earlier items were identified in the other way.
  */
-CREATE OR REPLACE FUNCTION queen._lock_spawn(j queen._held_job, p_name text, p_queue text, p_keyed boolean) RETURNS queen.job_spawns
+CREATE OR REPLACE FUNCTION queen._lock_spawn(j queen._held_job, p_name text, p_queue text, p_keyed boolean, p_call integer)
+RETURNS queen.job_spawns
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     e queen.job_journal;
@@ -47,7 +48,7 @@ BEGIN
     e.kind := 'spawn';
     e.name := p_name;
     e.state := 'started';
-    IF queen._add_entry(j.journal_id, j.journal_offset, e, 0) THEN
+    IF queen._add_entry(j.journal_id, j.journal_offset, e, 0, p_call) THEN
         INSERT INTO queen.job_spawns (partition_id, "offset", pass, items, children, keyed, name, lease_id, queue)
         VALUES (j.journal_id, j.journal_offset, 0, 0, 0, p_keyed, p_name, '', p_queue);
     END IF;

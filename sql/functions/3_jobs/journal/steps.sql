@@ -10,27 +10,28 @@
 
 /*
  * Stores the result or error of a step, and returns the stored entry. Returns NULL fields if the step has ended, or has
- * been started by another transaction.
+ * been started by another transaction. p_call is as in _call_number.
  *
  * Unlike an UPDATE, the upsert takes no predicate lock, with which unrelated SERIALIZABLE steps would conflict.
  *
  * Locks:     the entry. It waits for a transaction that has begun or recorded the step.
- * Raises:    as _check_journal_size.
+ * Raises:    as _call_number and _check_journal_size.
  */
-CREATE OR REPLACE FUNCTION queen._store_step(j queen._held_job, r queen.job_journal) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._store_step(j queen._held_job, r queen.job_journal, p_call integer) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_bytes integer := queen._value_bytes(r.value, r.encrypted);
 BEGIN
     r := queen._next_entry(j.journal_id, j.journal_offset, r, v_bytes);
     INSERT INTO queen.job_journal AS e (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
-        kind, name, state, error, value, errors, error_type, failed_lease_id)
+        kind, name, state, error, value, errors, error_type, failed_lease_id, call_number)
     VALUES (r.partition_id, r."offset", r.created_at, 0, r.position, r.total_bytes, r.encrypted, false,
-        'step', r.name, r.state, r.error, r.value, r.errors, r.error_type, r.failed_lease_id)
+        'step', r.name, r.state, r.error, r.value, r.errors, r.error_type, r.failed_lease_id,
+        queen._call_number(r.partition_id, r."offset", 'step', p_call))
     ON CONFLICT ON CONSTRAINT job_journal_pkey DO UPDATE
     SET created_at = r.created_at, encrypted = r.encrypted, state = r.state, error = r.error, value = r.value, errors = r.errors,
-        error_type = r.error_type, failed_lease_id = r.failed_lease_id,
-        -- A step takes its place when it ends, so that its errors use up no positions.
+        error_type = r.error_type, failed_lease_id = r.failed_lease_id, call_number = coalesce(e.call_number, excluded.call_number),
+        -- A step takes its position when it ends, so that its errors use up none.
         position = CASE WHEN r.state = 'retrying' THEN e.position ELSE r.position END,
         total_bytes = CASE WHEN r.state = 'retrying' THEN e.total_bytes ELSE r.total_bytes END
     WHERE e.state = 'retrying' OR e.state = 'started' AND e.begun_xid = pg_current_xact_id()::text::bigint
@@ -73,7 +74,7 @@ END $$;
  * Locks:     as _store_step and _require_undeleted.
  * Raises:    QN400 for a value on an encrypted queue; as _value_entry, _store_step and _require_undeleted.
  */
-CREATE OR REPLACE FUNCTION queen._store_own_result(j queen._held_job, p_name text, p_value json) RETURNS queen.job_journal
+CREATE OR REPLACE FUNCTION queen._store_own_result(j queen._held_job, p_name text, p_value json, p_call integer) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen.job_journal;
@@ -81,7 +82,7 @@ BEGIN
     IF j.encrypted AND json_typeof(p_value) <> 'null' THEN
         PERFORM queen._raise('QN400', 'the queue is encrypted, so a step in a transaction must have the value null', 'value');
     END IF;
-    r := queen._store_step(j, queen._value_entry('step', p_name, p_value, j.encrypted));
+    r := queen._store_step(j, queen._value_entry('step', p_name, p_value, j.encrypted), p_call);
     IF r.name IS NOT NULL AND current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_undeleted(j.partition_id, j."offset");
     END IF;

@@ -33,9 +33,9 @@ BEGIN
         RETURNING e.*
     )
     INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened,
-        kind, name, state, value)
+        kind, name, state, value, call_number)
     SELECT p_to.partition_id, p_to."offset", e.created_at, p_to_number, e.position, e.total_bytes, e.encrypted, false,
-        e.kind, e.name, e.state, e.value
+        e.kind, e.name, e.state, e.value, e.call_number
     FROM early e
     ON CONFLICT DO NOTHING;
     IF FOUND AND p_to."offset" >= 0 THEN
