@@ -11,6 +11,7 @@ import (
 )
 
 // ErrTimeout is the error of a handler that has run for longer than Consumer.Timeout, and the cause of its context.
+// The error of a step that has outlasted that time or its [StepTimeout] wraps it too.
 var ErrTimeout = errors.New("the handler timed out")
 
 // delayError is a handler's request to redeliver its message after a delay.
@@ -55,14 +56,21 @@ func IsPostponed(err error) bool {
 	return delayed && request.cause == nil
 }
 
-// withTimeout cancels h's context after limit, and then makes the call fail however it ends.
+func timeoutError(limit time.Duration) error { return fmt.Errorf("%w after %v", ErrTimeout, limit) }
+
+// settledTimeout is the result of a call whose timeout has been dealt with by the steps that were running.
+type settledTimeout struct{ error }
+
+func (e settledTimeout) Unwrap() error { return e.error }
+
+// withTimeout cancels h's context after limit, and then makes the call fail however it ends, except with a settledTimeout.
 func withTimeout(h handler, limit time.Duration) handler {
 	return func(ctx context.Context, d delivery) error {
 		ctx, cancel := context.WithTimeoutCause(ctx, limit, ErrTimeout)
 		defer cancel()
 		err := h(ctx, d)
-		if errors.Is(context.Cause(ctx), ErrTimeout) {
-			return fmt.Errorf("%w after %v", ErrTimeout, limit)
+		if _, isSettled := err.(settledTimeout); !isSettled && context.Cause(ctx) == ErrTimeout {
+			return timeoutError(limit)
 		}
 		return err
 	}

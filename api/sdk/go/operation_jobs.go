@@ -37,9 +37,9 @@ func (c *Client) JobStatus(ctx context.Context, reference, group string) (rest.J
 }
 
 // CancelJob is [Job.Cancel] with the server's response as its result. Prefer [Client.Job].
-func (c *Client) CancelJob(ctx context.Context, reference, group string) (rest.Job, error) {
+func (c *Client) CancelJob(ctx context.Context, reference, group string, options ...CancelOption) (rest.Job, error) {
 	return c.job(ctx, reference, func(ctx context.Context) (*http.Response, error) {
-		return c.ClientWithResponses.CancelJob(ctx, reference, &rest.CancelJobParams{ConsumerGroup: optional(group)})
+		return c.ClientWithResponses.CancelJob(ctx, reference, &rest.CancelJobParams{ConsumerGroup: optional(group), Force: optional(isForced(options))})
 	})
 }
 
@@ -57,13 +57,13 @@ func (c *Client) job(ctx context.Context, reference string, send func(context.Co
 	return call[rest.Job](ctx, c, transient, send)
 }
 
-// jobStatement calls the function whose name replaces FUNCTION.
+// jobStatement calls a function whose name replaces FUNCTION, and whose further arguments replace OPTIONS.
 const jobStatement = `
 SELECT json_build_object('state', j.state, 'queue', j.queue, 'partition', j.partition, 'transactionId', j.transaction_id,
     'partitionId', j.partition_id, 'offset', j."offset", 'consumerGroup', j.consumer_group, 'attempts', j.attempts,
     'lastError', j.last_error, 'worker', j.worker, 'runAt', j.run_at, 'limited', j.limited,
     'deadLetterId', j.dead_letter_id, 'outputText', j.output::text)::text
-FROM queen.FUNCTION($1, $2::text::json #>> '{}') AS j`
+FROM queen.FUNCTION($1, OPTIONS p_group => $2::text::json #>> '{}') AS j`
 
 // JobStatus is Client.JobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored.
 // It has no progress or expiry.
@@ -71,23 +71,26 @@ func (t *DatabaseTransaction) JobStatus(ctx context.Context, reference, group st
 	if t.client.isCaptured() {
 		return t.client.JobStatus(ctx, reference, group)
 	}
-	return t.job(ctx, "get_job_v1", reference, group)
+	return t.job(ctx, "get_job_v1", "", reference, group)
 }
 
 // CancelJob is Client.CancelJob inside the transaction, which must be READ COMMITTED.
-func (t *DatabaseTransaction) CancelJob(ctx context.Context, reference, group string) (rest.Job, error) {
+func (t *DatabaseTransaction) CancelJob(ctx context.Context, reference, group string, options ...CancelOption) (rest.Job, error) {
 	if t.client.isCaptured() {
-		return t.client.CancelJob(ctx, reference, group)
+		return t.client.CancelJob(ctx, reference, group, options...)
 	}
-	return t.job(ctx, "cancel_job_v1", reference, group)
+	if isForced(options) {
+		return t.job(ctx, "cancel_job_v2", "p_force => true,", reference, group)
+	}
+	return t.job(ctx, "cancel_job_v1", "", reference, group)
 }
 
-func (t *DatabaseTransaction) job(ctx context.Context, function, reference, group string) (rest.Job, error) {
+func (t *DatabaseTransaction) job(ctx context.Context, function, options, reference, group string) (rest.Job, error) {
 	var row struct {
 		rest.Job
 		OutputText *string
 	}
-	err := t.query.call(ctx, strings.Replace(jobStatement, "FUNCTION", function, 1), reference, optional(group), &row)
+	err := t.query.call(ctx, strings.NewReplacer("FUNCTION", function, "OPTIONS", options).Replace(jobStatement), reference, optional(group), &row)
 	if row.OutputText != nil {
 		row.Output = json.RawMessage(*row.OutputText)
 	}

@@ -89,7 +89,10 @@ func (w *Worker) Add(task AnyTask, o Consumer) {
 	}
 	_, drained := task.(observe.Drained)
 	if drained {
-		r.rollout = 0
+		// No worker runs its hooks, so a cancellation must not wait for one.
+		definition, rules := *r.definition, *r.definition.Jobs
+		definition.Jobs, rules.OnCancel = &rules, nil
+		r.definition, r.rollout = &definition, 0
 	}
 	w.addConsumer(r)
 	for _, hook := range task.hooks() {

@@ -36,7 +36,7 @@ func (j newJob) captured() capture.Job {
 
 // sendCaptured puts a chunk of children in the store of a captured client.
 func (s *spawn[P, R]) sendCaptured(isLast bool) error {
-	chunk := capture.Chunk{Parent: s.run.reference, Name: s.name, Queue: s.task.name, IsFirst: s.sent == 0, IsLast: isLast}
+	chunk := capture.Chunk{Parent: s.run.reference, Name: s.name, Queue: s.task.name, Call: s.run.orderOf(s.call), IsFirst: s.sent == 0, IsLast: isLast}
 	if s.task.handle != nil {
 		chunk.Task = s.task
 	}

@@ -2,6 +2,8 @@ package regent
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"iter"
 	"net/http"
@@ -73,13 +75,20 @@ func (c *Children[R]) Wait(ctx context.Context, timeout time.Duration) error {
 	return err
 }
 
-func (c *Children[R]) wait(ctx context.Context, timeout time.Duration) (completed int, _ error) {
+// endedChildren is the result of a wait for children that have all completed.
+type endedChildren struct {
+	count int
+	// outputs is nil unless they are few and small enough to come with the entry.
+	outputs []json.RawMessage
+}
+
+func (c *Children[R]) wait(ctx context.Context, timeout time.Duration) (ended endedChildren, _ error) {
 	r, err := requireRun(ctx)
 	if err != nil {
-		return 0, err
+		return ended, err
 	}
 	if r != c.run {
-		return 0, r.stop(misuse("the children of spawn %q belong to another call of a handler", c.name))
+		return ended, r.stop(misuse("the children of spawn %q belong to another call of a handler", c.name))
 	}
 	err = r.wait(ctx, kindChildWait, c.name, optional(timeout), func(entry rest.JournalEntry) error {
 		if entry.State == "timed_out" {
@@ -92,27 +101,30 @@ func (c *Children[R]) wait(ctx context.Context, timeout time.Duration) (complete
 		if counts.Failed > 0 {
 			return &ChildFailedError{Name: c.name, Task: counts.Task, Text: orZero(entry.Error), Completed: counts.Completed, Failed: counts.Failed}
 		}
-		completed = counts.Completed
+		ended = endedChildren{counts.Completed, entry.Outputs}
 		return err
 	})
-	return completed, err
+	return ended, err
 }
 
 // Results is [Children.Wait], and also returns the outputs in the order in which the children were enqueued. An output that
 // is lost causes a [*ChildFailedError].
 func (c *Children[R]) Results(ctx context.Context, timeout time.Duration) ([]R, error) {
-	completed, err := c.wait(ctx, timeout)
+	ended, err := c.wait(ctx, timeout)
 	if err != nil {
 		return nil, err
 	}
-	outputs := make([]R, 0, completed)
-	for child, err := range c.Outcomes(ctx) {
+	outputs, outcomes := make([]R, 0, ended.count), c.Outcomes(ctx)
+	if ended.outputs != nil {
+		outcomes = outcomesWith[R](ended.outputs)
+	}
+	for child, err := range outcomes {
 		if err != nil {
 			return nil, err
 		}
 		if child.OutputLost {
 			reason := fmt.Sprintf("the output of child %d is lost: %s", len(outputs), child.Error)
-			return nil, &ChildFailedError{Name: c.name, Completed: completed, lostOutput: reason}
+			return nil, &ChildFailedError{Name: c.name, Completed: ended.count, lostOutput: reason}
 		}
 		outputs = append(outputs, orZero(child.Output))
 	}
@@ -131,9 +143,43 @@ func (c *Child[R]) Result(ctx context.Context, timeout time.Duration) (output R,
 // Outcomes yields each child as it is now, in the order in which they were enqueued, without waiting. An error ends the
 // sequence. The outcomes are not recorded, so read them inside a step if they can change before a replay.
 func (c *Children[R]) Outcomes(ctx context.Context) iter.Seq2[ChildOutcome[R], error] {
+	return listOutcomes[R](func(after *string) (rest.ChildPage, error) { return c.page(ctx, after) })
+}
+
+// Children returns each child of the job's spawn with this name, as [Children.Outcomes] does. It returns none if the job has not
+// reached that spawn.
+func (j *Job[R]) Children(ctx context.Context, name string) (children []ChildOutcome[json.RawMessage], _ error) {
+	if j.client == nil {
+		return nil, errNoClient
+	}
+	for child, err := range listOutcomes[json.RawMessage](func(after *string) (rest.ChildPage, error) {
+		return j.client.childPage(ctx, transient, j.reference, name, after)
+	}) {
+		if refusal, ok := errors.AsType[*Error](err); ok && refusal.Status == http.StatusNotFound && refusal.invalid == "name" {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		children = append(children, child)
+	}
+	return children, nil
+}
+
+// outcomesWith yields completed children that have only their outputs.
+func outcomesWith[R any](outputs []json.RawMessage) iter.Seq2[ChildOutcome[R], error] {
+	return func(yield func(ChildOutcome[R], error) bool) {
+		for _, output := range outputs {
+			if !yield(outcomeOf[R](rest.Child{Output: output}), nil) {
+				return
+			}
+		}
+	}
+}
+
+func listOutcomes[R any](read func(after *string) (rest.ChildPage, error)) iter.Seq2[ChildOutcome[R], error] {
 	return func(yield func(ChildOutcome[R], error) bool) {
 		for after := (*string)(nil); ; {
-			page, err := c.page(ctx, after)
+			page, err := read(after)
 			if err != nil {
 				yield(ChildOutcome[R]{}, err)
 				return
@@ -154,14 +200,17 @@ func (c *Children[R]) page(ctx context.Context, after *string) (page rest.ChildP
 	if err := ctx.Err(); err != nil {
 		return page, err
 	}
-	client := c.run.worker.client
 	err := c.run.request(ctx, func(ctx context.Context) (err error) {
-		page, err = call[rest.ChildPage](ctx, client, transientForRun, func(ctx context.Context) (*http.Response, error) {
-			return client.ListChildren(ctx, c.run.reference, &rest.ListChildrenParams{Name: c.name, After: after})
-		})
+		page, err = c.run.worker.client.childPage(ctx, transientForRun, c.run.reference, c.name, after)
 		return err
 	})
 	return page, err
+}
+
+func (c *Client) childPage(ctx context.Context, retryable func(error) bool, reference, name string, after *string) (rest.ChildPage, error) {
+	return call[rest.ChildPage](ctx, c, retryable, func(ctx context.Context) (*http.Response, error) {
+		return c.ListChildren(ctx, reference, &rest.ListChildrenParams{Name: name, After: after})
+	})
 }
 
 func outcomeOf[R any](child rest.Child) ChildOutcome[R] {

@@ -36,6 +36,8 @@ func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
 	var reason error
 	if undecodable, ok := errors.AsType[undecodableError](err); ok {
 		reason = undecodable
+	} else if unreadable, ok := errors.AsType[unreadableEntryError](err); ok {
+		reason = unreadable
 	} else if errors.Is(err, errHasJournal) {
 		reason = errHasJournal
 	}

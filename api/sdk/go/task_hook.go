@@ -25,12 +25,12 @@ type Failure[P any] struct {
 	Headers Headers
 }
 
-// Cancellation is a job with a journal that has been canceled; see TaskOptions.OnCancel.
+// Cancellation is a job that has been canceled after it had started; see TaskOptions.OnCancel.
 type Cancellation[P any] struct {
 	// Payload is nil if Data cannot be decoded.
 	Payload *P
 	Data    json.RawMessage
-	// Job is the canceled job. [Job.Journal] tells what its steps have done.
+	// Job is the canceled job. [Job.Journal] and [Job.Children] tell what it has done, except for a step whose worker has died.
 	Job *Job[json.RawMessage]
 	// Headers are those of the job, except for Regent's own.
 	Headers Headers

@@ -112,7 +112,7 @@ func (j *Job[R]) Reference() string { return j.reference }
 // Duplicate reports whether the enqueue found its ID, unique key or debounce key taken. The job is then the earlier one.
 func (j *Job[R]) Duplicate() bool { return j.duplicate }
 
-// Canceling reports whether the job repeats the ID of a running one that has been canceled, so that its work will not be done.
+// Canceling reports whether the job repeats the ID of one that is canceling, so that its work will not be done.
 func (j *Job[R]) Canceling() bool { return j.canceling }
 
 // Status returns the job's state, attempts, last error, progress and output.
@@ -120,10 +120,28 @@ func (j *Job[R]) Status(ctx context.Context) (JobStatus[R], error) {
 	return j.call(ctx, (*Client).JobStatus)
 }
 
-// Cancel cancels the job and returns its status. The state canceling means that a worker has it, and that it will not
-// be retried.
-func (j *Job[R]) Cancel(ctx context.Context) (JobStatus[R], error) {
-	return j.call(ctx, (*Client).CancelJob)
+// Cancel cancels the job and returns its status. The state canceling means that it will not be retried, but that a worker has
+// it, or that its children or its OnCancel have not ended. A dead letter is canceled only if its task has OnCancel.
+func (j *Job[R]) Cancel(ctx context.Context, options ...CancelOption) (JobStatus[R], error) {
+	return j.call(ctx, func(c *Client, ctx context.Context, reference, group string) (rest.Job, error) {
+		return c.CancelJob(ctx, reference, group, options...)
+	})
+}
+
+// CancelOption is an option of [Job.Cancel].
+type CancelOption func(*cancelOptions)
+
+type cancelOptions struct{ force bool }
+
+// Force interrupts whatever still runs in the job, its descendants and its OnCancel, and skips their hooks. Nothing is undone then.
+func Force() CancelOption { return func(o *cancelOptions) { o.force = true } }
+
+func isForced(options []CancelOption) bool {
+	var o cancelOptions
+	for _, apply := range options {
+		apply(&o)
+	}
+	return o.force
 }
 
 // Retry ends the job's back-off and returns its status.

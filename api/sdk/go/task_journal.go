@@ -20,7 +20,8 @@ const (
 	kindStep, kindSleep, kindSignalWait, kindSpawn, kindChildWait = "step", "sleep", "signal_wait", "spawn", "child_wait"
 
 	maxNameLength = 255
-	// lateRequestTime is how long a request to the journal may continue after the handler's context is done.
+	// lateRequestTime is how long a request to the journal may continue after the handler's context is done, or after its own
+	// start if that is later.
 	lateRequestTime = 5 * time.Second
 	// undecryptableDelay is how long a job waits for a server that can decrypt its journal.
 	undecryptableDelay = 10 * time.Second
@@ -60,14 +61,14 @@ func checkName(name string) error {
 
 // journalResponse has the members of the responses of all routes under /journal.
 type journalResponse struct {
-	JournalID        uuid.UUID
-	Entries          []rest.JournalEntry
-	Earlier, Failure *rest.JournalEntry
-	RetryAfterMs     *int32
-	LastAttempt      bool
-	Entry            rest.JournalEntry
-	PostponeMs       int64
-	Canceled         bool
+	JournalID         uuid.UUID
+	Entries, Retrying []rest.JournalEntry
+	Earlier, Failure  *rest.JournalEntry
+	RetryAfterMs      *int32
+	LastAttempt       bool
+	Entry             rest.JournalEntry
+	PostponeMs        int64
+	Canceled          bool
 }
 
 // send makes a request for the run's lease, with further members. An error stops the run.
@@ -89,7 +90,9 @@ func (r *jobRun) send(ctx context.Context, route bodyRoute, members map[string]a
 func (r *jobRun) request(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
-	defer context.AfterFunc(r.requests, cancel)()
+	late, release := outlive(r.ctx, lateRequestTime)
+	defer release()
+	defer context.AfterFunc(late, cancel)()
 	switch err := do(ctx); {
 	case err == nil:
 		return nil
@@ -116,11 +119,27 @@ func (r *jobRun) openJournal() error {
 	if err == nil && response.JournalID == uuid.Nil { // the recorded steps would run again
 		return r.stop(errNotRegent)
 	}
-	r.journalID, r.entries = response.JournalID, make(map[entryKey]rest.JournalEntry, len(response.Entries))
-	for _, e := range response.Entries {
-		r.entries[entryKey{e.Kind, e.Name, e.Number}] = e
+	r.journalID, r.entries, r.retrying = response.JournalID, byKey(response.Entries), byKey(response.Retrying)
+	if response.PostponeMs > 0 && !response.Canceled { // children that a rewind has forgotten have not ended
+		return r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))
 	}
 	return err
+}
+
+func byKey(entries []rest.JournalEntry) map[entryKey]rest.JournalEntry {
+	found := make(map[entryKey]rest.JournalEntry, len(entries))
+	for _, e := range entries {
+		found[entryKey{e.Kind, e.Name, e.Number}] = e
+	}
+	return found
+}
+
+// unreadableEntryError is the error of a recorded result or signal that a newer worker may be able to decode.
+type unreadableEntryError struct{ error }
+
+// unreadableEntry returns an error that makes a dead letter once the task's Rollout has passed.
+func unreadableEntry(format string, args ...any) error {
+	return misuse("%w", unreadableEntryError{fmt.Errorf(format, args...)})
 }
 
 // decodeRecorded decodes a value of the journal, of which a missing one is null. Like undecodableError, its error does not
@@ -135,7 +154,8 @@ func decodeRecorded[T any](text json.RawMessage) (value T, err error) {
 	return value, nil
 }
 
-// Journal returns the steps, waits, signals and spawns of a job of a task with Steps, in the order of their creation.
+// Journal returns the steps, waits, signals and spawns of a job of a task with Steps, in the order in which its handler has
+// called them.
 func (j *Job[R]) Journal(ctx context.Context) (entries []rest.JournalEntry, _ error) {
 	if j.client == nil {
 		return nil, errNoClient

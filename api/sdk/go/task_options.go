@@ -29,7 +29,8 @@ type TaskOptions[P any] struct {
 	RetryLimit *int
 	// Backoff is the delay before the first retry; a negative value means none. A new queue has 5 seconds, rising to MaxBackoff.
 	Backoff time.Duration
-	// Timeout limits each attempt, as Consumer.Timeout does. By default there is no limit.
+	// Timeout limits each attempt, as Consumer.Timeout does. With Steps, it is an error of the steps that are running;
+	// see [Step]. By default there is no limit.
 	Timeout time.Duration
 	// Concurrency is the number of jobs that each worker runs at once. The default is 10.
 	Concurrency int
@@ -50,14 +51,17 @@ type TaskOptions[P any] struct {
 	PartitionConcurrency int
 	// PartitionRate limits the attempts for each key. It needs OrderBy, OneRunPer or PartitionBy.
 	PartitionRate Rate
-	// Rollout is how long a job whose payload cannot be decoded waits for a newer worker, before it becomes a dead letter.
-	// The default is 10 minutes; a negative value means not at all.
+	// Rollout is how long a job waits for a newer worker if its payload, a recorded result or a signal cannot be decoded, before it
+	// becomes a dead letter. The default is 10 minutes; a negative value means not at all.
 	Rollout time.Duration
 	// OnFailure runs at least once for each dead letter, also after a crash, in any worker that has it. It is the handler of
 	// a task with the default options, whose name is this one's followed by ".on_failure".
 	OnFailure func(context.Context, Failure[P]) error
-	// OnCancel runs at least once for each canceled job that has a journal, after its handler has stopped, to release what its
-	// steps have reserved. It needs Steps. Like OnFailure, it is the handler of a task, whose name ends in ".on_cancel".
+	// OnCancel runs at least once for each canceled job that has ever been started, to release what its steps have reserved. A
+	// cancellation then interrupts neither the job nor its descendants; see [JobCanceled]. The hook runs when they have ended, and
+	// until it has completed the job is canceling and keeps its keys.
+	//
+	// It needs Steps. Like OnFailure, it is the handler of a task, whose name ends in ".on_cancel".
 	OnCancel func(context.Context, Cancellation[P]) error
 	// RetryOn reports whether a job is retried after an error, which includes ErrTimeout and a *PanicError. If not, it
 	// becomes a dead letter at once, or its step fails for good. It is not asked about ErrDead, RetryAfter, Postpone or a crash.
@@ -73,7 +77,8 @@ type TaskOptions[P any] struct {
 	Unique bool
 	// UniqueBy is Unique with a key of up to 1024 bytes in place of the payload.
 	UniqueBy func(P) string
-	// Expires is the time after a job became due from which no attempt starts. A job that has failed is then a dead letter, and any other canceled.
+	// Expires is the time after a job became due from which no attempt starts. A job that has failed, or was blamed for a
+	// crash, is then a dead letter. Any other is canceled.
 	Expires time.Duration
 	// Steps lets the handler, and its hooks, use [Step], [Sleep], [WaitForSignal] and [Task.Spawn]. After each retry or wait,
 	// the handler runs again from the top, and the calls that are in the job's journal return their recorded results. It cannot
@@ -134,7 +139,7 @@ func (o TaskOptions[P]) settings(name string) (s taskSettings[P], err error) {
 	s.definition, err = o.definition()
 	s.definition.Jobs = &rest.JobRules{
 		Unique: optional(o.Unique && o.UniqueBy == nil), NeedsUniqueKey: optional(o.UniqueBy != nil), NeedsPartition: optional(s.key != nil),
-		Priority: optional(string(o.Priority)), ExpiresMs: optional(wholeMilliseconds(o.Expires)),
+		Priority: optional(string(o.Priority)), ExpiresMs: optional(wholeMilliseconds(o.Expires)), OnCancel: optional(o.OnCancel != nil),
 	}
 	s.workerDefinition = s.definition
 	if err = cmp.Or(err, o.Priority.check()); err == nil && o.Cron != "" {

@@ -16,8 +16,8 @@ import (
 )
 
 // ErrSuspended is wrapped by the error with which a step, wait or spawn asks the handler to return, because the job has to
-// wait, a step is to be retried, or the worker is stopping. The job then runs again whatever the handler returns, and every
-// further call returns the same error. [IsPostponed] reports true for it.
+// wait, a step is to be retried or has outlasted the job's Timeout, or the worker is stopping. The job then runs again whatever
+// the handler returns, and every further call returns the same error. [IsPostponed] reports true for it.
 var ErrSuspended = errors.New("the job is suspended")
 
 var (
@@ -42,14 +42,13 @@ type jobRun struct {
 	delivery  delivery
 	reference string
 	job       *runningJob
-	// ctx is the handler's context. Requests outlive it, so that a step which has succeeded is still recorded.
-	ctx, requests context.Context
-	cancel        context.CancelCauseFunc
+	ctx       context.Context // the handler's
 
-	// open sets the next two fields at the first call. They do not change afterward.
+	// open sets the next fields at the first call. They do not change afterward.
 	open      func() error
 	journalID uuid.UUID
-	entries   map[entryKey]rest.JournalEntry
+	// entries has those that have ended, and retrying the steps that have had an error and will run again.
+	entries, retrying map[entryKey]rest.JournalEntry
 
 	mu        sync.Mutex
 	stopped   error
@@ -63,8 +62,13 @@ type jobRun struct {
 	calls    []*runCall         // those in progress
 	failures []receivedFailure  // in the order in which the handler has received them
 
+	unordered []*runCall // those in progress that have no place in the journal's order yet; see orderOf
+	lastOrder int32      // the highest place that the run has reached
+
 	hasRecordedStep  bool
 	unfinishedSpawns int
+	// hasLateStep means that a step has ended after the job's timeout, which is then no failure of the attempt.
+	hasLateStep bool
 
 	// turn is held while a wait is served, because the server keeps one wait for each job.
 	turn sync.Mutex
@@ -116,11 +120,9 @@ func (r *jobRun) message() *rest.PoppedMessage { return &r.delivery.messages()[0
 // run calls the handler, waits for the calls that are still in progress, and returns the result of the attempt.
 func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) error {
 	r.job, r.open = runningJobOf(ctx), sync.OnceValue(r.openJournal)
-	r.ctx, r.cancel = context.WithCancelCause(context.WithValue(ctx, runKey{}, r))
-	defer r.cancel(nil)
-	var release context.CancelFunc
-	r.requests, release = outlive(r.ctx, lateRequestTime)
-	defer release()
+	var cancel context.CancelFunc
+	r.ctx, cancel = context.WithCancel(context.WithValue(ctx, runKey{}, r))
+	defer cancel()
 	runs.Store(leasedJobOf(r.message()), r)
 	defer runs.CompareAndDelete(leasedJobOf(r.message()), r)
 
@@ -128,7 +130,15 @@ func (r *jobRun) run(ctx context.Context, handle func(context.Context) error) er
 		defer func() { r.end(err) }() // also after runtime.Goexit
 		return callHandler(func() error { return handle(r.ctx) })
 	}()
-	// No call can change the fields of r any more.
+	err = r.result(err)
+	if r.hasLateStep {
+		return settledTimeout{err}
+	}
+	return err
+}
+
+// result returns the result of the attempt whose handler has returned err. No call can change the fields of r any more.
+func (r *jobRun) result(err error) error {
 	stopped := r.stopReason()
 	if request, found := errors.AsType[*delayError](stopped); found && IsPostponed(stopped) {
 		if r.stepError != nil {
@@ -195,10 +205,19 @@ func (r *jobRun) checkLocked() error {
 		return r.stopped
 	case r.ended:
 		return errRunEnded
-	case r.ctx.Err() != nil:
-		return r.stopLocked(context.Cause(r.ctx))
+	}
+	if err := r.interruption(); err != nil {
+		return r.stopLocked(err)
 	}
 	return nil
+}
+
+// interruption returns the reason from outside the run why no further call may start, or nil.
+func (r *jobRun) interruption() error {
+	if r.ctx.Err() == nil && r.worker.isCanceled(r.delivery) {
+		return ErrJobCanceled
+	}
+	return context.Cause(r.ctx)
 }
 
 // noteRecorded is called with the response after which a step has ended. The server has then reset the job's attempts.
@@ -215,16 +234,12 @@ func (r *jobRun) noteRecorded(response journalResponse) {
 	l.resets[r.delivery.from] = attempt{1, response.LastAttempt}
 }
 
-// noteCanceled does at once what the worker would do when it next asks for cancellations.
+// noteCanceled keeps further calls from starting. It interrupts nothing, because only the worker's request for cancellations
+// tells whether that is allowed.
 func (r *jobRun) noteCanceled() {
-	r.cancel(ErrJobCanceled)
 	r.worker.mu.Lock()
 	defer r.worker.mu.Unlock()
-	l := r.delivery.lease
-	if l.canceled == nil {
-		l.canceled = make([]bool, len(l.messages))
-	}
-	l.canceled[r.delivery.from] = true
+	r.delivery.lease.markCanceled(r.delivery.from)
 }
 
 // refuseOwnAck returns an error if m is a running job of a task with Steps.

@@ -24,7 +24,10 @@ type runCall struct {
 	isStream bool
 	// isInSpawn means that such a function has made it.
 	isInSpawn bool
-	ended     chan struct{}
+	// branch is its goroutine, unless that is the handler's own, and order its place in the journal; see orderOf.
+	branch goroutine
+	order  int32
+	ended  chan struct{}
 }
 
 // goroutine has the numbers of a goroutine and of the one that has started it.
@@ -48,12 +51,15 @@ func (c *runCall) mayOverlap(other *runCall) bool {
 // enter begins a call. Unless it returns an error, the caller must call leave.
 func (r *jobRun) enter(kind, name string, isStream bool) (*runCall, error) {
 	c := &runCall{kind: kind, name: name, isStream: isStream, ended: make(chan struct{})}
+	if innermostCaller() != handlerCaller {
+		c.branch = currentGoroutine()
+	}
 	if err := r.admit(c); err != nil {
 		return nil, err
 	}
 	err := r.open()
-	if err == nil && r.ctx.Err() != nil {
-		err = r.stop(context.Cause(r.ctx))
+	if err == nil && r.interruption() != nil {
+		err = r.check()
 	}
 	if err != nil {
 		r.leave(c)
@@ -91,12 +97,14 @@ func (r *jobRun) admit(c *runCall) error {
 	}
 	r.uses[first]++
 	r.calls = append(r.calls, c)
+	r.addUnordered(c)
 	return nil
 }
 
 func (r *jobRun) leave(c *runCall) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.assignOrders()
 	r.calls = slices.DeleteFunc(r.calls, func(other *runCall) bool { return other == c })
 	close(c.ended)
 }
@@ -119,10 +127,10 @@ func (r *jobRun) awaitCalls(ctx context.Context, selects func(*runCall) bool) {
 	}
 }
 
-// awaitSteps delays a call that is about to return a suspension or a step's failure until the running steps have ended. An
-// errgroup would cancel them halfway, and their effects would be missing from the journal.
+// awaitSteps delays a call that is about to return a suspension, a cancellation or a step's failure until the running steps
+// have ended. An errgroup would cancel them halfway, and their effects would be missing from the journal.
 func (r *jobRun) awaitSteps(ctx context.Context, err error) {
-	if _, hasFailed := errors.AsType[*StepFailedError](err); hasFailed || errors.Is(err, ErrSuspended) {
+	if _, hasFailed := errors.AsType[*StepFailedError](err); hasFailed || errors.Is(err, ErrSuspended) || errors.Is(err, ErrJobCanceled) {
 		r.awaitCalls(ctx, func(c *runCall) bool { return c.kind == kindStep })
 	}
 }

@@ -25,7 +25,7 @@ func requireStatus(t *testing.T, status int, err error) {
 
 func (f stepFixture) signals(t *testing.T) {
 	ctx := t.Context()
-	task := stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (order, error) {
+	task := stepTask(t, intOptions{Rollout: -1}, func(ctx context.Context, _ regent.Message[int]) (order, error) {
 		return regent.WaitForSignal[order](ctx, "go", time.Hour)
 	})
 	early := must(task.Enqueue(ctx, f.c, 0))

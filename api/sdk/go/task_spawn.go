@@ -66,7 +66,7 @@ func (t *Task[P, R]) spawn(ctx context.Context, name string, isStream bool, prod
 	defer r.leave(c)
 	if _, recorded := r.entries[c.entryKey]; !recorded {
 		r.countSpawn(1)
-		s := &spawn[P, R]{ctx: ctx, run: r, task: t, name: name, isStream: isStream, sentAt: time.Now()}
+		s := &spawn[P, R]{ctx: ctx, run: r, call: c, task: t, name: name, isStream: isStream, sentAt: time.Now()}
 		if err := s.finish(callRecovering(func() error { return produce(s.add) })); err != nil {
 			return nil, err
 		}
@@ -85,6 +85,7 @@ func (r *jobRun) countSpawn(change int) {
 type spawn[P, R any] struct {
 	ctx  context.Context
 	run  *jobRun
+	call *runCall
 	task *Task[P, R]
 	name string
 	// isStream means that children can arrive slowly.
@@ -163,7 +164,7 @@ func (s *spawn[P, R]) send(isLast bool) error {
 			return err
 		}
 		_, err = r.send(ctx, c.SpawnJobsWithBody, map[string]any{
-			"name": s.name, "queue": s.task.name, "position": s.sent, "last": isLast, "jobs": jobRequests(s.chunk),
+			"name": s.name, "call": r.orderOf(s.call), "queue": s.task.name, "position": s.sent, "last": isLast, "jobs": jobRequests(s.chunk),
 		})
 		return err
 	})

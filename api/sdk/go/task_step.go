@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -22,8 +23,13 @@ import (
 // [*StepFailedError]. A result or such a failure gives the job all of its attempts again. Under [Task.Call], nothing is
 // recorded, and the first error is final.
 //
-// Steps may run in several goroutines. Either error is returned only when the other running steps have ended, so that an
-// errgroup does not cancel them. A step cannot contain another step, a wait or a spawn. Such misuse, like an exceeded limit,
+// The task's Timeout is an error of each running step that then returns one. Whether or not that is final, the call returns
+// ErrSuspended, so that the next run has time to undo. A late result is recorded, and the next call returns ErrSuspended.
+//
+// Steps may run in several goroutines. These errors, and [ErrJobCanceled], are returned only when the other running steps have
+// ended, so that an errgroup does not cancel them. Undo earlier steps only after a *StepFailedError.
+//
+// A step cannot contain another step, a wait or a spawn. Such misuse, like an exceeded limit,
 // makes a dead letter at once. After it, after ErrSuspended, a cancellation or an error of the journal, no further step
 // starts and the job does not complete, even if the handler ignores the error.
 func Step[T any](ctx context.Context, name string, run func(context.Context) (T, error), options ...StepOption) (T, error) {
@@ -33,7 +39,20 @@ func Step[T any](ctx context.Context, name string, run func(context.Context) (T,
 // StepOption is an option of [Step], [StepPgx] and [StepSQL].
 type StepOption func(*stepOptions)
 
-type stepOptions struct{ retryLimit *int }
+type stepOptions struct {
+	retryLimit *int
+	timeout    time.Duration
+}
+
+func (o stepOptions) check() error {
+	if limit := orZero(o.retryLimit); limit < 0 || limit > math.MaxInt32 {
+		return fmt.Errorf("StepRetryLimit must be from 0 to %d, not %d", math.MaxInt32, limit)
+	}
+	if o.timeout < 0 {
+		return fmt.Errorf("StepTimeout must not be negative, but is %v", o.timeout)
+	}
+	return checkUnit("StepTimeout", o.timeout)
+}
 
 // StepRetryLimit replaces the task's RetryLimit for a step, and counts only the errors of that step. With 0, its first error
 // is final.
@@ -58,7 +77,8 @@ func StepKey(ctx context.Context) string {
 
 // runningStep is a step that the journal does not have yet.
 type runningStep struct {
-	run  *jobRun // nil outside a job
+	run  *jobRun // nil outside a job, as is call
+	call *runCall
 	name string
 	key  uuid.UUID
 	stepOptions
@@ -79,8 +99,8 @@ func runStep[T any](ctx context.Context, name string, begin beginFunction, run f
 	for _, apply := range options {
 		apply(&s.stepOptions)
 	}
-	if limit := orZero(s.retryLimit); limit < 0 || limit > math.MaxInt32 {
-		return value, r.stop(misuse("step %q: StepRetryLimit must be from 0 to %d, not %d", name, math.MaxInt32, limit))
+	if err := s.check(); err != nil {
+		return value, r.stop(misuse("step %q: %w", name, err))
 	}
 	entry, err := s.entry(ctx, begin, func(ctx context.Context) (text json.RawMessage, _ error) {
 		err := callStep(func() error {
@@ -109,13 +129,16 @@ func runStep[T any](ctx context.Context, name string, begin beginFunction, run f
 		r.awaitSteps(ctx, err)
 	}
 	if r != nil && entry.State == "failed" {
+		if r.hasTimedOut() { // no step could undo anything in this run
+			return value, r.check()
+		}
 		r.noteFailure(receivedFailure{key: entryKey{kind: kindStep, name: name}, err: err, stack: s.stack})
 	}
 	if err != nil {
 		return value, err
 	}
 	if value, err = decodeRecorded[T](entry.Value); err != nil {
-		return value, r.stop(misuse("the recorded result of step %q %w", name, err))
+		return value, r.stop(unreadableEntry("the recorded result of step %q %w", name, err))
 	}
 	return value, nil
 }
@@ -128,7 +151,7 @@ func (s *runningStep) entry(ctx context.Context, begin beginFunction, f stepFunc
 			return entry, fmt.Errorf("%v: %w", entryKey{kind: kindStep, name: s.name}, err)
 		}
 		s.key = uuid.New()
-		if entry.Value, err = s.execute(ctx, begin, f); err != nil && !IsPostponed(err) {
+		if entry.Value, err = s.executeInTime(ctx, begin, f); err != nil && !IsPostponed(err) {
 			err = &StepFailedError{s.name, errorText(err), errorType(err)}
 		}
 		return entry, err
@@ -148,8 +171,12 @@ func (s *runningStep) entry(ctx context.Context, begin beginFunction, f stepFunc
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return entry, cmp.Or(r.check(), fmt.Errorf("step %q has not begun: %w", s.name, ctx.Err()))
 	}
-	s.key = uuid.NewSHA1(r.journalID, []byte(s.name))
-	return s.executeAndRecord(ctx, begin, f)
+	s.call, s.key = c, uuid.NewSHA1(r.journalID, []byte(s.name))
+	entry, err = s.executeAndRecord(ctx, begin, f)
+	if r.hasTimedOut() && (err == nil || errors.Is(err, ErrSuspended)) {
+		r.noteLateStep()
+	}
+	return entry, err
 }
 
 func (s *runningStep) execute(ctx context.Context, begin beginFunction, f stepFunction) (json.RawMessage, error) {
@@ -165,7 +192,7 @@ func (s *runningStep) execute(ctx context.Context, begin beginFunction, f stepFu
 // executeAndRecord returns the entry that counts, which is that of another worker if it has recorded the step first.
 func (s *runningStep) executeAndRecord(ctx context.Context, begin beginFunction, f stepFunction) (rest.JournalEntry, error) {
 	r, c := s.run, s.run.worker.client
-	value, err := s.execute(ctx, begin, f)
+	value, err := s.executeInTime(ctx, begin, f)
 	own := rest.JournalEntry{Value: value}
 	refusal, isRefused := errors.AsType[refusedStep](err)
 	if err != nil && (!isRefused || c.isCaptured()) {
@@ -174,7 +201,7 @@ func (s *runningStep) executeAndRecord(ctx context.Context, begin beginFunction,
 	var response journalResponse
 	switch {
 	case begin == nil || c.isCaptured():
-		response, err = r.send(ctx, c.RecordResultWithBody, map[string]any{"name": s.name, "value": value})
+		response, err = r.send(ctx, c.RecordResultWithBody, map[string]any{"name": s.name, "call": r.orderOf(s.call), "value": value})
 	case isRefused || r.worker.attemptOf(r.delivery).number > 1: // the request also resets the attempts
 		response, err = r.send(ctx, c.OpenJournalWithBody, map[string]any{"step": s.name})
 	default:

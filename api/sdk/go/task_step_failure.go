@@ -18,7 +18,7 @@ type StepFailedError struct {
 	// Name is that of the step, and Text that of its error.
 	Name, Text string
 	// ErrorType is the first type in the error's tree that only wrapping has not made, such as "net.OpError". It is empty
-	// if there is none, as after errors.New.
+	// if there is none, as after errors.New. After a timeout, it is "regent.ErrTimeout".
 	ErrorType string
 }
 
@@ -29,8 +29,12 @@ func (e *StepFailedError) Error() string {
 
 // LastAttempt reports whether an error would make a dead letter of the job whose handler has received ctx. Unlike
 // Message.LastAttempt, it is current after a step, whose result or final failure gives the job all of its attempts again.
+// With the context of a step that has [StepRetryLimit], it reports whether that step has no retry left.
 func LastAttempt(ctx context.Context) bool {
 	j := runningJobOf(ctx)
+	if s, found := ctx.Value(stepKey{}).(*runningStep); found && s.retryLimit != nil && s.run != nil && s.run.job == j {
+		return int(orZero(s.run.retrying[s.call.entryKey].Errors)) >= *s.retryLimit
+	}
 	return j != nil && j.worker.attemptOf(j.delivery).isLast
 }
 
@@ -52,6 +56,9 @@ type tracedError struct {
 func (e *tracedError) Unwrap() error { return e.error }
 
 func errorType(err error) string {
+	if errors.Is(err, ErrTimeout) {
+		return "regent.ErrTimeout"
+	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", err), "*")
 	if _, isDelay := err.(*delayError); !isDelay && !strings.HasPrefix(name, "fmt.") && !strings.HasPrefix(name, "errors.") {
 		return name
@@ -77,7 +84,8 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 	if IsPostponed(err) {
 		return entry, r.stop(fmt.Errorf("%w: %w", ErrSuspended, err))
 	}
-	if r.ctx.Err() != nil { // a timeout, a cancellation, a lost lease or the end of the grace period
+	// The error is that of an interruption: by a cancellation, a lost lease or the end of the grace period.
+	if r.ctx.Err() != nil && !r.hasTimedOut() {
 		return entry, r.stop(err)
 	}
 	if errors.Is(err, ErrDead) && w.stopping.Err() != nil { // no error of a step is final during a stop
@@ -91,7 +99,7 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 	}
 	response, sendErr := r.send(ctx, w.client.RecordResultWithBody, map[string]any{
 		"name": s.name, "error": strings.ToValidUTF8(errorText(err), "\uFFFD"), "errorType": optional(errorType(err)),
-		"mayRetry": mayRetry, "retryLimit": s.retryLimit,
+		"call": r.orderOf(s.call), "mayRetry": mayRetry, "retryLimit": s.retryLimit,
 	})
 	if sendErr != nil {
 		return entry, sendErr

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
@@ -162,7 +163,7 @@ func (f stepFixture) failBesideAStep(t *testing.T, failure error, want ...string
 func (f stepFixture) rewind(t *testing.T) {
 	ctx := t.Context()
 	var ran trail
-	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+	job := start(t, f.c, stepTask(t, intOptions{Rollout: -1}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
 		ran.step(ctx, "a", nil)
 		ran.step(ctx, "b", nil)
 		return regent.WaitForSignal[int](ctx, "go", 0)
@@ -197,4 +198,71 @@ func (f stepFixture) cancelHook(t *testing.T) {
 	awaitEntry(t, job, "go")
 	must(job.Cancel(t.Context()))
 	require.Equal(t, `7 map[own:yes] "hotel"`, <-released)
+}
+
+// The goroutines begin in another order than that of their go statements, and the first step ends last, in a later attempt.
+func (f stepFixture) orderOfBranches(t *testing.T) {
+	var hasFailed atomic.Bool
+	names := []string{"flight", "hotel", "car"}
+	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		regent.Step(ctx, "before", nothing)
+		var running, g sync.WaitGroup
+		isFirstRun := !hasFailed.Swap(true)
+		running.Add(len(names))
+		for _, name := range names {
+			g.Go(func() {
+				regent.StepPgx(ctx, name, f.Pool, func(context.Context, pgx.Tx) (any, error) {
+					running.Done()
+					if isFirstRun {
+						running.Wait()
+					}
+					return nil, map[bool]error{true: errDeclined}[isFirstRun && name == "flight"]
+				})
+			})
+		}
+		g.Wait()
+		regent.Step(ctx, "after", nothing)
+		return nil, regent.ErrDead
+	}))
+	requireFailure(t, job, rest.JobDeadLetter, "")
+	var forgotten []string
+	for _, e := range must(job.Redrive(t.Context(), regent.JobRedriveOptions{FromStep: "flight", DryRun: true})).Forgotten {
+		forgotten = append(forgotten, e.Name)
+	}
+	require.Equal(t, append(names, "after"), forgotten)
+}
+
+// An old version cannot decode the result that the current one has recorded, or the signal that it expects.
+func (f stepFixture) undecodableEntries(t *testing.T) {
+	version := func(result, signal func(context.Context) error) *regent.Task[int, any] {
+		return stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+			if err := result(ctx); err != nil {
+				return nil, err
+			}
+			return nil, signal(ctx)
+		})
+	}
+	textResult := func(ctx context.Context) error { return errorOf(new(trail).step(ctx, "a", nil)) }
+	numberResult := func(ctx context.Context) error {
+		return errorOf(regent.Step(ctx, "a", func(context.Context) (int, error) { return 1, nil }))
+	}
+	textSignal := func(ctx context.Context) error { return errorOf(regent.WaitForSignal[string](ctx, "go", 0)) }
+	numberSignal := func(ctx context.Context) error { return errorOf(regent.WaitForSignal[int](ctx, "go", 0)) }
+	current := version(textResult, textSignal)
+	for want, old := range map[string]regent.AnyTask{
+		`the recorded result of step "a" cannot be decoded`: version(numberResult, textSignal),
+		`the value of signal "go" cannot be decoded`:        version(textResult, numberSignal),
+	} {
+		stop := startWorker(t, f.c, quiet, current)
+		job := must(current.Enqueue(t.Context(), f.c, 0))
+		awaitEntry(t, job, "go")
+		stop()
+		must(job.SendSignal(t.Context(), "go", "text"))
+		stop = startWorker(t, f.c, quiet, old)
+		require.Eventually(t, func() bool { return strings.Contains(must(job.Status(t.Context())).LastError, want) }, 2*time.Minute, 20*time.Millisecond)
+		stop()
+		stop = startWorker(t, f.c, quiet, current)
+		must(wait(t, job))
+		stop()
+	}
 }

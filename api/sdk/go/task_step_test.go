@@ -66,11 +66,12 @@ func TestStepsInUnusualSituations(t *testing.T) {
 			"two waits": f.twoWaits, "abandoned wait": f.abandonedWait, "final failure in an errgroup": f.failureInErrgroup,
 			"step options": f.stepOptions, "rewind": f.rewind, "cancel hook": f.cancelHook,
 			"journal errors": f.journalErrors, "middleware": f.stepMiddleware, "refusal": f.refusal,
-			"hook": f.hookWithSteps, "stop": f.stopBetweenSteps, "cancel": f.cancelBetweenSteps, "timeout": f.timeoutInStep,
+			"hook": f.hookWithSteps, "stop": f.stopBetweenSteps, "cancel": f.cancelBetweenSteps,
 			"no requests": f.noRequestsWithoutSteps, "lost commit": f.lostCommit, "earlier record": f.earlierRecord,
 			"misused transactions": f.misusedTransactions, "encryption": f.encryptedSteps, "encrypted transactions": f.encryptedTransactions,
-			"signal timeouts": f.signalTimeouts,
-			"failed children": f.failedChildren, "child timeout": f.childTimeout, "lost outputs": f.lostChildOutputs,
+			"signal timeouts": f.signalTimeouts, "order of branches": f.orderOfBranches, "undecodable entries": f.undecodableEntries,
+			"transaction settings": f.transactionSettings,
+			"failed children":      f.failedChildren, "child timeout": f.childTimeout, "lost outputs": f.lostChildOutputs,
 			"interrupted spawn": f.interruptedSpawn, "crawl": f.crawl, "chunks": f.spawnChunks, "ignored add error": f.ignoredAddError,
 			"tree": f.tree, "children in turn": f.childrenInTurn, "duplicate children": f.duplicateChildren, "end of grace": f.endOfGrace,
 			"signal during a back-off": f.signalDuringBackoff, "long journal": f.longJournal,
@@ -270,6 +271,12 @@ func (f stepFixture) misuse(t *testing.T) {
 		{"StepRetryLimit must be from 0", func(ctx context.Context, _ regent.Message[int]) {
 			regent.Step(ctx, "outer", nothing, regent.StepRetryLimit(-1))
 		}},
+		{"StepTimeout must not be negative", func(ctx context.Context, _ regent.Message[int]) {
+			regent.Step(ctx, "outer", nothing, regent.StepTimeout(-time.Second))
+		}},
+		{"StepTimeout is less than a millisecond", func(ctx context.Context, _ regent.Message[int]) {
+			regent.Step(ctx, "outer", nothing, regent.StepTimeout(30))
+		}},
 		{"StepKey needs the context", func(ctx context.Context, _ regent.Message[int]) { regent.StepKey(ctx) }},
 		{`the result of step "outer" cannot be encoded`, func(ctx context.Context, _ regent.Message[int]) {
 			regent.Step(ctx, "outer", func(context.Context) (chan int, error) { return make(chan int), nil })
@@ -352,7 +359,7 @@ func (f stepFixture) changedCode(t *testing.T) {
 	require.ElementsMatch(t, []string{"a", "b", "gone", "a", "b", "gone", "new", "z"}, ran.all())
 	stop()
 
-	startWorker(t, f.c, quiet, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+	startWorker(t, f.c, quiet, stepTask(t, intOptions{Rollout: -1}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
 		return regent.Step(ctx, "a", func(context.Context) (int, error) { return 1, nil })
 	}))
 	must(other.SendSignal(t.Context(), "go", nil))
@@ -678,23 +685,6 @@ func (f stepFixture) cancelBetweenSteps(t *testing.T) {
 	require.Empty(t, ran.all())
 	require.Equal(t, []string{"step a completed"}, course(t, job))
 	require.NotContains(t, reports.String(), "failed")
-}
-
-// The first step ends after the attempt has timed out. It must be recorded, and nothing else.
-func (f stepFixture) timeoutInStep(t *testing.T) {
-	var ran trail
-	task := stepTask(t, intOptions{Timeout: dbtest.Scaled(3 * time.Second), RetryLimit: new(0)}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
-		regent.Step(ctx, "slow", func(ctx context.Context) (any, error) {
-			<-ctx.Done()
-			return nil, nil
-		})
-		ran.step(context.WithoutCancel(ctx), "next", nil)
-		return nil, regent.Sleep(context.WithoutCancel(ctx), "nap", time.Hour)
-	})
-	job := start(t, f.c, task)
-	requireFailure(t, job, rest.JobDeadLetter, "timed out")
-	require.Empty(t, ran.all())
-	require.Equal(t, []string{"step slow completed"}, course(t, job))
 }
 
 func (f stepFixture) noRequestsWithoutSteps(t *testing.T) {

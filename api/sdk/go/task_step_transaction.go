@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 )
 
@@ -14,7 +15,7 @@ const (
 	beginStepStatement = `SELECT queen.begin_step_v1($1::text::uuid, $2, $3, $4, $5)`
 	// The function may have changed its role to one without rights in the schema queen. Deferred triggers get that role back.
 	swapRoleStatement   = `SELECT pg_catalog.current_setting('role'), pg_catalog.set_config('role', $1, true)`
-	finishStepStatement = `SELECT queen.finish_step_v1($1::text::uuid, $2, $3, $4, $5::text::json, $6), pg_catalog.set_config('role', $7, true)`
+	finishStepStatement = `SELECT queen.finish_step_v2($1::text::uuid, $2, $3, $4, $5::text::json, $6, $7), pg_catalog.set_config('role', $8, true)`
 
 	// maxRepeats limits how often a transaction is repeated after a serialization failure or a deadlock.
 	maxRepeats = 20
@@ -24,7 +25,8 @@ const (
 // exactly once. After an error it rolls back, and after a serialization failure or a deadlock it calls run again. If run ends
 // the transaction itself, the job becomes a dead letter. On an encrypted queue, the result must be nil.
 //
-// Regent's statement comes first, so set an isolation level in the pool's default_transaction_isolation.
+// Regent's statement comes first, so PostgreSQL refuses SET TRANSACTION ISOLATION LEVEL in run. Set the level in the pool's
+// default_transaction_isolation. After a timeout, run has five seconds to return a result before the transaction is rolled back.
 //
 // pool is a *pgxpool.Pool, and Tx is pgx.Tx. The method Reset is never called: it keeps a transaction or a connection from
 // being passed, because a step cannot be part of another transaction.
@@ -84,43 +86,62 @@ func (s *runningStep) inTransaction(ctx context.Context, begin beginFunction, f 
 
 // transact makes one transaction, and records the step in it unless the database does not know the job.
 func (s *runningStep) transact(ctx context.Context, begin beginFunction, f stepFunction) (value json.RawMessage, err error) {
-	tx, err := begin(ctx)
+	// The transaction ends with ctx, except that a function which is running at a timeout has some time for a late result.
+	txCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	var wasCalled atomic.Bool
+	defer context.AfterFunc(ctx, func() {
+		if wasCalled.Load() && errors.Is(context.Cause(ctx), ErrTimeout) {
+			sleep(txCtx, lateRequestTime)
+		}
+		cancel()
+	})()
+	call := func() (json.RawMessage, error) {
+		wasCalled.Store(true)
+		value, err := f(ctx)
+		if err == nil && !errors.Is(context.Cause(ctx), ErrTimeout) {
+			err = ctx.Err()
+		}
+		return value, err
+	}
+
+	tx, err := begin(txCtx)
 	if err != nil {
 		return nil, err
 	}
 	defer tx.rollback() // which does nothing after a commit
-	canceled := false
 	if s.run == nil || s.run.worker.client.isCaptured() {
-		value, err = f(ctx)
+		value, err = call()
 	} else {
-		value, canceled, err = s.recordIn(ctx, tx, f)
+		value, err = s.recordIn(txCtx, tx, call)
 	}
 	if err == nil {
-		err = s.classify(ctx, tx.commit())
-	}
-	if canceled { // only now, because it cancels ctx
-		s.run.noteCanceled()
+		err = s.classify(txCtx, tx.commit())
 	}
 	return value, err
 }
 
-// recordIn writes the step's entry before it calls f, so that no commit can lack it, and its value afterward. It also reports
-// whether the job has been canceled.
-func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, f stepFunction) (value json.RawMessage, canceled bool, err error) {
+// recordIn writes the step's entry before it calls f, so that no commit can lack it, and its value afterward.
+func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, f func() (json.RawMessage, error)) (value json.RawMessage, err error) {
 	m := s.run.message()
 	partition, offset := m.PartitionID.String(), orZero(m.Offset)
 	var role, ownRole string
 	if err := tx.query(ctx, beginStepStatement, partition, offset, m.LeaseID, s.name, m.ConsumerGroup).Scan(&role); err != nil {
-		return nil, false, s.classify(ctx, err)
+		return nil, s.classify(ctx, err)
 	}
-	if value, err = f(ctx); err != nil {
-		return nil, false, err
+	if value, err = f(); err != nil {
+		return nil, err
 	}
+	canceled := false
 	if err = tx.query(ctx, swapRoleStatement, role).Scan(&ownRole, new(string)); err == nil {
 		query := tx.query.forValue(value, "step", partition)
-		err = query(ctx, finishStepStatement, partition, offset, m.LeaseID, s.name, string(value), m.ConsumerGroup, ownRole).Scan(&canceled, new(string))
+		err = query(ctx, finishStepStatement, partition, offset, m.LeaseID, s.name, string(value), s.run.orderOf(s.call), m.ConsumerGroup, ownRole).
+			Scan(&canceled, new(string))
 	}
-	return value, canceled, s.classify(ctx, err)
+	if canceled {
+		s.run.noteCanceled()
+	}
+	return value, s.classify(ctx, err)
 }
 
 // classify returns an error of Regent's statements or of the commit as misuse, as a refusedStep, or as the step's own.

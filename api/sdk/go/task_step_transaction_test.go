@@ -229,3 +229,19 @@ func (f stepFixture) encryptedTransactions(t *testing.T) {
 		require.NotContains(t, fmt.Sprint(sent), "secret", name)
 	}
 }
+
+// What a function sets on its transaction applies, or PostgreSQL refuses it.
+func (f stepFixture) transactionSettings(t *testing.T) {
+	db := f.openSQL(t)
+	statements := []string{`SET LOCAL search_path = customer; SET LOCAL lock_timeout = '7s'`, `SET TRANSACTION ISOLATION LEVEL SERIALIZABLE`}
+	task := stepTask(t, intOptions{RetryLimit: new(0)}, func(ctx context.Context, m regent.Message[int]) (string, error) {
+		return regent.StepSQL(ctx, "a", db, func(ctx context.Context, tx *sql.Tx) (settings string, err error) {
+			if _, err = tx.ExecContext(ctx, statements[m.Value]); err == nil {
+				err = tx.QueryRowContext(ctx, `SELECT current_setting('search_path') || ' ' || current_setting('lock_timeout')`).Scan(&settings)
+			}
+			return settings, err
+		})
+	})
+	require.Equal(t, "customer 7s", must(wait(t, start(t, f.c, task))))
+	requireFailure(t, must(task.Enqueue(t.Context(), f.c, 1)), rest.JobDeadLetter, "must be called before any query")
+}

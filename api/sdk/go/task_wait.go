@@ -32,7 +32,8 @@ func Sleep(ctx context.Context, name string, d time.Duration) error {
 }
 
 // WaitForSignal returns the value of the job's signal with this name; see [Job.SendSignal]. Until there is one it returns
-// [ErrSuspended], as [Sleep] does. The error for a value that is not a T wraps [ErrDead].
+// [ErrSuspended], as [Sleep] does. The error for a value that is not a T wraps [ErrDead]. If the handler returns it, the job
+// first waits for a newer worker; see TaskOptions.Rollout.
 //
 // After timeout it returns [ErrSignalTimeout], and can be called again. A timeout of 0 means none, and a negative one has
 // already passed. The deadline of ctx does not limit the wait.
@@ -46,7 +47,7 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 			return fmt.Errorf("%w: %q", ErrSignalTimeout, name)
 		}
 		if value, err = decodeRecorded[T](entry.Value); err != nil {
-			return misuse("the value of signal %q %w", name, err) // the sender is responsible, so the handler may go on
+			return unreadableEntry("the value of signal %q %w", name, err) // the sender may be responsible, so the handler may go on
 		}
 		return nil
 	})
@@ -78,6 +79,7 @@ func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Dura
 
 func (r *jobRun) await(ctx context.Context, c *runCall, timeout *time.Duration) (rest.JournalEntry, error) {
 	members := c.members()
+	members["call"] = r.orderOf(c)
 	if timeout != nil {
 		members["timeoutMs"] = max(wholeMilliseconds(*timeout), 0)
 	}

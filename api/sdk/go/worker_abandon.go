@@ -82,7 +82,7 @@ func (w *worker) awaitCall(ctx context.Context, returned <-chan struct{}) error 
 		case <-returned:
 			return nil
 		case <-timeout:
-			return fmt.Errorf("%w after %v", ErrTimeout, w.Timeout)
+			return timeoutError(w.Timeout)
 		case <-done:
 			if context.Cause(ctx) == ErrJobCanceled {
 				return errHandlerCanceled

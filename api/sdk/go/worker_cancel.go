@@ -22,8 +22,26 @@ const (
 	maxRanges = 10000
 )
 
-// ErrJobCanceled is the cause of a handler's context if one of its messages has been canceled.
+// ErrJobCanceled is the cause of a handler's context if a cancellation interrupts it. It is also the error of the next step,
+// wait or spawn of a canceled job.
 var ErrJobCanceled = errors.New("the job was canceled")
+
+// JobCanceled reports whether the job whose handler has received ctx is known to be canceled, which takes a few seconds. If its
+// task or that of an ancestor has OnCancel, ctx stays active, so a handler that can give up early must ask.
+func JobCanceled(ctx context.Context) bool {
+	j := runningJobOf(ctx)
+	return j != nil && j.worker.isCanceled(j.delivery) || context.Cause(ctx) == ErrJobCanceled
+}
+
+// isCanceled reports whether a call has a message that is known to be canceled, whether or not that interrupts it.
+func (w *worker) isCanceled(d delivery) bool {
+	if w.client.isCaptured() {
+		return w.client.store.IsCanceling(orZero(d.messages()[0].Offset))
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return d.lease.hasCanceled(d.from, d.to)
+}
 
 // callContext is the context of a runner's calls. It is replaced only when it has been canceled, so it costs a call nothing.
 type callContext struct {
@@ -34,6 +52,14 @@ type callContext struct {
 // hasCanceled reports whether a message from i to before end is known to be canceled. The mutex must be held.
 func (l *lease) hasCanceled(i, end int) bool {
 	return l.canceled != nil && slices.Contains(l.canceled[i:end], true)
+}
+
+// markCanceled notes that message i is canceled. The mutex must be held.
+func (l *lease) markCanceled(i int) {
+	if l.canceled == nil {
+		l.canceled = make([]bool, len(l.messages))
+	}
+	l.canceled[i] = true
 }
 
 // watchCancellations runs until ctx is done. It reports no errors, because the pops and renewals report an outage.
@@ -59,7 +85,8 @@ func (w *worker) watchCancellations(ctx context.Context) {
 	}
 }
 
-// readCancellations marks the canceled messages of some leases, and cancels the calls that have one.
+// readCancellations marks the canceled messages of some leases, and interrupts the calls that have one whose cancellation is
+// not deferred.
 func (w *worker) readCancellations(ctx context.Context, leases []*lease) error {
 	ctx, cancel := context.WithTimeout(ctx, cancelTimeout)
 	defer cancel()
@@ -73,19 +100,27 @@ func (w *worker) readCancellations(ctx context.Context, leases []*lease) error {
 	if len(response.Canceled) == 0 {
 		return err
 	}
-	canceled := map[rest.CanceledMessage]bool{}
+	type place struct {
+		partition string
+		offset    int64
+	}
+	deferred := map[place]bool{}
 	for _, m := range response.Canceled {
-		canceled[m] = true
+		deferred[place{m.PartitionID, m.Offset}] = orZero(m.Deferred)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for k, l := range leases {
-		l.canceled = make([]bool, len(l.messages))
 		for i := range l.messages {
-			l.canceled[i] = canceled[rest.CanceledMessage{PartitionID: body.Ranges[k].PartitionID, Offset: orZero(l.messages[i].Offset)}]
-		}
-		if !l.finished() && l.call >= callStarted && l.hasCanceled(l.completed, l.completed+w.callSize(l)) {
-			l.context.cancel(ErrJobCanceled)
+			isDeferred, isCanceled := deferred[place{body.Ranges[k].PartitionID, orZero(l.messages[i].Offset)}]
+			if !isCanceled {
+				continue
+			}
+			l.markCanceled(i)
+			isInCall := !l.finished() && l.call >= callStarted && i >= l.completed && i < l.completed+w.callSize(l)
+			if isInCall && !isDeferred {
+				l.context.cancel(ErrJobCanceled)
+			}
 		}
 	}
 	return nil

@@ -23,7 +23,7 @@ package regent
 //
 //	  idle                → started    the controls and the gate let a call start
 //	  idle, started       → refused    the controls do not; a stream asks again after reading its state
-//	  started             → timedOut   the call has outlived its timeout, or has one and is canceled
+//	  started             → timedOut   the call has outlived its timeout, or has one and a cancellation interrupts it
 //	  timedOut            → abandoned  and the grace period
 //	  abandoned           → outlived   the lease is let go while the handler is still running
 //	  started, timedOut   → idle       the call has succeeded, and another message follows

@@ -88,6 +88,13 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	return j.status.Reference, duplicate, j.status.State == rest.JobCanceling
 }
 
+// IsCanceling implements capture.Store.
+func (s *store) IsCanceling(offset int64) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.at(offset).status.State == rest.JobCanceling
+}
+
 func uniqueKey(c capture.Job) [2]string {
 	if c.UniquePayload {
 		return [2]string{c.Task, fmt.Sprintf("\x00%#v", exactNumbers(parse(c.Payload)))} // maps are printed in order

@@ -3335,7 +3335,7 @@ type JournalEntry struct {
 	Number int32 `json:"number"`
 
 	// Outputs Only for a worker, and only if a child_wait has few and small outputs: those of all its children, in order.
-	Outputs *[]any `json:"outputs,omitempty"`
+	Outputs []json.RawMessage `json:"outputs,omitempty"`
 
 	// State One of completed, retrying and failed (a step), waiting, timed_out (a wait) and started (a spawn that has not read all of its items).
 	//

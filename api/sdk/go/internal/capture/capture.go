@@ -22,6 +22,8 @@ type Store interface {
 	Enqueue(Job) (reference string, duplicate, canceling bool)
 	// Spawn stores children of a running job. It returns an error for those that the server would refuse.
 	Spawn(Chunk) error
+	// IsCanceling reports whether the running job with an offset has been canceled.
+	IsCanceling(offset int64) bool
 	// Await is called before a wait for a job. It returns an error if the wait could never end.
 	Await(ctx context.Context, reference string) error
 }
@@ -43,6 +45,8 @@ type Job struct {
 type Chunk struct {
 	// Parent is a reference, Name that of the spawn, and Queue that of the children.
 	Parent, Name, Queue string
+	// Call is the number of the spawn among the parent's calls.
+	Call int32
 	// IsFirst means that the parent's run has sent no children of this spawn before.
 	IsFirst, IsLast bool
 	Jobs            []Job
