@@ -40,6 +40,7 @@ from ._tasks._decorators import ArgumentTaskDecorator, TaskDecorator
 from ._worker._task_failure import Cancellation, Failure
 from ._tasks._job import AsyncJobHandle, JobFailed, JobHandle, JobStatus, NoOutput
 from ._core._journal_errors import ChildFailed, ChildTimeout, SignalTimeout, StepFailed, Suspended
+from ._operations._journal import JournalEntry
 from ._tasks._children import AsyncChild, AsyncChildren, Child, ChildOutcome, Children
 from ._tasks._journal_step import astep, step, step_key
 from ._tasks._journal_wait import asleep, await_for_signal, sleep, wait_for_signal
@@ -73,6 +74,7 @@ __all__ = [
     "Cancellation", "Jobs", "AsyncJobs", "ListedJob", "AsyncListedJob", "JobCounts", "JobChanges", "JobPage",
     "step", "astep", "step_key", "sleep", "asleep", "wait_for_signal", "await_for_signal", "Suspended", "StepFailed",
     "SignalTimeout", "ChildFailed", "ChildTimeout", "Child", "Children", "AsyncChild", "AsyncChildren", "ChildOutcome",
+    "JournalEntry",
 ]
 
 
@@ -241,7 +243,7 @@ class Regent:
             backoff: The delay before the first retry; 5 for a new queue. It doubles up to max_backoff.
             max_backoff: The longest delay between attempts; an hour for a new queue.
             retry_on: An exception class, a tuple of them, or a function of the exception. Any other error makes the job
-                a dead letter at once. RetryAfter, Postpone and crashes are not affected.
+                a dead letter at once, also in an exception group. RetryAfter, Postpone and crashes are not affected.
             timeout: Fails an attempt after this time, as in consume.
             concurrency: The number of jobs that each worker runs at once, by default 10.
             max_concurrency: The number of jobs that all workers together run at once.
@@ -258,13 +260,15 @@ class Regent:
             expires: Cancels a job that has not started this long after it became due.
             cron: Enqueues a job without arguments at these times. Removing the option ends the schedule.
             timezone: That of cron, such as Europe/Berlin; by default UTC.
-            rollout: How long a job whose payload cannot be decoded waits for a newer worker, by default 600.
+            rollout: How long a job waits for a newer worker if its payload, a recorded result or a signal cannot be
+                decoded, by default 600.
             on_failure: Receives a Failure at least once for each dead letter, also after a crash, in any worker that
                 has it. It runs as a task with the default options, whose name is this one's followed by .on_failure.
             steps: Lets the function and its hooks use step, sleep, wait_for_signal and the spawn methods of tasks.
                 After a retry or a wait the function runs from the top, and those calls return their recorded results.
-            on_cancel: Receives a Cancellation for each canceled job that has a journal, after its function has stopped.
-                It needs steps, and runs as on_failure does, as a task whose name ends with .on_cancel.
+            on_cancel: Receives a Cancellation for each canceled job that has ever been started. A cancellation then
+                interrupts neither the job nor its descendants. The hook runs when they have ended, and the job is
+                canceling until it has completed. It needs steps, and runs as a task whose name ends with .on_cancel.
         """
         return define((Task, ArgumentTask), self, self._tasks, name, arguments, options)
 

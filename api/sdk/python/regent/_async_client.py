@@ -153,8 +153,9 @@ class AsyncRegent:
             grace: How long running handlers may continue after a stop before they are canceled.
             on_error: Receives the errors that the loop recovers from, as the logger "regent" does.
             timeout: Cancels a handler after this time, and makes the attempt a failure however the handler ends.
-                A plain handler must check regent.canceled(). One that is still running grace later is abandoned:
-                another partition gets its slot, and its own waits until it returns.
+                A plain handler must check regent.canceled(); if that was never true and it returns, it has succeeded.
+                One that is still running grace later is abandoned: its attempt fails, another partition gets its
+                slot, and its own waits until it returns.
             value_type: The type of the payloads, by default the T of a handler that takes a Message[T]. A payload
                 that does not match is dead-lettered.
             name: What operators see as the holder of the leases, by default REGENT_WORKER_NAME or host:pid.

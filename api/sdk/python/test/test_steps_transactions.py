@@ -218,6 +218,68 @@ class Transactions(StepsCase):
         self.assertCountEqual(self.effects(), "01234567")
         self.assertLessEqual(self.ran.count(100), 21)
 
+    def test_the_function_chooses_the_schema_and_the_isolation_level_of_a_session(self) -> None:
+        self.database.execute("CREATE SCHEMA IF NOT EXISTS customer")
+        self.database.execute("CREATE TABLE IF NOT EXISTS customer.step_effects (test text, way text)")
+        table = sqlalchemy.Table("step_effects", sqlalchemy.MetaData(), *map(sqlalchemy.Column, ["test", "way"]))
+        options: Any = {"schema_translate_map": {None: "customer"}, "isolation_level": "SERIALIZABLE"}
+
+        def write(way: str, session: orm.Session) -> str:
+            session.connection(execution_options=options)
+            session.execute(table.insert().values(test=self.name, way=way))
+            return str(in_sqlalchemy("SHOW transaction_isolation", session).scalar())
+
+        async def body(way: str) -> str:
+            function = functools.partial(write, way)
+            if way == "async":
+                sessions = aio.async_sessionmaker(engine("asyncpg", True))
+                return await astep("a", lambda session: session.run_sync(function), transaction=sessions.begin)
+            source = self.sessions if way == "plain" else orm.sessionmaker(binds={table: self.engine})
+            if way == "binds":
+                function = functools.partial(write_with_bind, way)
+            return await asyncio.to_thread(lambda: step("a", function, transaction=source.begin))
+
+        def write_with_bind(way: str, session: orm.Session) -> str:
+            connection = session.connection(bind_arguments={"bind": self.engine}, execution_options=options)
+            session.execute(table.insert().values(test=self.name, way=way))
+            return connection.get_isolation_level().lower()
+
+        jobs = self.task(body, retry_limit=0).enqueue_many(ways := ["plain", "async", "binds"])
+        with self.working():
+            self.assertEqual([job.wait(PATIENCE) for job in jobs], ["serializable"] * 3)
+        rows = self.database.execute("SELECT way FROM customer.step_effects WHERE test = %s", [self.name])
+        self.assertEqual((sorted(row[0] for row in rows), self.effects()), (sorted(ways), []))
+
+    def test_a_commit_is_noticed_in_a_session_that_already_has_its_connection(self) -> None:
+        @contextlib.contextmanager
+        def prepared() -> Iterator[orm.Session]:
+            with self.sessions.begin() as session:
+                in_sqlalchemy("SET LOCAL statement_timeout = 0", session)
+                yield session
+
+        def write(session: orm.Session) -> None:
+            in_sqlalchemy(self.insert("a"), session)
+            in_sqlalchemy("COMMIT", session)
+
+        job = self.task(lambda _: step("a", write, transaction=prepared)).enqueue(1)
+        with self.assertLogs("regent", "ERROR"), self.working():
+            self.dead_letter(job, "commit")
+        self.assertEqual(self.effects(), ["a"])
+
+    def test_other_libraries_apply_a_setting_of_the_function_or_refuse_it(self) -> None:
+        old = psycopg2.connect(DSN)
+        self.addCleanup(old.close)
+        ways: dict[str, Way] = {
+            "engine": (self.engine.begin, lambda c: c.execution_options(isolation_level="SERIALIZABLE")),
+            "psycopg": (lambda: psycopg.connect(DSN), lambda c: c.set_isolation_level(4)),
+            "psycopg2": (lambda: old, lambda c: c.set_session(isolation_level="SERIALIZABLE")),
+            "Django": (django.db.transaction.atomic, lambda: in_django("SET TRANSACTION ISOLATION LEVEL SERIALIZABLE")),
+        }
+        task = self.task(lambda way: step("a", ways[way][1], transaction=ways[way][0]), retry_limit=0)
+        with self.assertLogs("regent", "ERROR"), self.working():
+            for job in task.enqueue_many(list(ways)):
+                self.dead_letter(job, "(?i)StepFailed.*transaction")
+
     def test_the_function_can_set_a_role(self) -> None:
         self.database.execute("GRANT INSERT ON step_effects TO pg_monitor")
 

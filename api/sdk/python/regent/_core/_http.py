@@ -85,8 +85,7 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
     is_regents = "Regent-Release" in headers or "retryable" in body or str(error.code).startswith("QN")
     if not is_regents and rejected(error) and status != 413:
         error._is_proxy_refusal = True
-    if status == 409 and body.get("invalid") == "kind":
-        error._is_log = True
+    error._invalid = body.get("invalid", "")
     return error
 
 

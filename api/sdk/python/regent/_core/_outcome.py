@@ -9,9 +9,6 @@ from datetime import timedelta
 
 MAX_DELAY_MS = 2**31 - 1
 
-deadline = contextvars.ContextVar("regent.deadline", default=math.inf)
-"""When the current handler times out, as time.monotonic counts."""
-
 
 class Delayed(Exception):
     """A request to redeliver a message after delay seconds."""
@@ -49,7 +46,7 @@ class Postpone(Delayed):
 
 
 class HandlerTimeout(TimeoutError):
-    """The error of a handler that has run for longer than the timeout of its consumer."""
+    """The error of a handler or a step that has run for longer than its timeout."""
 
     __module__ = "regent"  # dead letters show it
 
@@ -60,26 +57,65 @@ class JobCanceled(Exception):
     __module__ = "regent"
 
 
+class TimeLimit:
+    """The timeout of one call of a handler, or of one step. All threads and tasks of that call share it."""
+
+    was_told = False
+    """The function has been interrupted or told to stop, so it may have skipped work even if it returns."""
+
+    def __init__(self, subject: str, seconds: float):
+        self._subject, self._seconds = subject, seconds
+        self.end = time.monotonic() + seconds
+
+    def left(self) -> float:
+        return self.end - time.monotonic()
+
+    def has_passed(self) -> bool:
+        return self.left() <= 0
+
+    def tell(self) -> None:
+        self.was_told = True
+
+    def expire(self) -> None:
+        """Follow a timer of the event loop, which can fire a little early."""
+        self.end = min(self.end, time.monotonic())
+
+    def error(self) -> HandlerTimeout:
+        return HandlerTimeout(f"{self._subject} timed out after {self._seconds:g} s")
+
+
+NO_LIMIT = TimeLimit("", math.inf)
+
+job_limit = contextvars.ContextVar("regent.job_limit", default=NO_LIMIT)
+step_limit = contextvars.ContextVar("regent.step_limit", default=NO_LIMIT)
+
+
+def passed_limit() -> TimeLimit | None:
+    """Return the limit of the running handler or step that has passed first, if any has."""
+    limit = min(job_limit.get(), step_limit.get(), key=lambda limit: limit.end)
+    return limit if limit.has_passed() else None
+
+
 @contextlib.contextmanager
-def time_limit(seconds: float) -> Iterator[float]:
-    """Yield the deadline, and raise HandlerTimeout if the block ends after it, however it ends."""
-    end, text = time.monotonic() + seconds, f"the handler timed out after {seconds:g} s"
-    deadline.set(end)
+def time_limit(seconds: float) -> Iterator[TimeLimit]:
+    """Raise HandlerTimeout if the block ends too late, unless it succeeds without having been told."""
+    job_limit.set(limit := TimeLimit("the handler", seconds))
     try:
-        yield end
+        yield limit
     except Exception as error:
-        if not end_time_limit():
-            raise HandlerTimeout(text) from error
+        if not end_time_limit(has_returned=False):
+            raise limit.error() from error
         raise
     else:
-        if not end_time_limit():
-            raise HandlerTimeout(text)
+        if not end_time_limit(has_returned=True):
+            raise limit.error()
     finally:
-        deadline.set(math.inf)
+        job_limit.set(NO_LIMIT)
 
 
-def end_time_limit() -> bool:
-    """Report whether the application's function has ended in time. If so, what follows it cannot time out."""
-    if is_in_time := time.monotonic() < deadline.get():
-        deadline.set(math.inf)
-    return is_in_time
+def end_time_limit(*, has_returned: bool) -> bool:
+    """Report whether the ending of the application's function counts. If so, what follows it cannot time out."""
+    limit = job_limit.get()
+    if counts := not limit.has_passed() or (has_returned and not limit.was_told):
+        job_limit.set(NO_LIMIT)
+    return counts

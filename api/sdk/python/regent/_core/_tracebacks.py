@@ -30,6 +30,13 @@ def format_from_application(error: BaseException, limit: int | None = None) -> l
     return list(whole.format())
 
 
+def leaves(error: BaseException | None) -> list[BaseException]:
+    """Return the errors in an exception group at any depth, or else the error itself, if there is one."""
+    if isinstance(error, BaseExceptionGroup):
+        return [leaf for each in error.exceptions for leaf in leaves(each)]
+    return [] if error is None else [error]
+
+
 def _chain(whole: traceback.TracebackException, error: BaseException) -> list[tuple[Any, BaseException]]:
     """Pair the description of each exception that is shown with that exception."""
     pairs: list[tuple[Any, Any]] = [(whole, error)]

@@ -1,5 +1,6 @@
 """The values and errors that the clients exchange with an application."""
 
+import contextvars
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Generic, Literal, TypeVar, cast
@@ -11,6 +12,9 @@ V = TypeVar("V", default=Any)
 
 _RECORD_HEADERS = frozenset(["regent-encoding", "regent-kafka-headers", "regent-kafka-key", "regent-timestamp"])
 
+step_attempt = contextvars.ContextVar[tuple[PoppedMessage, bool] | None]("regent.step_attempt", default=None)
+"""Inside a step with its own retry_limit, the job's message and whether the step has no retry left."""
+
 
 class RegentError(Exception):
     """An error response from the server.
@@ -20,7 +24,12 @@ class RegentError(Exception):
     """
 
     _is_proxy_refusal = False
-    _is_log = False  # a definition was refused because its queue is a log
+    _invalid = ""  # the field that the server names as the cause
+
+    @property
+    def _is_log(self) -> bool:
+        """Whether a definition was refused because its queue is a log."""
+        return (self.status, self._invalid) == (409, "kind")
 
     def __init__(self, text: str, status: int, code: str = "", retryable: bool = False, after: float = 0):
         super().__init__(f"{text} ({status} {code})".strip())
@@ -105,8 +114,12 @@ class Message(Generic[V]):
 
     @property
     def last_attempt(self) -> bool:
-        """Whether the job has no retry left, so that an error makes it a dead letter. Only a task's queue tells."""
-        return bool(self.info.last_attempt)
+        """Whether the job has no retry left, so that an error makes it a dead letter. Only a task's queue tells.
+
+        Inside a step with its own retry_limit, it says whether that step has none left.
+        """
+        step = step_attempt.get()
+        return step[1] if step and step[0] is self.info else bool(self.info.last_attempt)
 
 
 def job_id(transaction_id: str, headers: Mapping[str, str] | None) -> str:

@@ -94,6 +94,8 @@ def end_thread() -> None:
 
 def is_lost_connection(error: BaseException | None) -> bool:
     """Report whether an error, or its cause, says that Django has lost or cannot open a connection to PostgreSQL."""
+    if isinstance(error, ExceptionGroup):
+        return any(map(is_lost_connection, error.exceptions))
     db, seen = sys.modules.get("django.db.utils"), set()
     while db and error is not None and id(error) not in seen:
         seen.add(id(error))

@@ -40,9 +40,15 @@ def status(self: Caller, reference: str | Unset, *, group: str | None = None) ->
     return _call("GET", reference, "", group)
 
 
-def cancel(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
+def cancel(self: Caller, reference: str | Unset, *, group: str | None = None, force: bool = False) -> Exchange[Job]:
     """Do the same as job(reference).cancel(), which is preferred, and return the server's response."""
-    return _call("POST", reference, "/cancel", group)
+    return _call("POST", reference, "/cancel", group, force=check_force(force) or None)
+
+
+def check_force(force: bool) -> bool:
+    if not isinstance(force, bool):
+        raise TypeError(f"force must be True or False, not {force!r}")
+    return force
 
 
 def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> Exchange[Job]:
@@ -50,7 +56,8 @@ def retry(self: Caller, reference: str | Unset, *, group: str | None = None) -> 
     return _call("POST", reference, "/retry", group)
 
 
-def _call(method: str, reference: str | Unset, action: str, group: str | None) -> Exchange[Job]:
+def _call(method: str, reference: str | Unset, action: str, group: str | None, **params: object) -> Exchange[Job]:
     path = f"/api/v1/jobs/{segment(require_reference(reference))}{action}"
-    response: Any = yield Request(path, params=members(consumerGroup=group or None), repeatable=True, method=method)
+    params = members(consumerGroup=group or None, **params)
+    response: Any = yield Request(path, params=params, repeatable=True, method=method)
     return Job.from_dict(response)

@@ -3,14 +3,49 @@
 import json
 import re
 from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from datetime import datetime
 from typing import Any
 
 from .._core._encoding import encode_typed
 from .._core._exchange import Exchange, R, Request, members, segment
-from ..rest.models.journal_entry import JournalEntry
+from .._core._types import RegentError
+from ..rest.models.child_counts import ChildCounts
 from ..rest.models.redrive_job_response import RedriveJobResponse
 
 _NAME = re.compile(r"[^\x00-\x1f\x7f-\x9f\ud800-\udfff]{1,255}")
+
+
+@dataclass(frozen=True)
+class JournalEntry:
+    """A step, wait, signal or spawn of a job."""
+
+    __module__ = "regent"
+
+    kind: str
+    """One of step, sleep, signal, signal_wait, spawn and child_wait. Later releases may add others."""
+    name: str
+    number: int
+    """Counts from 0 the waits for the same signal or children. It is 0 for the other kinds."""
+    state: str
+    """completed, or for a step retrying or failed, for a wait waiting or timed_out, and for a spawn started."""
+    created_at: datetime
+    """When a step or signal was recorded, or when a wait or spawn began."""
+    value: Any = None
+    """The result of a step or the value of a signal, as JSON."""
+    error: str | None = None
+    """The latest error of a step, or for a child_wait that of the first child that has failed."""
+    error_type: str | None = None
+    errors: int | None = None
+    """How often a step that is retrying or has failed has had an error."""
+    until: datetime | None = None
+    """When a sleep ends, or a wait times out."""
+    ended_at: datetime | None = None
+    """When the end of a wait or spawn was recorded."""
+    children: ChildCounts | None = None
+    """How many children of a spawn are in each state."""
+    encrypted: bool = False
+    """The value is still encrypted, because the server lacks its key."""
 
 
 def check_name(name: object, parameter: str = "name") -> None:
@@ -56,6 +91,48 @@ def read_journal(
     after = None
     while True:
         page = yield from page_of(reference, after)
-        entries += map(JournalEntry.from_dict, page["entries"])
+        entries += map(_entry, page["entries"])
         if not (after := page.get("next")):
             return entries
+
+
+def _entry(entry: dict[str, Any]) -> JournalEntry:
+    until, ended_at, children = map(entry.get, ("until", "endedAt", "children"))
+    return JournalEntry(
+        kind=entry["kind"],
+        name=entry["name"],
+        number=entry["number"],
+        state=entry["state"],
+        created_at=datetime.fromisoformat(entry["createdAt"]),
+        value=entry.get("value"),
+        error=entry.get("error"),
+        error_type=entry.get("errorType"),
+        errors=entry.get("errors"),
+        until=datetime.fromisoformat(until) if until else None,
+        ended_at=datetime.fromisoformat(ended_at) if ended_at else None,
+        children=ChildCounts.from_dict(children) if children else None,
+        encrypted=bool(entry.get("encrypted")),
+    )
+
+
+def children_page(reference: str, name: str, after: str | None) -> Exchange[Any]:
+    return (yield Request(f"/api/v1/jobs/{segment(reference)}/children", None, members(name=name, after=after), True))
+
+
+def read_children(
+    reference: str, name: str, page_of: Callable[[str, str, str | None], Generator[R, Any, Any]]
+) -> Generator[R, Any, list[dict[str, Any]]]:
+    """Return the children of all pages, or none if the job has not reached the spawn."""
+    check_name(name)
+    children: list[dict[str, Any]] = []
+    after = None
+    while True:
+        try:
+            page = yield from page_of(reference, name, after)
+        except RegentError as error:
+            if (error.status, error._invalid) != (404, "name"):
+                raise
+            return []
+        children += page["children"]
+        if not (after := page.get("next")):
+            return children

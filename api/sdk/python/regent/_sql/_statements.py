@@ -62,8 +62,8 @@ SELECT json_build_object('reference', i.reference, 'state', j.state, 'queue', j.
     'transactionId', j.transaction_id, 'partitionId', j.partition_id, 'offset', j."offset",
     'consumerGroup', j.consumer_group, 'attempts', j.attempts, 'lastError', j.last_error, 'worker', j.worker,
     'runAt', j.run_at, 'limited', j.limited, 'deadLetterId', j.dead_letter_id, 'output', j.output::text{more})::text
-FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text),
-     queen.{function}(i.reference, i.consumers) AS j"""
+FROM json_to_record(CAST($1 AS text)::json) AS i (reference text, consumers text, force boolean),
+     queen.{function}(i.reference, {options}p_group => i.consumers) AS j"""
 
 _MORE_OF_JOB = """,
     'outputError', j.output_error, 'expired', j.expired, 'expiresAt', j.expires_at, 'progress', j.progress::text,
@@ -92,13 +92,15 @@ SELECT queen.begin_step_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAS
 _SWITCH_ROLE = "SELECT pg_catalog.current_setting('role'), pg_catalog.set_config('role', CAST($1 AS text), true)"
 
 _FINISH_STEP = """
-SELECT queen.finish_step_v1(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
-                            CAST($5 AS text)::json, CAST($6 AS text))::text,
-       pg_catalog.set_config('role', CAST($7 AS text), true)"""
+SELECT queen.finish_step_v2(CAST($1 AS text)::uuid, CAST($2 AS text)::bigint, CAST($3 AS text), CAST($4 AS text),
+                            CAST($5 AS text)::json, CAST($6 AS text)::integer, CAST($7 AS text))::text,
+       pg_catalog.set_config('role', CAST($8 AS text), true)"""
 
 _SIGNAL = "SELECT queen.signal_job_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text)::json)::text"
 
 _JOURNAL = "SELECT queen.get_journal_v1(CAST($1 AS text), CAST($2 AS text))::text"
+
+_CHILDREN = "SELECT queen.list_children_v1(CAST($1 AS text), CAST($2 AS text), CAST($3 AS text))::text"
 
 _REDRIVE = """
 SELECT queen.redrive_job_v1(i.reference, i."fromStep", i."dryRun")::text
@@ -234,9 +236,10 @@ def enqueue(queue: str, definition: Encoded, payloads: list[str], options: list[
     return [(yield from _unless_encrypted("message", queue, _run(_ENQUEUE_ONE, queue, payloads[0], *texts)))]
 
 
-def job(function: str, reference: str, group: str | None) -> Operation[Job]:
+def job(function: str, reference: str, group: str | None, force: bool = False) -> Operation[Job]:
     more = _MORE_OF_JOB if function == "get_job_v2" else ""
-    row = yield from query(_JOB.format(function=function, more=more), reference=reference, consumers=group or None)
+    sql = _JOB.format(function=function, more=more, options="i.force, " if function == "cancel_job_v2" else "")
+    row = yield from query(sql, reference=reference, consumers=group or None, force=force)
     for name in ("outputError", "outputPending", "expired", "expiresAt", "startedAt", "finishedAt", "postponed"):
         if not row.get(name):
             row.pop(name, None)
@@ -266,10 +269,10 @@ def begin_step(lease: dict[str, Any], name: str) -> Operation[str]:
     return (yield Statement(_BEGIN_STEP, (*_step_place(lease, name), lease["consumerGroup"])))
 
 
-def finish_step(lease: dict[str, Any], name: str, value: str | None, role: str) -> Operation[bool]:
+def finish_step(lease: dict[str, Any], name: str, value: str | None, call: int, role: str) -> Operation[bool]:
     """Return whether the job has been canceled. The step's function may have set a role that cannot call Regent."""
     own_role = yield Statement(_SWITCH_ROLE, (role,))
-    statement = _run(_FINISH_STEP, *_step_place(lease, name), value, lease["consumerGroup"], own_role)
+    statement = _run(_FINISH_STEP, *_step_place(lease, name), value, str(call), lease["consumerGroup"], own_role)
     is_null = value in (None, "null")
     return bool((yield from statement if is_null else _unless_encrypted("step", lease["partitionId"], statement)))
 
@@ -286,6 +289,10 @@ def signal(reference: str, name: str, value: str) -> Operation[bool]:
 
 def journal_page(reference: str, after: str | None) -> Operation[Any]:
     return _run(_JOURNAL, reference, after)
+
+
+def children_page(reference: str, name: str, after: str | None) -> Operation[Any]:
+    return _run(_CHILDREN, reference, _plain_text(name), after)
 
 
 def redrive(reference: str, request: dict[str, Any]) -> Operation[Any]:

@@ -98,6 +98,56 @@ def begin(handle: object) -> Operation[None]:
 
 
 @contextlib.contextmanager
+def at_first_use(handle: Any, begin: Callable[[Any], None]) -> Iterator[bool]:
+    """Call begin with the connection that a session of SQLAlchemy takes during the block. Yield whether it may.
+
+    Until a session has its connection, the application can choose that, and its schemas and isolation level. The other
+    libraries have their connection from the start, and apply a later setting or refuse it with an error.
+    """
+    if _is(handle, "sqlalchemy.orm.scoped_session") or _is(handle, "sqlalchemy.ext.asyncio.async_scoped_session"):
+        handle = handle()
+    session = handle.sync_session if _is(handle, "sqlalchemy.ext.asyncio.AsyncSession") else handle
+    if not _is(session, "sqlalchemy.orm.Session") or _has_connection(session):
+        yield False
+        return
+    has_begun, errors = False, list[Exception]()
+
+    def after_begin(_session: object, _transaction: object, connection: Any) -> None:
+        nonlocal has_begun
+        if not has_begun and _is_default(session, connection):
+            has_begun = True
+            try:
+                begin(connection)
+            except Exception as error:
+                errors.append(error)
+                raise
+
+    event = sys.modules["sqlalchemy.event"]
+    event.listen(session, "after_begin", after_begin)
+    try:
+        yield True
+    finally:
+        event.remove(session, "after_begin", after_begin)
+        if errors:  # the function may have caught or wrapped it
+            raise errors.pop()
+
+
+def _has_connection(session: Any) -> bool:
+    """SQLAlchemy has no public way to ask. If the attribute disappears, the record begins at once."""
+    transaction = session.get_transaction()
+    return transaction is not None and bool(getattr(transaction, "_connections", True))
+
+
+def _is_default(session: Any, connection: Any) -> bool:
+    """Report whether a connection is the one in which the drivers run Regent's statements."""
+    try:
+        binds = {session.get_bind()}
+    except sys.modules["sqlalchemy.exc"].UnboundExecutionError:
+        binds = set(getattr(session, "binds", {}).values())
+    return len(binds) == 1 and binds.pop().engine is connection.engine
+
+
+@contextlib.contextmanager
 def kept_open(handle: object, refuse: Callable[[], None]) -> Iterator[None]:
     """Call refuse if the block ends the handle's transaction. It may roll back before it raises an error of its own."""
     was_open = _in_transaction(handle)

@@ -12,6 +12,7 @@ from .._core._items import timer_headers
 from .._core._middleware import Middleware, PushMiddleware
 from .._core._reference import require_reference
 from .._core._types import Item, Message, Priority
+from .._operations._jobs import check_force
 from .._operations._output import output_members, reserve_output
 from .._operations._timers import deliver_at
 from .._worker._own_ack import CAPTURED_LEASE, check_own_ack, note_own_ack
@@ -68,9 +69,11 @@ def _job_status(self: _Within, reference: str | Unset, *, group: str | None = No
     return _statements.job("get_job_v2", require_reference(reference), group)
 
 
-def _cancel_job(self: _Within, reference: str | Unset, *, group: str | None = None) -> Operation[Job]:
+def _cancel_job(
+    self: _Within, reference: str | Unset, *, group: str | None = None, force: bool = False
+) -> Operation[Job]:
     """Do the same as Regent.cancel_job. The transaction must be READ COMMITTED."""
-    return _statements.job("cancel_job_v1", require_reference(reference), group)
+    return _statements.job("cancel_job_v2", require_reference(reference), group, check_force(force))
 
 
 def _ack(self: _Within, message: Message) -> Operation[None]:

@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from typing import Any, Generic, Literal, TypeVar
 
 from .._core._decoders import MISMATCH, Decoder
-from .._core._exchange import Request, members, segment, single
 from .._core._journal_errors import ChildFailed, ChildTimeout
-from ._journal_run import Key, Work
+from .._operations._journal import children_page
+from ._journal_run import Entry, Key, Work
 from ._journal_run import Run as _Run  # so that the reference leaves out the constructor
 from ._journal_wait import Timeout, wait_with_timeout
 
@@ -31,6 +31,24 @@ class ChildOutcome(Generic[R]):
     """It has completed, but its output could not be stored, or does not match the type that its task returns."""
 
 
+def outcome_of(child: dict[str, Any], decode: Decoder) -> ChildOutcome[Any]:
+    output, error, is_lost = None, child.get("error"), bool(child.get("outputLost"))
+    if child.get("output") is not None and not is_lost:
+        try:
+            output = decode(child["output"])
+        except MISMATCH as mismatch:
+            if not _accepts_none(decode):  # otherwise the child has reported its progress with set_output
+                error, is_lost = f"it does not match the type that the task returns: {mismatch}", True
+    return ChildOutcome(child["reference"], child["state"], output, error, is_lost)
+
+
+def _accepts_none(decode: Decoder) -> bool:
+    try:
+        return decode(None) is None
+    except MISMATCH:
+        return False
+
+
 class _Spawned(Generic[R]):
     def __init__(self, run: _Run, name: str, decode: Decoder):
         self._run, self._name, self._decode = run, name, decode
@@ -50,37 +68,27 @@ class _Spawned(Generic[R]):
                 text += f"; the first, of task {task!r}: {entry.get('error') or 'it has no error'}"
             raise run.failure(key, ChildFailed(text, name, completed, failed))
         outputs: list[Any] = []
-        after: str | None = "" if with_results else None
-        while after is not None:
-            outcomes, after = yield from self._page(after)
-            for outcome in outcomes:
-                if outcome.output_lost:
-                    text = f"the output of child {len(outputs)} of {name!r} is lost: {outcome.error}"
-                    raise ChildFailed(text, name, completed, failed)
-                outputs.append(outcome.output)
+        for outcome in (yield from self._completed(entry)) if with_results else ():
+            if outcome.output_lost:
+                text = f"the output of child {len(outputs)} of {name!r} is lost: {outcome.error}"
+                raise ChildFailed(text, name, completed, failed)
+            outputs.append(outcome.output)
         return outputs
+
+    def _completed(self, wait: Entry) -> Work[list[ChildOutcome[R]]]:
+        """Return the outcomes after a wait. Its entry has the outputs if they are few and small."""
+        if (outputs := wait.get("outputs")) is not None:
+            return [outcome_of({"reference": "", "state": "completed", "output": o}, self._decode) for o in outputs]
+        outcomes, after = yield from self._page("")
+        while after is not None:
+            page, after = yield from self._page(after)
+            outcomes += page
+        return outcomes
 
     def _page(self, after: str) -> Work[tuple[list[ChildOutcome[R]], str | None]]:
         """Return the outcomes after a position, which is empty at first, and the next position if there are more."""
-        path = f"/api/v1/jobs/{segment(self._run.message.reference)}/children"
-        page = yield from self._run.ask(single(Request(path, params=members(name=self._name, after=after or None))))
-        return list(map(self._outcome, page["children"])), page.get("next") or None
-
-    def _outcome(self, child: dict[str, Any]) -> ChildOutcome[R]:
-        output, error, is_lost = None, child.get("error"), bool(child.get("outputLost"))
-        if child.get("output") is not None and not is_lost:
-            try:
-                output = self._decode(child["output"])
-            except MISMATCH as mismatch:
-                if not self._may_return_none():  # otherwise the child has reported its progress with set_output
-                    error, is_lost = f"it does not match the type that the task returns: {mismatch}", True
-        return ChildOutcome(child["reference"], child["state"], output, error, is_lost)
-
-    def _may_return_none(self) -> bool:
-        try:
-            return self._decode(None) is None
-        except MISMATCH:
-            return False
+        page = yield from self._run.ask(children_page(self._run.message.reference, self._name, after or None))
+        return [outcome_of(child, self._decode) for child in page["children"]], page.get("next") or None
 
 
 class _Blocking(_Spawned[R]):

@@ -25,7 +25,7 @@ def task_handler(task: BaseTask[Any, Any]) -> Handler:
 
     def keep(message: Message, value: object) -> None:
         require_started(original, value)
-        if end_time_limit() and value is not None:
+        if end_time_limit(has_returned=True) and value is not None:
             result_of(message.info).members |= encode_result(function, message, value)
 
     async def finish(message: Message, value: Awaitable[object]) -> None:

@@ -4,7 +4,7 @@ import asyncio
 import logging
 import math
 import time
-from collections.abc import AsyncIterator, Callable, Generator, Iterator
+from collections.abc import AsyncIterator, Callable, Generator, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, Generic, Literal, Protocol, TypeVar, cast
@@ -18,14 +18,15 @@ from .._core._numbers import check_numbers
 from .._core._types import RegentError
 from .._django_support import _django_slots
 from .._operations import _jobs, _journal
+from .._operations._journal import JournalEntry
 from .._sql import _first_use, _statements
 from .._worker._slots import Loan, current_loan
-from .._worker._worker import canceled, raise_if_canceled
+from .._worker._worker import is_interrupted, raise_if_interrupted
 from ..rest.models.job import Job
-from ..rest.models.journal_entry import JournalEntry
 from ..rest.models.redrive_job_response import RedriveJobResponse
 from ..rest.types import Unset
 from ._blocking_wait import BlockingWait
+from ._children import ChildOutcome, outcome_of
 from ._enqueue import Enqueued, NewJob
 from ._function import MISMATCH, TaskFunction
 from ._options import TaskSettings
@@ -139,8 +140,8 @@ class _Handle(Generic[R]):
     def __repr__(self) -> str:
         return f"<job {self.reference} of task {self._task.name!r}>"
 
-    def _call(self, operation: Callable[..., Exchange[Job]]) -> Exchange[JobStatus[R]]:
-        job = yield from operation(self._task.client, self.reference, group=self._task._settings.group)
+    def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
+        job = yield from operation(self._task.client, self.reference, group=self._task._settings.group, **options)
         if job.state != "unknown":
             self._unseen_for = 0
         output, progress = self._decode(*(None if isinstance(v, Unset) else v for v in (job.output, job.progress)))
@@ -170,6 +171,14 @@ class _Handle(Generic[R]):
             except MISMATCH:
                 raise self._mismatch from None
         return cast(R, output)
+
+    def _known_tasks(self) -> Mapping[str, Any]:
+        return getattr(self._task.client, "_tasks", {})
+
+    def _outcomes(self, children: list[dict[str, Any]]) -> list[ChildOutcome[Any]]:
+        """The children of a spawn have one task. If this program lacks that, their outputs stay JSON."""
+        task = children and self._known_tasks().get(_jobs.queue_of(children[0]["reference"]) or "")
+        return [outcome_of(child, task._decode_for_parent if task else lambda output: output) for child in children]
 
     def _poller(self) -> Caller:
         """Return a client without retries, which could outlast the timeout of wait."""
@@ -228,9 +237,14 @@ class JobHandle(_Handle[R]):
         """Return the job's state, attempts, last error and output."""
         return run(self._task.client, self._call(_jobs.status))
 
-    def cancel(self) -> JobStatus[R]:
-        """Cancel the job and return its status. canceling means that a worker has it, and it will not be retried."""
-        return run(self._task.client, self._call(_jobs.cancel))
+    def cancel(self, *, force: bool = False) -> JobStatus[R]:
+        """Cancel the job and return its status. canceling means that it has not ended yet, and will not be retried.
+
+        If its task or that of an ancestor has on_cancel, what is running ends by itself, then the job's children end,
+        and then its hook runs. A dead letter of a task with on_cancel is canceled in the same way. force interrupts
+        whatever runs in the job, its descendants and its hook, and skips the hooks.
+        """
+        return run(self._task.client, self._call(_jobs.cancel, force=force))
 
     def retry(self) -> JobStatus[R]:
         """End the job's back-off and return its status."""
@@ -261,8 +275,17 @@ class JobHandle(_Handle[R]):
         return drive(_statements.signal(self.reference, name, text), _first_use.synchronous(client, within))
 
     def journal(self) -> list[JournalEntry]:
-        """Return the job's steps, waits, signals and spawns in the order of their creation, with values as JSON."""
+        """Return the job's steps, waits, signals and spawns in the order of the function's calls."""
         return run(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))
+
+    def children(self, name: str) -> list[ChildOutcome[Any]]:
+        """Return the outcomes of the children of the job's spawn with this name, in the order of enqueueing.
+
+        The list is empty if the job has not reached that spawn. An output has the type that the child's task returns,
+        or is JSON if the client does not have that task. If the job is unknown, RegentError has the status 404.
+        """
+        read = _journal.read_children(self.reference, name, _journal.children_page)
+        return self._outcomes(run(self._task.client, read))
 
     def wait(self, timeout: float | None = None) -> R:
         """Return the job's output when it has completed, or None if it has none.
@@ -281,12 +304,12 @@ class JobHandle(_Handle[R]):
             timeout = 0
         loan: Loan | None = None
         may_wait, blocking = False, BlockingWait(self._task.name)
-        is_cleanup = canceled()
+        is_cleanup = is_interrupted()
 
         def poll(delay: float) -> JobStatus[R]:
             nonlocal loan, may_wait
             if delay and not is_cleanup:
-                raise_if_canceled()
+                raise_if_interrupted()
             if delay and not loan and (loan := current_loan.get()):
                 # A handler that keeps its connection may hold locks that the others wait for, so it resumes at once. So
                 # does one that blocks an event loop, whose other handlers could not give back their slots.
@@ -304,7 +327,7 @@ class JobHandle(_Handle[R]):
             return drive(self._wait(timeout), poll)
         finally:
             if loan:
-                loan.end_wait(lambda: not may_wait or canceled())
+                loan.end_wait(lambda: not may_wait or is_interrupted())
                 _django_slots.forget(loan)
 
     def watch(self, timeout: float | None = None) -> Iterator[JobStatus[R]]:
@@ -336,8 +359,8 @@ class AsyncJobHandle(_Handle[R]):
     async def status(self) -> JobStatus[R]:
         return await run_async(self._task.client, self._call(_jobs.status))
 
-    async def cancel(self) -> JobStatus[R]:
-        return await run_async(self._task.client, self._call(_jobs.cancel))
+    async def cancel(self, *, force: bool = False) -> JobStatus[R]:
+        return await run_async(self._task.client, self._call(_jobs.cancel, force=force))
 
     async def retry(self) -> JobStatus[R]:
         return await run_async(self._task.client, self._call(_jobs.retry))
@@ -355,6 +378,10 @@ class AsyncJobHandle(_Handle[R]):
 
     async def journal(self) -> list[JournalEntry]:
         return await run_async(self._task.client, _journal.read_journal(self.reference, _journal.journal_page))
+
+    async def children(self, name: str) -> list[ChildOutcome[Any]]:
+        read = _journal.read_children(self.reference, name, _journal.children_page)
+        return self._outcomes(await run_async(self._task.client, read))
 
     async def watch(self, timeout: float | None = None) -> AsyncIterator[JobStatus[R]]:
         watch = Watch(self._task.name, timeout, self._unseen_for)
@@ -374,12 +401,12 @@ class AsyncJobHandle(_Handle[R]):
             await capture.finish_async(self.reference)
             timeout = 0
         loan: Loan | None = None
-        is_cleanup = canceled()
+        is_cleanup = is_interrupted()
 
         async def poll(delay: float) -> JobStatus[R]:
             nonlocal loan
             if delay and not is_cleanup:
-                raise_if_canceled()  # a plain function may run this in an event loop of its own
+                raise_if_interrupted()  # a plain function may run this in an event loop of its own
             if delay and not loan and (loan := current_loan.get()):
                 loan.begin_wait()
             await asyncio.sleep(delay)
@@ -390,4 +417,4 @@ class AsyncJobHandle(_Handle[R]):
         finally:
             if loan:
                 task = asyncio.current_task()
-                await loan.end_wait_async(lambda: canceled() or bool(task and task.cancelling()))
+                await loan.end_wait_async(lambda: is_interrupted() or bool(task and task.cancelling()))

@@ -4,6 +4,7 @@ import abc
 import asyncio
 import itertools
 import json
+from concurrent.futures import Future
 from typing import Any
 
 import httpx
@@ -14,6 +15,7 @@ from .._core._items import Encoded
 from .._core._types import Message, RegentError
 from .._worker._base import WorkerBase
 from .._worker._own_ack import note_cancellation
+from .._worker._task_failure import refusal_delay_ms, refusal_members
 from . import _definition
 from ._enqueue import NewJob
 
@@ -43,7 +45,11 @@ class Link(abc.ABC):
         return False
 
     def note_cancellation(self, message: Message) -> None:  # noqa: B027 - only a worker needs to know
-        """Report that the job ends because it has been canceled."""
+        """Report that the job has been canceled."""
+
+    def refuse(self, message: Message, error: Exception) -> Future[int] | None:
+        """Ask for how many milliseconds a job that this code does not understand waits for a newer worker."""
+        return None
 
 
 def items_of(body: Encoded) -> list[str]:
@@ -99,6 +105,13 @@ class WorkerLink(Link):
 
     def note_cancellation(self, message: Message) -> None:
         note_cancellation(message.info)
+
+    def refuse(self, message: Message, error: Exception) -> Future[int] | None:
+        worker = self._worker
+        if not (rollout := worker.options.rollout):
+            return None
+        delay_ms = refusal_delay_ms(worker.request, refusal_members(message.info, error, rollout))
+        return asyncio.run_coroutine_threadsafe(delay_ms, worker.loop)
 
 
 def _arguments(request: Request) -> dict[str, Any]:

@@ -1,7 +1,11 @@
 """One call of the function of a task with steps, which is called a run.
 
-A run can be stopped: by a wait, by a step's error, by its worker, by misuse or by an error of the journal. From then on
-no step starts, every call raises the reason, and the run ends with it, whatever the function does.
+A run can be stopped: by a wait, by a step's error, by a cancellation, by its worker, by misuse or by an error of the
+journal. From then on no step starts, every call raises the reason, and the run ends with it, whatever the function
+does.
+
+The job's timeout belongs to the steps that are running when it passes, and each records how it ends. The run is then
+suspended, so that the next one goes on or undoes its work. Only without such a step does the timeout fail the attempt.
 """
 
 import asyncio
@@ -12,7 +16,7 @@ import inspect
 import threading
 import time
 import uuid
-from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Generator, Iterable, Iterator
 from concurrent.futures import Future
 from typing import Any, NamedTuple, NoReturn, TypeVar
 
@@ -20,20 +24,23 @@ from .._core._event_loops import running_loop
 from .._core._exchange import Exchange, Request, drive, drive_async, single
 from .._core._http import is_proxy_refusal
 from .._core._journal_errors import RecordedFailure, Suspended
-from .._core._outcome import JobCanceled, Postpone
+from .._core._outcome import NO_LIMIT, JobCanceled, Postpone, job_limit
+from .._core._tracebacks import leaves
 from .._core._types import DeadLetter, LeaseLost, Message, RegentError
 from .._operations._journal import check_name
 from .._operations._output import leased_members
+from .._worker._call import current_cancellation
 from .._worker._current_job import CurrentJob, current_job, running_job
-from .._worker._lease import error_text
+from .._worker._groups import raise_request_in, request_in
 from .._worker._own_ack import ack_refusals
+from .._worker._task_failure import Refused
 from .._worker._task_retries import Retries
-from .._worker._worker import current_worker, raise_if_canceled
+from .._worker._worker import current_worker, is_aborted, job_canceled, raise_if_interrupted
 from ._journal_link import Link, WorkerLink, is_undecryptable
 
 T = TypeVar("T")
 
-Work = Generator[Request | Future[None] | float, Any, T]
+Work = Generator[Request | Future[Any] | float, Any, T]
 """Yields requests, and futures or seconds to wait for, so that one definition serves plain and async functions."""
 
 Entry = dict[str, Any]
@@ -42,6 +49,7 @@ _WAITS = ("sleep", "signal_wait", "child_wait")
 _REPEATABLE = ("signal_wait", "child_wait")
 _SUBJECTS = {"signal_wait": "the wait for signal", "child_wait": "the wait for the children of"}
 _SEQUENTIAL = "a wait must be alone: finish one before the other begins, as in await astep(...); await asleep(...)"
+_TIMED_OUT = "the job has timed out during a step, and goes on in a new run"
 _UNDECRYPTABLE_DELAY = 10
 
 
@@ -71,10 +79,18 @@ class Run:
     def __init__(self, message: Message, link: Link, retries: Retries):
         self.message, self.link, self.retries, self.lease = message, link, retries, leased_members(message.info)
         self.task: asyncio.Task[Any] | None = None  # that of an async function
-        self.has_executed = self.is_canceled = False
+        self.has_executed = self._is_canceled = False
+        self.has_overrun = False  # a step has ended after the job's timeout
+        self._limit, self._cancellation = job_limit.get(), current_cancellation.get(None)
         self.verdict: BaseException | None = None  # what a stopped run has ended with, until the worker takes it
         self._lock = threading.Lock()
         self._entries: dict[Key, Entry] | None = None
+        self._errors: dict[Key, int] = {}  # of the steps that will run again
+        self._positions: dict[Key, int] = {}  # of the entries, in the order of the function's calls
+        self._unplaced = collections.deque[Key]()  # the calls that the counter has not passed yet
+        self._counter = 0
+        self._running: set[Future[None]] = set()  # the steps whose functions have begun, until they are recorded
+        self._refusal: Refused | None = None
         self._turn = Future[None]()  # ends with the latest work of in_turn
         self._turn.set_result(None)
         self._uses = collections.Counter[tuple[str, str]]()
@@ -121,12 +137,49 @@ class Run:
         if self._has_ended:
             raise RuntimeError("the function of the job has already ended")
         try:
-            if self.is_canceled:
-                self.link.note_cancellation(self.message)
+            if self._is_canceled or job_canceled():
                 raise JobCanceled("the job was canceled")
-            raise_if_canceled()
+            self.check_overrun()
+            raise_if_interrupted()
         except Exception as error:
             self.stop(error)
+
+    def check_overrun(self) -> None:
+        """Suspend the run if the job's timeout has passed during a step."""
+        if self._limit.has_passed() and (self._running or self.has_overrun):
+            self.stop(Suspended(_TIMED_OUT))
+
+    def note_cancellation(self) -> None:
+        """Follow a response that says that the job is canceled. That interrupts nothing."""
+        self._is_canceled = True
+        self.link.note_cancellation(self.message)
+        if self._cancellation:
+            self._cancellation.found = True
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Surround a step from the call of its function until it is recorded."""
+        self._running.add(ended := _new_future())
+        try:
+            yield
+        except BaseException as error:
+            self.has_overrun |= self._limit.has_passed() and not isinstance(error, asyncio.CancelledError)
+            raise
+        else:
+            self.has_overrun |= self._limit.has_passed()
+        finally:
+            self._running.remove(ended)
+            ended.set_result(None)
+
+    def running_step(self) -> Future[None] | None:
+        """Return a future that ends with one of the running steps, if there is any."""
+        return next(iter(self._running.copy()), None)
+
+    def leave_to_newer_worker(self, error: Exception) -> Work[None]:
+        """Suspend a run that cannot decode a value of its journal, unless the time of rollout is over."""
+        if (asked := self.link.refuse(self.message, error)) and (delay_ms := (yield asked)):
+            self._refusal = Refused(delay_ms / 1000, str(error))
+            self.stop(Suspended(str(error)))
 
     def check_step(self, name: str) -> None:
         """Follow the function of a step. It counts unless the run was stopped inside it, even if it has caught that."""
@@ -151,6 +204,7 @@ class Run:
         with self._lock:
             key = Key(kind, name, self._uses[kind, name])
             self._uses[kind, name] += 1
+            self._unplaced.append(key)
             others = [other for each, other in self._calls.items() if each not in spawns]
             self._calls[ended] = key, role
             if kind in _WAITS:
@@ -188,7 +242,9 @@ class Run:
                 with contextlib.suppress(Exception, Suspended):
                     self.stop(Suspended(f"{key} was canceled"))
             raise
-        except (Suspended, RecordedFailure) as error:
+        except (Suspended, RecordedFailure, JobCanceled) as error:
+            if (step := current_step.get(None)) and step[0] is self:
+                raise  # it would wait for the step that contains it
             is_apart = self.task not in (None, asyncio.current_task())
             if key and kind in _WAITS and isinstance(error, Suspended) and is_apart:
                 self._unanswered.add(key)  # as with asyncio.wait, the function may never see the suspension
@@ -199,7 +255,7 @@ class Run:
             raise
 
     def drive(self, work: Work[T]) -> T:
-        def answer(each: Request | Future[None] | float) -> object:
+        def answer(each: Request | Future[Any] | float) -> object:
             if isinstance(each, Request):
                 return self.link.send(each)
             if isinstance(each, Future):
@@ -210,7 +266,7 @@ class Run:
         return drive(work, answer)
 
     async def drive_async(self, work: Work[T]) -> T:
-        def answer(each: Request | Future[None] | float) -> Awaitable[object]:
+        def answer(each: Request | Future[Any] | float) -> Awaitable[object]:
             if isinstance(each, Request):
                 return self.link.send_async(each)
             return asyncio.wrap_future(each) if isinstance(each, Future) else asyncio.sleep(each)
@@ -228,7 +284,27 @@ class Run:
         if self._entries is None:
             journal = yield from self.post("open")
             self.id = uuid.UUID(journal["journalId"])
-            self._entries = {Key(e["kind"], e["name"], e["number"]): e for e in journal["entries"]}
+            if delay_ms := journal.get("postponeMs"):
+                self.stop(Suspended("the job waits for the children that a rewind has forgotten"), delay_ms / 1000)
+            ended, retrying = (_by_key(journal.get(name) or ()) for name in ("entries", "retrying"))
+            self._errors = {key: entry["errors"] for key, entry in retrying.items()}
+            self._positions = {key: entry.get("call", 0) for key, entry in (ended | retrying).items()}
+            self._entries = ended
+
+    def errors_of(self, key: Key) -> int:
+        """Return how often a step has failed in earlier runs. The journal must be open."""
+        return self._errors.get(key, 0)
+
+    def position(self, key: Key) -> int:
+        """Return the place of a call in the order of the entries. The journal must be open.
+
+        A new call follows all that this run has made before it, whichever of them ends first.
+        """
+        with self._lock:
+            while self._unplaced:
+                position = self._positions.setdefault(self._unplaced.popleft(), self._counter + 1)
+                self._counter = max(self._counter, position)
+            return self._positions[key]
 
     def in_turn(self, work: Work[T]) -> Work[T]:
         """Do work after that which other calls have passed here before, unless the run is stopped by then."""
@@ -266,28 +342,40 @@ class Run:
             response = yield from requests
         except Exception as error:
             self.stop(_as_reason(error))
-        self.is_canceled |= bool(response and response.get("canceled"))
+        if response and response.get("canceled"):
+            self.note_cancellation()
         return response
 
     def end(self, error: BaseException | None) -> Work[None]:
         """Follow the function. Raise an error if the job must not end as the function has."""
-        self._has_ended, leaves = True, _leaves(error)
+        self._has_ended, errors = True, leaves(error)
         try:
-            if not all(isinstance(each, Exception | Suspended) for each in leaves):
+            if not all(isinstance(each, Exception | Suspended) or self._is_overrun(each) for each in errors):
                 return  # a cancellation or an exit must not wait
             if error is None and not self._step_error and (key := min(self._unanswered.copy(), default=None)):
                 with contextlib.suppress(Exception):
                     self.refuse(f"the function has returned without the result of {key}: await it before returning")
-            yield from self.finish_calls()
-            self.verdict = self._ending(any(isinstance(each, Exception) for each in leaves))
+            try:
+                yield from self.finish_calls()
+            except asyncio.CancelledError as interruption:
+                if not self._is_overrun(interruption):
+                    raise
+            if self.has_overrun and (errors or self._reason or self._limit.was_told):
+                job_limit.set(NO_LIMIT)  # the steps have recorded the timeout
+                self._reason = self._reason or Suspended(_TIMED_OUT)
+            self.verdict = self._ending(any(isinstance(each, Exception) for each in errors))
             if self.verdict is not None:
                 raise self.verdict
             if error is not None:
                 yield from self._mark_failures(error)
         finally:
             del ack_refusals[self.lease["leaseId"], self.lease["offset"]]
-            self._reason = self._step_error = None  # their tracebacks refer to this run
+            self._reason = self._step_error = self._refusal = None  # their tracebacks refer to this run
             self._failures, self.task = {}, None
+
+    def _is_overrun(self, error: BaseException) -> bool:
+        """Report whether an error is the interruption that follows the steps which have had the job's timeout."""
+        return isinstance(error, asyncio.CancelledError) and self.has_overrun and not is_aborted()
 
     def _ending(self, has_own_error: bool) -> BaseException | None:
         """Return the error with which a stopped run ends."""
@@ -297,28 +385,26 @@ class Run:
         if self._step_error:
             error, self.message._step_retry = self._step_error
             return error
-        if self._given_up:
-            text = f"{self._given_up} was canceled by the job's function; put a timeout inside the step instead"
+        if self._given_up and not self.has_overrun:
+            text = f"{self._given_up} was canceled by the job's function; give the step a timeout instead"
             return None if has_own_error else RuntimeError(text)
-        return Postpone(max(self._resume_at - time.monotonic(), 0), str(self._reason))
+        return self._refusal or Postpone(max(self._resume_at - time.monotonic(), 0), str(self._reason))
 
     def _mark_failures(self, error: BaseException) -> Work[None]:
         """Tell the journal what a redrive must forget, if the function's error makes the job a dead letter."""
-        leaves = _leaves(error)
-        for failure in (each for each in self._failures if any(each is leaf for leaf in leaves)):
+        errors = leaves(error)
+        for failure in (each for each in self._failures if any(each is leaf for leaf in errors)):
             key, cause = self._failures[failure]
             if cause:
                 failure.__cause__ = cause
             if key not in self._latest_failures:
                 remedy = "later steps have run, so a redrive needs from_step"
                 failure.args = (f"{failure.args[0]} ({remedy})", *failure.args[1:])
-        recorded = next((each for each in leaves if isinstance(each, RecordedFailure)), None)
-        if not isinstance(error, Postpone) and self.retries.verdict(recorded or error, self.message) != "retry":
+        error = request_in(error) or error
+        if not isinstance(error, Postpone) and self.retries.verdict(error, self.message) != "retry":
             keys = dict.fromkeys(self._latest_failures)
             for key in [key for key in keys if key.kind == "step"] + [key for key in keys if key.kind != "step"][-1:]:
                 yield from self.post("reopen", **key._asdict())
-        if recorded and recorded is not error:
-            raise DeadLetter(error_text(recorded)) from error
 
 
 def _new_future() -> Future[None]:
@@ -327,10 +413,8 @@ def _new_future() -> Future[None]:
     return future
 
 
-def _leaves(error: BaseException | None) -> list[BaseException]:
-    if isinstance(error, BaseExceptionGroup):
-        return [leaf for each in error.exceptions for leaf in _leaves(each)]
-    return [] if error is None else [error]
+def _by_key(entries: Iterable[Entry]) -> dict[Key, Entry]:
+    return {Key(entry["kind"], entry["name"], entry["number"]): entry for entry in entries}
 
 
 def _as_reason(error: Exception) -> Exception:
@@ -430,6 +514,7 @@ def _raise_error(job: CurrentJob, error: BaseException | None) -> None:
         if job._misuse and isinstance(error, Exception | None):
             raise job._misuse
         if error is not None:
+            raise_request_in(error)
             raise error
     finally:
         del error

@@ -9,7 +9,7 @@ from .._core._headers import with_middleware
 from .._core._journal_errors import Suspended
 from ._bulk import Bulk
 from ._enqueue import NewJob, as_messages, without
-from ._journal_run import Run, Work, misuse, require_run
+from ._journal_run import Key, Run, Work, misuse, require_run
 from ._task import BaseTask, PreparedJob
 
 _MAX_PAUSE = 1  # after this many seconds, the next item of an iterator does not wait for a full chunk
@@ -28,7 +28,7 @@ class Source(NamedTuple):
 
 
 def source_of(task: BaseTask[Any, Any]) -> Source:
-    return Source(task, task._new_item, lambda data: task._function.decode_output(data))
+    return Source(task, task._new_item, task._decode_for_parent)
 
 
 def source_of_call(task: BaseTask[Any, Any], prepare: Callable[[], PreparedJob]) -> Source:
@@ -118,6 +118,7 @@ class _Chunks:
 
         def request() -> Work[None]:
             body = run.lease | {"name": self._name, "queue": task.name, "position": self._sent, "last": last}
+            body["call"] = run.position(Key("spawn", self._name))
             body["jobs"] = without(messages, "queue")
             if identify and jobs:
                 body["items"] = list(map(identify, jobs))

@@ -7,31 +7,37 @@ import functools
 import inspect
 import json
 import logging
+import math
 import random
 import time
 import uuid
 from annotationlib import Format, get_annotations
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from datetime import timedelta
 from typing import Any, TypeVar, overload
 
 from .._core._annotations import evaluate
-from .._core._decoders import decoder
+from .._core._decoders import MISMATCH, decoder
 from .._core._encoding import encode_typed
 from .._core._exchange import drive, drive_async, members
 from .._core._journal_errors import StepFailed, Suspended
-from .._core._outcome import Postpone
+from .._core._numbers import check_numbers
+from .._core._outcome import Postpone, TimeLimit, job_limit, passed_limit, step_limit
 from .._core._statement import Operation, sqlstate
-from .._core._types import DeadLetter
+from .._core._tracebacks import leaves
+from .._core._types import DeadLetter, step_attempt
 from .._django_support._django import is_lost_connection
 from .._operations._journal import check_name
 from .._sql import _drivers, _statements, _step_transaction
+from .._worker._groups import request_in
 from .._worker._lease import error_text
 from .._worker._own_ack import ack_refusals
-from .._worker._worker import canceled
+from .._worker._worker import is_aborted, is_interrupted
 from ._arrival import check_arrival
 from ._function import is_callable
 from ._journal_run import Entry, Key, Run, Work, current_step, find_run, misuse
+from ._journal_wait import Timeout
 from ._options import whole
 
 C = TypeVar("C")
@@ -50,7 +56,14 @@ _has_worker = False
 
 
 @overload
-def step(name: str, function: Callable[[], T], *, result_type: Any = None, retry_limit: int | None = None) -> T: ...
+def step(
+    name: str,
+    function: Callable[[], T],
+    *,
+    result_type: Any = None,
+    retry_limit: int | None = None,
+    timeout: Timeout = None,
+) -> T: ...
 @overload
 def step(
     name: str,
@@ -59,6 +72,7 @@ def step(
     transaction: Callable[[], AbstractContextManager[C]],
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 @overload
 def step(
@@ -68,6 +82,7 @@ def step(
     transaction: Callable[[], AbstractContextManager[None]],
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 def step(
     name: str,
@@ -76,6 +91,7 @@ def step(
     transaction: Any = None,
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> Any:
     """Call a function and record its result, or return the result that an earlier run of the job has recorded.
 
@@ -94,26 +110,40 @@ def step(
             effect exactly once. The function receives the manager's value unless that is None, and must not commit.
         result_type: The type as which the result is decoded; by default the function's return annotation.
         retry_limit: Replaces that of the task, and counts only this step's errors. With 0, the first is final.
+        timeout: Makes canceled true after this many seconds; astep also cancels its function. If the step then stops
+            with an error, that counts as HandlerTimeout. A late result is recorded. The job's timeout does the same.
     """
     if run := find_run():
         run.require_free_loop("await astep")
     with run.call("step", name) if run else _outside_job(name) as key:
-        call = _Step(run, key, function, transaction, result_type, retry_limit)
-        while not call.has_ended and (not run or run.drive(call.must_execute(run))):
-            with call.catching():
-                call.execute()
-            if run:
-                run.drive(call.record(run))
-        return call.result()
+        call = _Step(run, key, function, transaction, result_type, retry_limit, timeout)
+        if not run or run.drive(call.must_execute(run)):
+            with call.running():
+                while not call.has_ended:
+                    with call.catching():
+                        call.execute()
+                    if run:
+                        run.drive(call.record(run))
+        return run.drive(call.recorded_result(run)) if run else call.result()
 
 
 @overload
 async def astep(
-    name: str, function: Callable[[], Awaitable[T]], *, result_type: Any = None, retry_limit: int | None = None
+    name: str,
+    function: Callable[[], Awaitable[T]],
+    *,
+    result_type: Any = None,
+    retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 @overload
 async def astep(
-    name: str, function: Callable[[], T], *, result_type: Any = None, retry_limit: int | None = None
+    name: str,
+    function: Callable[[], T],
+    *,
+    result_type: Any = None,
+    retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 @overload
 async def astep(
@@ -123,6 +153,7 @@ async def astep(
     transaction: Callable[[], AbstractAsyncContextManager[C]],
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 @overload
 async def astep(
@@ -132,6 +163,7 @@ async def astep(
     transaction: Callable[[], AbstractAsyncContextManager[None]],
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> T: ...
 async def astep(
     name: str,
@@ -140,21 +172,24 @@ async def astep(
     transaction: Any = None,
     result_type: Any = None,
     retry_limit: int | None = None,
+    timeout: Timeout = None,
 ) -> Any:
     """Do the same as step in an async function.
 
     function is called on the event loop, and its result is awaited if it can be. transaction returns an async context
-    manager. Canceling the call fails the attempt, so a timeout belongs inside function.
+    manager. Canceling the call fails the attempt, so use timeout instead of asyncio.timeout around it.
     """
     run = find_run()
     async with run.call_async("step", name) if run else _outside_job(name) as key:
-        call = _Step(run, key, function, transaction, result_type, retry_limit)
-        while not call.has_ended and (not run or await run.drive_async(call.must_execute(run))):
-            with call.catching():
-                await call.execute_async()
-            if run:
-                await run.drive_async(call.record(run))
-        return call.result()
+        call = _Step(run, key, function, transaction, result_type, retry_limit, timeout)
+        if not run or await run.drive_async(call.must_execute(run)):
+            with call.running():
+                while not call.has_ended:
+                    with call.catching():
+                        await call.execute_async()
+                    if run:
+                        await run.drive_async(call.record(run))
+        return await run.drive_async(call.recorded_result(run)) if run else call.result()
 
 
 def step_key() -> str:
@@ -221,6 +256,7 @@ class _Step:
     _is_taken = False  # the transaction has found the step recorded, or the lease lost
     _is_misused = False
     _executions = 0
+    _role: str | None = None  # of the session, once its transaction has begun the record
 
     def __init__(
         self,
@@ -230,6 +266,7 @@ class _Step:
         transaction: Any,
         result_type: Any,
         retry_limit: int | None,
+        timeout: Timeout,
     ):
         self._run, self._key, self._function, self._transaction = run, key, function, transaction
         self._is_in_database = bool(transaction is not None and run and run.link.is_in_database)
@@ -237,6 +274,7 @@ class _Step:
             if not is_callable(function):
                 raise TypeError(f"function must be a plain or async function, not {type(function).__name__}")
             self._retry_limit = whole("retry_limit", retry_limit, 0, 2**31 - 1)
+            self._timeout = _seconds(timeout)
             self._type = _return_type(function) if result_type is None else result_type
             self._decode = decoder(self._type)
 
@@ -250,9 +288,6 @@ class _Step:
             raise
 
     def must_execute(self, run: Run) -> Work[bool]:
-        if self._executions:
-            yield random.uniform(0, min(0.005 * 2**self._executions, 0.2))
-            return True
         self._entry = yield from run.entry(self._key)
         if self._entry:
             return False
@@ -262,23 +297,34 @@ class _Step:
         return True
 
     @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        """Surround all executions and their record."""
+        limit = TimeLimit(str(self._key), self._timeout)
+        with step_limit.set(limit), self._run.running() if self._run else contextlib.nullcontext():
+            yield
+
+    @contextlib.contextmanager
     def catching(self) -> Iterator[None]:
         """Surround one execution, and keep its error."""
         self._executions, self._began = self._executions + 1, time.monotonic()
-        self.has_ended, self._text, self._error = True, None, None
+        self.has_ended, self._text, self._error, self._role = True, None, None, None
         try:
             yield
         except asyncio.CancelledError:
             raise
         except BaseException as error:
-            if self._run and not isinstance(error, Exception):  # an exit goes on, and counts even if it is caught
-                with contextlib.suppress(Exception, Suspended):
+            if self._run and not all(isinstance(each, Exception | Suspended) for each in leaves(error)):
+                with contextlib.suppress(Exception, Suspended):  # an exit goes on, and counts even if it is caught
                     self._run.fail_attempt(self._key, error)
-            if not isinstance(error, Exception) or (
-                not self._run and (self._is_misused or isinstance(error, Postpone))
-            ):
+            if not isinstance(error, Exception) or (self._is_misused and not self._run):
                 raise
-            self._error = error
+            if limit := passed_limit():
+                self._error = limit.error()
+                self._error.__cause__ = error
+            else:
+                self._error = error
+            if not self._run and isinstance(request := request_in(self._error) or self._error, Postpone):
+                raise request from request.__cause__
 
     def execute(self) -> None:
         with self._inside():
@@ -287,30 +333,51 @@ class _Step:
             with (manager := self._begin(is_async=False)) as entered:
                 with self._checking():
                     execute = _drivers.synchronous(handle := _step_transaction.handle_of(manager, entered))
-                role = drive(self._begin_record(handle), execute)
-                with _step_transaction.kept_open(handle, self._refuse_own_commit):
-                    self._keep(self._function() if entered is None else self._function(entered))
-                drive(self._finish_record(role), execute)
+                with self._begun_at_first_use(handle) as is_deferred:
+                    if not is_deferred:
+                        drive(self._begin_record(handle), execute)
+                    with _step_transaction.kept_open(handle, self._refuse_own_commit):
+                        self._keep(self._function() if entered is None else self._function(entered))
+                drive(self._finish_record(handle), execute)
 
     async def execute_async(self) -> None:
+        limit = min(job_limit.get(), step_limit.get(), key=lambda limit: limit.end)
+        if limit.end == math.inf:
+            return await self._execute_async()
+
+        def interrupt() -> None:
+            limit.expire()
+            limit.tell()
+            scope.reschedule(loop.time())
+
+        loop = asyncio.get_running_loop()
+        async with asyncio.timeout(None) as scope:
+            timer = loop.call_later(limit.left(), interrupt)
+            try:
+                await self._execute_async()
+            finally:
+                timer.cancel()
+
+    async def _execute_async(self) -> None:
         with self._inside():
             if self._transaction is None:
                 return self._keep(await _awaited(self._function()))
             async with (manager := self._begin(is_async=True)) as entered:
                 with self._checking():
                     execute = _drivers.asynchronous(handle := _step_transaction.handle_of(manager, entered))
-                role = await drive_async(self._begin_record(handle), execute)
-                with _step_transaction.kept_open(handle, self._refuse_own_commit):
-                    self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
-                await drive_async(self._finish_record(role), execute)
+                with self._begun_at_first_use(handle) as is_deferred:
+                    if not is_deferred:
+                        await drive_async(self._begin_record(handle), execute)
+                    with _step_transaction.kept_open(handle, self._refuse_own_commit):
+                        self._keep(await _awaited(self._function() if entered is None else self._function(entered)))
+                await drive_async(self._finish_record(handle), execute)
 
     @contextlib.contextmanager
     def _inside(self) -> Iterator[None]:
-        token = current_step.set((self._run, self._key.name))
-        try:
+        run, limit = self._run, self._retry_limit
+        attempt = (run.message.info, run.errors_of(self._key) >= limit) if run and limit is not None else None
+        with current_step.set((run, self._key.name)), step_attempt.set(attempt):
             yield
-        finally:
-            current_step.reset(token)
         if self._text is None:
             raise RuntimeError(f"the transaction of step {self._key.name!r} has suppressed an error")
 
@@ -338,18 +405,29 @@ class _Step:
             check_arrival(value, self._value, self._type, "result")
         self._text = text
 
-    def _begin_record(self, handle: object) -> Operation[str]:
-        """Return the session's role. The record comes first, so that it shows a commit by the function."""
+    def _begun_at_first_use(self, handle: object) -> AbstractContextManager[bool]:
+        def begin(connection: object) -> None:
+            drive(self._begin_record(connection), _drivers.synchronous(connection))
+
+        return _step_transaction.at_first_use(handle, begin) if self._is_in_database else contextlib.nullcontext(False)
+
+    def _begin_record(self, handle: object) -> Operation[None]:
+        """The record precedes the function's statements, so that it shows a commit by the function."""
         if not (self._run and self._is_in_database):
             yield from _step_transaction.begin(handle)
-            return ""
+            return
         with self._recording(self._run):
-            return (yield from _statements.begin_step(self._run.lease, self._key.name))
+            self._role = yield from _statements.begin_step(self._run.lease, self._key.name)
 
-    def _finish_record(self, role: str) -> Operation[None]:
-        if (run := self._run) and self._is_in_database:
-            with self._recording(run):
-                run.is_canceled |= yield from _statements.finish_step(run.lease, self._key.name, self._text, role)
+    def _finish_record(self, handle: object) -> Operation[None]:
+        if not ((run := self._run) and self._is_in_database):
+            return
+        if self._role is None:  # the function has not made a statement in Regent's database
+            yield from self._begin_record(handle)
+        name, position = self._key.name, run.position(self._key)
+        with self._recording(run):
+            if (yield from _statements.finish_step(run.lease, name, self._text, position, self._role or "")):
+                run.note_cancellation()
 
     @contextlib.contextmanager
     def _recording(self, run: Run) -> Iterator[None]:
@@ -384,14 +462,16 @@ class _Step:
             run.refuse(f"{self._key} has not been committed: {remedy}")
         elif self._is_taken:
             run.stop(error)
-        elif sqlstate(error) in _CONFLICTS and self._executions <= _MAX_REPEATS and not canceled():
+        elif sqlstate(error) in _CONFLICTS and self._executions <= _MAX_REPEATS and not is_interrupted():
+            yield random.uniform(0, min(0.005 * 2**self._executions, 0.2))
             self.has_ended = False
         else:
             yield from self._fail(run, error)
 
-    def _fail(self, run: Run, error: BaseException) -> Work[None]:
+    def _fail(self, run: Run, raised: BaseException) -> Work[None]:
         """Let the server decide whether an error is final, unless it says nothing about the step."""
-        if isinstance(error, Postpone) or is_lost_connection(error) or canceled():
+        error = request_in(raised) or raised
+        if isinstance(error, Postpone) or is_lost_connection(error) or is_aborted():
             run.fail_attempt(self._key, error)
         may_retry = not isinstance(error, DeadLetter) and run.retries.accepts(error)
         if run.link.loop and (not may_retry or run.message.last_attempt or self._retry_limit is not None):
@@ -400,15 +480,16 @@ class _Step:
             if isinstance(error, DeadLetter):  # it would end the job without StepFailed
                 run.stop(Suspended("the worker is stopping"))
             run.fail_attempt(self._key, error)
-        details = members(errorType=type(error).__name__, mayRetry=may_retry, retryLimit=self._retry_limit)
-        response = yield from self._post(run, error=error_text(error) or type(error).__name__, **details)
+        error_type = type(run.retries.deciding(raised)).__name__
+        details = members(errorType=error_type, mayRetry=may_retry, retryLimit=self._retry_limit)
+        response = yield from self._post(run, error=error_text(raised) or error_type, **details)
         if response.get("retry"):
             run.fail_attempt(self._key, error, response)
         if response.get("failure"):
             _log.warning("regent: %s has failed for good (task=%r)", self._key, run.message.queue, exc_info=error)
 
     def _post(self, run: Run, **outcome: object) -> Work[Any]:
-        response = yield from run.post("record", name=self._key.name, **outcome)
+        response = yield from run.post("record", name=self._key.name, call=run.position(self._key), **outcome)
         self._entry = response.get("earlier") or response.get("failure")
         if not response.get("retry"):
             _reset_attempts(run, response)
@@ -422,23 +503,40 @@ class _Step:
             _reset_attempts(run, response)
         return bool(response["entries"])
 
-    def result(self) -> Any:
-        entry, error, name = self._entry, self._error, self._key.name
-        if entry is None and error is None:
+    def recorded_result(self, run: Run) -> Work[Any]:
+        if (entry := self._entry) is None:
             return self._value
-        if entry and entry["state"] != "failed":
-            with self._checking("the recorded result of "):
-                return self._decode(entry.get("value"))
-        if entry and self._run:
-            raise self._run.failure(
-                self._key, _failure(name, entry.get("error", ""), entry.get("errorType", "")), error
-            )
-        assert error is not None
-        raise _failure(name, error_text(error), type(error).__name__) from error
+        if entry["state"] == "failed":
+            if self._executions:
+                run.check_overrun()  # the function has no time left to undo its work
+            failure = _failure(self._key.name, entry.get("error", ""), entry.get("errorType", ""))
+            raise run.failure(self._key, failure, self._error)
+        try:
+            return self._decode(entry.get("value"))
+        except MISMATCH as error:
+            text = f"the recorded result of {self._key}: {error}"
+            yield from run.leave_to_newer_worker(DeadLetter(text))
+            run.refuse(text)
+
+    def result(self) -> Any:
+        """Return the result outside a job."""
+        if (error := self._error) is None:
+            return self._value
+        raise _failure(self._key.name, error_text(error), type(leaves(error)[0]).__name__) from error
 
 
 def _failure(name: str, error: str, error_type: str) -> StepFailed:
     return StepFailed(f"step {name!r} has failed: {error}", name, error, error_type)
+
+
+def _seconds(timeout: Timeout) -> float:
+    seconds = timeout.total_seconds() if isinstance(timeout, timedelta) else timeout
+    if isinstance(seconds, bool):
+        raise TypeError(f"timeout must be a number, not {seconds}")
+    check_numbers(timeout=seconds, unlimited=True)
+    if seconds is not None and seconds <= 0:
+        raise ValueError(f"timeout must be more than 0, not {seconds}")
+    return math.inf if seconds is None else float(seconds)
 
 
 def _reset_attempts(run: Run, response: Entry) -> None:

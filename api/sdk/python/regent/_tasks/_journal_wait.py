@@ -54,7 +54,7 @@ def wait_for_signal(name: str, value_type: Any = Any, *, timeout: Timeout = None
 
     Raises:
         SignalTimeout: It has not arrived within timeout seconds. The function can then wait for it again.
-        DeadLetter: The value cannot be decoded as value_type.
+        DeadLetter: The value cannot be decoded as value_type, and no newer worker has taken the job during rollout.
     """
     run = require_run("wait_for_signal")
     run.require_free_loop("await await_for_signal")
@@ -81,9 +81,10 @@ def _receive(run: Run, key: Key, value_type: Any, timeout: Timeout) -> Work[Any]
         raise run.failure(key, SignalTimeout(f"the signal {key.name!r} has not arrived in time", key.name))
     try:
         return decode(entry.get("value"))
-    except MISMATCH as error:  # the sender is responsible, so the function may go on
-        text = f"the value of the signal {key.name!r} does not match its type: {error}"
-        raise run.failure(key, DeadLetter(text)) from error
+    except MISMATCH as error:
+        mismatch = DeadLetter(f"the value of the signal {key.name!r} does not match its type: {error}")
+        yield from run.leave_to_newer_worker(mismatch)
+        raise run.failure(key, mismatch) from error  # the sender is responsible, so the function may go on
 
 
 def wait_with_timeout(run: Run, key: Key, timeout: Timeout) -> Work[Entry]:
@@ -101,7 +102,7 @@ def _wait(run: Run, key: Key, limit: dict[str, Any]) -> Work[Entry]:
 
 
 def _ask(run: Run, key: Key, limit: dict[str, Any]) -> Work[Entry]:
-    response = yield from run.post("await", **key._asdict(), **limit)
+    response = yield from run.post("await", **key._asdict(), **limit, call=run.position(key))
     if response["entry"]["state"] == "waiting":
         run.check()
         reason = Suspended(f"the job waits for {_SUBJECTS[key.kind]} {key.name!r}")

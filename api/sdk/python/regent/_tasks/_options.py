@@ -135,6 +135,7 @@ class TaskSettings:
                 unique=self.unique is True or None,
                 needsUniqueKey=callable(self.unique) or None,
                 needsPartition=bool(keys) or None,
+                onCancel=bool(self.on_cancel) or None,
                 priority=self.priority,
                 expiresMs=self.expires and max(milliseconds(self.expires), 1),
             ),

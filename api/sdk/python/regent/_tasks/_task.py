@@ -104,6 +104,10 @@ class BaseTask(Generic[V, R]):
     def _call_directly(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         return call_directly(self._original, args, kwargs) if self._settings.steps else self._original(*args, **kwargs)
 
+    def _decode_for_parent(self, output: Any) -> Any:
+        """Return what the job that has spawned a child of this task sees of its output."""
+        return self._function.decode_output(output)
+
     def _in_transaction(self) -> bool:
         return self._within is not None
 

@@ -61,7 +61,7 @@ class Abandoned:
         """
         worker, lease, options = self._worker, call.lease, self._worker.options
         failure: Exception = HandlerTimeout(f"the handler timed out after {options.timeout:g} s, and was abandoned")
-        if call.cancellation.found:
+        if call.cancellation.interrupts:
             failure = JobCanceled("the handler went on after the job was canceled, and was abandoned")
         failure.__traceback__ = _waiting_place(call)
         self._calls = [*self.running(), call]

@@ -17,7 +17,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from typing import Any
 
 from .._core._middleware import Delivery
-from .._core._outcome import JobCanceled, time_limit
+from .._core._outcome import JobCanceled, TimeLimit, time_limit
 from .._core._types import LeaseLost, Message
 from .._core._waiting import Interrupted
 from .._django_support import _django
@@ -27,6 +27,7 @@ from ._base import WorkerBase
 from ._controls import Controls
 from ._current_job import CurrentJob, ProgressSender, running_job
 from ._exits import is_interrupt
+from ._groups import raise_request_in
 from ._lease import Cancellation, Lease, RunningCall
 from ._lease_age import may_expire
 from ._renew import Renewer
@@ -66,6 +67,7 @@ class Call(RunningCall):
 
     _result: Result = Outcome.REFUSED
     _began = math.inf  # when it was allowed to start
+    _limit: TimeLimit | None = None  # once the handler has been called
     _unstarted = False  # the handler was not called, because the lease may have ended during the middleware
 
     def __init__(self, worker: CallingWorker, lease: Lease, start: int, messages: list[Message], argument: object):
@@ -87,7 +89,11 @@ class Call(RunningCall):
             else:
                 self._start_apart()
                 if timeout and not await self._ends_in_time(timeout):
-                    return await worker.abandoned.add(self)
+                    if self._limit:
+                        self._limit.tell()  # its failure is reported, so it can no longer succeed
+                    failure = await worker.abandoned.add(self)
+                    if not (self.ended.done() and self._job._run and self._job._run.has_overrun):
+                        return failure
                 await self.ended
             if self._progress.latest is not None:
                 await self._progress.finish()
@@ -135,7 +141,7 @@ class Call(RunningCall):
     async def _ends_in_time(self, timeout: float) -> bool:
         """Wait for the timeout or a cancellation, and then for the grace period, which blocking cannot shorten."""
         self._canceling = self._worker.loop.create_future()
-        while not self.cancellation.found and (left := self._began + timeout - time.monotonic()) > 0:
+        while not self.cancellation.interrupts and (left := self._began + timeout - time.monotonic()) > 0:
             if await self._wait(min(left, timeout), self._canceling):
                 return True
         self.lease.call = "timed_out"
@@ -215,9 +221,9 @@ class Call(RunningCall):
                         self._result = Outcome.REFUSED
                         return None
                     stack.enter_context(manager)
-                end = stack.enter_context(time_limit(options.timeout)) if options.timeout else None
-                if inspect.isawaitable(result := options.handle(self._argument)):
-                    return functools.partial(self._finish, result, stack.pop_all(), end)
+                self._limit = stack.enter_context(time_limit(options.timeout)) if options.timeout else None
+                if inspect.isawaitable(result := self._handle()):
+                    return functools.partial(self._finish, result, stack.pop_all())
             self._result = None
         except BaseException as error:
             self._fail(error)
@@ -226,9 +232,16 @@ class Call(RunningCall):
             self.thread = None
         return None
 
-    async def _finish(self, result: Awaitable[object], stack: contextlib.ExitStack, end: float | None) -> None:
+    def _handle(self) -> object:
+        try:
+            return self._worker.options.handle(self._argument)
+        except ExceptionGroup as group:
+            raise_request_in(group)
+            raise
+
+    async def _finish(self, result: Awaitable[object], stack: contextlib.ExitStack) -> None:
         with stack:
-            await self._await_handler(result, end)
+            await self._await_handler(result)
         self._result = None
 
     async def _in_task(self, work: _Work) -> None:
@@ -257,26 +270,33 @@ class Call(RunningCall):
                         await stack.enter_async_context(manager)
                     else:
                         stack.enter_context(manager)
-                end = stack.enter_context(time_limit(options.timeout)) if options.timeout else None
-                await self._await_handler(options.handle(self._argument), end)
+                self._limit = stack.enter_context(time_limit(options.timeout)) if options.timeout else None
+                await self._await_handler(self._handle())
         else:
-            await self._await_handler(options.handle(self._argument), None)
+            await self._await_handler(self._handle())
         self._result = None
 
-    async def _await_handler(self, result: object, end: float | None) -> None:
+    async def _await_handler(self, result: object) -> None:
         if not inspect.isawaitable(result):
             return
         canceled, self._suspended = self._worker.canceled, True
         if canceled.is_set():
             self.cancel()
-        if self.cancellation.found:  # while its middleware was waiting
+        if self.cancellation.interrupts:  # while its middleware was waiting
             self._worker.loop.call_soon(self._interrupt)
         try:
-            if end is None:
+            if self._limit is None:
                 await result
             else:
-                async with asyncio.timeout(end - time.monotonic()):
-                    await result
+                async with asyncio.timeout(None) as scope:
+                    timer = self._worker.loop.call_later(self._limit.left(), self._time_out, self._limit, scope)
+                    try:
+                        await result
+                    finally:
+                        timer.cancel()
+        except ExceptionGroup as group:
+            raise_request_in(group)
+            raise
         except asyncio.CancelledError:
             if canceled.is_set() and self.task:
                 self.task.uncancel()
@@ -288,6 +308,17 @@ class Call(RunningCall):
             self._suspended = False
             if self._interrupted and self.task:
                 self.task.uncancel()
+
+    def _time_out(self, limit: TimeLimit, scope: asyncio.Timeout) -> None:
+        """Interrupt the handler when no step is running. Each interrupts itself, and must then record how it ends."""
+        if not self._suspended:
+            return
+        limit.expire()
+        if step := self._job._run and self._job._run.running_step():
+            asyncio.wrap_future(step).add_done_callback(lambda _: self._time_out(limit, scope))
+        else:
+            limit.tell()
+            scope.reschedule(self._worker.loop.time())
 
 
 def _is_async(manager: object) -> bool:

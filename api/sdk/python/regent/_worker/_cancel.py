@@ -63,7 +63,7 @@ class Cancellations:
         return False
 
     async def _read(self, leases: list[Lease]) -> None:
-        """Mark the canceled messages of some leases, and cancel the calls that have one."""
+        """Mark the canceled messages of some leases, and tell the calls that have one."""
         worker = self._worker
         ranges = [
             {"partitionId": lease.partition, "firstOffset": m[0]["offset"], "lastOffset": m[-1]["offset"]}
@@ -73,9 +73,12 @@ class Cancellations:
         body = {"consumerGroup": worker.options.group or None, "ranges": ranges}
         response = await worker.request("POST", "/api/v1/cancellations", json=body, timeout=_TIMEOUT)
         found = result_with(response, "canceled")["canceled"]
-        if not (canceled := {(m["partitionId"], m["offset"]) for m in found}):
+        if not (canceled := {(m["partitionId"], m["offset"]): not m.get("deferred") for m in found}):
             return
         for lease in leases:
-            lease.canceled = [(lease.partition, m["offset"]) in canceled for m in lease.messages]
+            places = [(lease.partition, m["offset"]) for m in lease.messages]
+            # A job's journal may have told of a cancellation since the server has answered.
+            lease.canceled = [place in canceled or lease.has_canceled(i, i + 1) for i, place in enumerate(places)]
+            lease.interrupting = [canceled.get(place, False) for place in places]
         for call in worker.running_calls:
             call.check_canceled()

@@ -56,7 +56,7 @@ class CurrentJob:
 
     @property
     def last_attempt(self) -> bool:
-        """Whether the job has no retry left."""
+        """Whether the job has no retry left, or inside a step with its own retry_limit, whether that has none."""
         return self.message.last_attempt
 
     def set_progress(self, progress: object) -> None:

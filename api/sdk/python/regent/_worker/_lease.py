@@ -10,7 +10,7 @@ from datetime import datetime
 from typing import Any, Literal
 
 from .._core._journal_errors import RecordedFailure
-from .._core._tracebacks import format_from_application
+from .._core._tracebacks import format_from_application, leaves
 from .._core._types import DeadLetter, Message
 from ..rest.models.popped_message import PoppedMessage
 from ._lease_age import Instant
@@ -67,6 +67,7 @@ class Lease:
     own_acks = 0  # the number of messages that the handler has acknowledged, perhaps without committing
     sent = 0  # the number of messages whose completion has been put in a request, or committed by a stream cycle
     canceled: Sequence[bool] = ()  # for each message, once a cancellation is found
+    interrupting: Sequence[bool] = ()  # likewise, whether that is not deferred, and so interrupts its call
     answered: asyncio.Event | None = None  # set when the acks are settled
 
     # Only the renewer writes these fields, and renewed.
@@ -180,6 +181,7 @@ class Cancellation:
     """What the context of a call knows of it. The call refers to its context, so this must not refer to the call."""
 
     found = False  # one of its messages has been canceled
+    interrupts = False  # and the call may not end by itself, as it does if a hook on_cancel will undo its work
 
 
 class RunningCall:
@@ -200,9 +202,10 @@ class RunningCall:
     _canceling: asyncio.Future[None] | None = None  # with a timeout, this begins the grace period early
 
     def check_canceled(self) -> None:
-        """Cancel the call if it has a canceled message."""
-        if not self.cancellation.found and self.lease.has_canceled(self._start, self._end):
-            self.cancellation.found = True
+        """Tell the call of a canceled message, and interrupt it unless the cancellation is deferred."""
+        self.cancellation.found |= self.lease.has_canceled(self._start, self._end)
+        if not self.cancellation.interrupts and True in self.lease.interrupting[self._start : self._end]:
+            self.cancellation.interrupts = True
             self._interrupt()
             if self._canceling:
                 self._canceling.set_result(None)
@@ -219,6 +222,8 @@ class RunningCall:
 
 def error_text(error: BaseException) -> str:
     """Return an exception's type and message in a form that PostgreSQL can store."""
+    if isinstance(error, BaseExceptionGroup):  # its own message says only how many errors it has
+        return "; ".join(dict.fromkeys(map(error_text, leaves(error))))[:_MAX_ERROR_LENGTH]
     is_plain = isinstance(error, DeadLetter) and not isinstance(error, RecordedFailure)
     text = str(error) if is_plain else "".join(traceback.format_exception_only(error)).strip()
     return _storable(text[:_MAX_ERROR_LENGTH])

@@ -5,7 +5,7 @@ import logging
 import random
 import time
 
-from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone, RetryAfter
+from .._core._outcome import MAX_DELAY_MS, Delayed, Postpone
 from .._core._types import DeadLetter, Message
 from ..rest.models.popped_message import PoppedMessage
 from ._ack import Acker
@@ -14,6 +14,7 @@ from ._calls import Calls
 from ._dispatch import Dispatcher
 from ._exits import ends_consume, is_interrupt
 from ._fetch import Fetcher
+from ._groups import retry_after
 from ._lease import Ack, Lease, error_text, stack_text
 from ._pace import ROTATION_TIME
 from ._renew import Renewer
@@ -204,7 +205,7 @@ class Runner:
         verdict, attempt = retries.verdict(error, message) if retries else None, message.attempt
         if verdict == "retry" and (step_delay := (message._step_retry or {}).get("retryAfterMs")) is not None:
             # The step has a limit of its own, so the task's retries are not used.
-            delay = error if isinstance(error, RetryAfter) else Delayed(step_delay / 1000)
+            delay = retry_after(error) or Delayed(step_delay / 1000)
             await worker.report(f"handler failed; next attempt in about {delay.delay:g} s", error, m, attempt)
             return lease.ack(i, "retry", **details, **delay._ack_members())
         if retries and verdict == "repeat":
@@ -225,8 +226,8 @@ class Runner:
             await worker.report(f"handler failed{retry}", error, m, attempt)
         if verdict == "reject" or isinstance(error, DeadLetter):
             return lease.ack(i, "dlq", **details)
-        if isinstance(error, RetryAfter):
-            return lease.ack(i, "failed", **details, **error._ack_members())
+        if request := retry_after(error):
+            return lease.ack(i, "failed", **details, **request._ack_members())
         return lease.ack(i, "failed", **details, defaultRetryAfterMs=_backoff_ms(worker.options.backoff, attempt))
 
     async def _stop_excuses(self, error: BaseException, lease: Lease, attempt: int) -> bool:

@@ -53,14 +53,14 @@ class Failure(Generic[V]):
 
 @dataclass(frozen=True)
 class Cancellation(Generic[V]):
-    """A job with steps that has been canceled; see the option on_cancel of Regent.task."""
+    """A job with steps that is being canceled; see the option on_cancel of Regent.task."""
 
     payload: V | None
     """As in a Failure, like data, reference and headers."""
     data: Any
     reference: str
     job: Any = field(compare=False)
-    """Its JobHandle or AsyncJobHandle, whose journal shows the steps that have run."""
+    """Its JobHandle or AsyncJobHandle, whose journal and children show what has run."""
     headers: dict[str, str] = field(default_factory=dict, compare=False)
 
 
@@ -89,7 +89,7 @@ class Undecodable(DeadLetter):
 
 
 class Refused(Postpone):
-    """Leaves a job to another worker. Its function has not run, so it returns its token to a rate limit."""
+    """Leaves a job to another worker. It has done no work, so it returns its token to a rate limit."""
 
 
 def refusal_members(info: PoppedMessage, error: BaseException, rollout: int) -> dict[str, Any]:

@@ -6,8 +6,10 @@ from dataclasses import dataclass
 from typing import Any, Literal
 
 from .._core._outcome import Delayed
+from .._core._tracebacks import leaves
 from .._core._types import DeadLetter, Message
 from .._django_support._django import is_lost_connection
+from ._groups import retry_after
 
 RetryOn = type[BaseException] | tuple[type[BaseException], ...] | Callable[[Any], object]
 
@@ -26,13 +28,17 @@ _log = logging.getLogger("regent")
 
 
 def retry_test(retry_on: RetryOn) -> Callable[[BaseException], object]:
-    """Return the option retry_on as a function."""
+    """Return the option retry_on as a function. It accepts an exception group if it accepts each error in that."""
     classes: Any = tuple(retry_on) if isinstance(retry_on, tuple | list) else (retry_on,)
     if all(isinstance(each, type) and issubclass(each, BaseException) for each in classes):
-        return lambda error: isinstance(error, classes)
+        return lambda error: isinstance(error, classes) or all(isinstance(each, classes) for each in _judged(error))
     if isinstance(retry_on, type | tuple) or not callable(retry_on):
         raise TypeError(f"retry_on must be an exception class, a tuple of them or a function, not {retry_on!r}")
-    return retry_on
+    return lambda error: all(map(retry_on, _judged(error)))
+
+
+def _judged(error: BaseException) -> list[BaseException]:
+    return [each for each in leaves(error) if not isinstance(each, Delayed)]
 
 
 @dataclass(frozen=True)
@@ -75,13 +81,18 @@ class Retries:
 
     def estimate_delay(self, error: BaseException, attempt: int) -> float:
         """Return the seconds until the next attempt, for the log. The server decides them, and adds jitter."""
-        if isinstance(error, Delayed):
-            return error.delay
+        if request := retry_after(error):
+            return request.delay
         first = _DEFAULT_BACKOFF if self.backoff is None else self.backoff
         return min(first * 2.0 ** min(attempt - 1, 31), self.max_backoff or max(first, _DEFAULT_MAX_BACKOFF))
 
+    def deciding(self, error: BaseException) -> BaseException:
+        """Return the error in an exception group that says most about the verdict, or else the error itself."""
+        errors = leaves(error)
+        return min(errors, key=lambda e: (not isinstance(e, DeadLetter), len(errors) == 1 or self.accepts(e)))
+
     def accepts(self, error: BaseException) -> bool:
-        if self.test is None or isinstance(error, Delayed) or not isinstance(error, Exception):
+        if self.test is None or not isinstance(error, Exception):
             return True
         try:
             return bool(self.test(error))

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable
 from typing import Any, cast
 
-from .._core._outcome import HandlerTimeout, JobCanceled, deadline
+from .._core._outcome import JobCanceled, job_limit, passed_limit, step_limit
 from .._core._pool import Inbox
 from .._core._waiting import Interrupted
 from .._transport._requests import Requests
@@ -35,11 +35,13 @@ _current: contextvars.ContextVar[Worker] = contextvars.ContextVar("regent.worker
 def canceled() -> bool:
     """Report, inside a handler, whether its job is canceled, or its timeout or the grace period after a stop is over.
 
-    Python cannot interrupt a plain function. One that runs for long should check this and raise any
-    exception. After a stop, its message is then released without counting as a failure.
+    Inside a step, the step's own timeout counts too. Python cannot interrupt a plain function. One that runs for long
+    should check this and raise any exception. After a stop, its message is then released without counting as a failure.
     """
-    worker = _current.get(None)
-    return job_canceled() or (worker is not None and (worker.canceled.is_set() or time.monotonic() >= deadline.get()))
+    if job_canceled() or is_aborted() or job_limit.get().has_passed():
+        job_limit.get().tell()
+        return True
+    return step_limit.get().has_passed()
 
 
 def job_canceled() -> bool:
@@ -48,13 +50,27 @@ def job_canceled() -> bool:
     return cancellation is not None and cancellation.found
 
 
-def raise_if_canceled() -> None:
-    """Raise the error for the reason why canceled returns true, if it does."""
-    if job_canceled():
+def is_aborted() -> bool:
+    """Report whether a stop, or a cancellation that is not deferred, interrupts the handler."""
+    worker, cancellation = _current.get(None), current_cancellation.get(None)
+    return bool((worker and worker.canceled.is_set()) or (cancellation and cancellation.interrupts))
+
+
+def is_interrupted() -> bool:
+    """Report whether raise_if_interrupted would raise an error. Unlike canceled, this tells the function nothing."""
+    return is_aborted() or job_limit.get().has_passed() or step_limit.get().has_passed()
+
+
+def raise_if_interrupted() -> None:
+    """Raise the error with which a cancellation, a timeout or a stop interrupts the handler, if one does."""
+    if (cancellation := current_cancellation.get(None)) and cancellation.interrupts:
+        job_limit.get().tell()
         raise JobCanceled("the job was canceled")
-    if time.monotonic() >= deadline.get() and canceled():
-        raise HandlerTimeout("the handler timed out")
-    if canceled():
+    if limit := passed_limit():
+        limit.tell()
+        raise limit.error()
+    if is_aborted():
+        job_limit.get().tell()
         raise Interrupted("the consumer is stopping")
 
 

@@ -72,7 +72,7 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
 
     running = send("task_started", "RUNNING")
     context = [_context(framework, running, message)] if getattr(task, "takes_context", False) else []
-    _outcome.deadline.set(_outcome.deadline.get() + time.monotonic() - began)  # the timeout covers only the function
+    _outcome.job_limit.get().end += time.monotonic() - began  # the timeout covers only the function
     token = _running.set((id, message, record))
     try:
         retries = source._settings.retries if has_steps else None
@@ -81,7 +81,7 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
     except BaseException as error:
         if isinstance(error, Postpone) or (isinstance(error, KeyboardInterrupt) and is_interrupt(error)):
             raise  # neither counts as a failure
-        _outcome.end_time_limit()
+        _outcome.end_time_limit(has_returned=False)
         if is_mismatch(error, task.func, [*context, *call.args], call.kwargs):
             refuse(message, error)
         record.return_value, record.finished_at = None, datetime.now(UTC)
@@ -91,7 +91,7 @@ def attempt(source: Any, call: Call, message: Message) -> Record:
         is_exit = isinstance(error, SystemExit | KeyboardInterrupt)
         exit = RuntimeError(f"the task has raised {error!r}") if is_exit else None
         # The signal depends on the error that the worker will see. After the timeout, it takes any error for that.
-        cause = HandlerTimeout() if time.monotonic() >= _outcome.deadline.get() else exit or error
+        cause = HandlerTimeout() if _outcome.job_limit.get().has_passed() else exit or error
         is_final = _is_final(source._settings.retries, cause, message, time.monotonic() - began)
         if is_final or isinstance(error, JobCanceled):
             if not isinstance(error, JobCanceled):
@@ -151,7 +151,7 @@ def _earlier_record(message: Message) -> Record:
 
 def _keep(framework: Framework, message: Message, record: Record, value: object) -> None:
     """Add the return value to the record. Raise now what the worker would later, so that the signal is right."""
-    if not _outcome.end_time_limit():
+    if not _outcome.end_time_limit(has_returned=True):
         raise HandlerTimeout("the task has returned after its timeout")
     try:
         record.return_value, record.finished_at = framework.normalize_json(value), datetime.now(UTC)

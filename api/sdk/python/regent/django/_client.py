@@ -1,6 +1,6 @@
 """The project's client. Its tasks use Django's connection, so only a worker and the console start its server."""
 
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
 from datetime import datetime
 from typing import Any, Generic, Literal, ParamSpec, Protocol, Self, TypeVar, Unpack, overload
 
@@ -18,9 +18,11 @@ from .._core._types import Message, Priority, RegentError
 from .._django_support._django_database import Alias
 from .._embedding._embed import URL, ChildTransport
 from .._operations import _jobs, _journal
+from .._operations._journal import JournalEntry
 from .._operations._output import output_members
 from .._sql import _statements
 from .._sql._drivers import Autocommit
+from .._tasks._children import ChildOutcome
 from .._tasks._decorators import E, WithPayload
 from .._tasks._enqueue import JobOptions, NewJob
 from .._tasks._filter import JobFilter
@@ -32,7 +34,6 @@ from .._tasks._query import Row, Scope
 from .._tasks._schedule import ScheduleOptions
 from .._tasks._task import define
 from ..rest.models.job import Job
-from ..rest.models.journal_entry import JournalEntry
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from ..rest.models.redrive_job_response import RedriveJobResponse
 from ..rest.types import Unset
@@ -43,7 +44,7 @@ P = ParamSpec("P")
 V = TypeVar("V")
 R = TypeVar("R")
 
-_FUNCTIONS: dict[object, str] = {_jobs.status: "get_job_v2", _jobs.cancel: "cancel_job_v1", _jobs.retry: "retry_job_v1"}
+_FUNCTIONS: dict[object, str] = {_jobs.status: "get_job_v2", _jobs.cancel: "cancel_job_v2", _jobs.retry: "retry_job_v1"}
 
 
 class _Job(JobHandle[R]):
@@ -74,6 +75,15 @@ class _Job(JobHandle[R]):
             return super().journal()
         return _as_request(_journal.read_journal(self.reference, _statements.journal_page))
 
+    def children(self, name: str) -> list[ChildOutcome[Any]]:
+        if capture_of(self._task.client):
+            return super().children(name)
+        read = _journal.read_children(self.reference, name, _children_page)
+        return self._outcomes(drive(read, _as_request))
+
+    def _known_tasks(self) -> Mapping[str, Any]:
+        return regent._scope().tasks
+
     def _require_commit(self) -> None:
         is_uncommitted = self._commit_hooks is connections[alias()].run_on_commit
         if is_uncommitted and self.status().state in ("scheduled", "pending", "retrying", "postponed"):
@@ -86,12 +96,17 @@ class _Job(JobHandle[R]):
         # Without a slot, a task asks the worker's server, because the jobs that have slots may need every connection.
         return JobHandle[R](self._task, self.reference)._poll(lent) if lent else super()._poll(lent)
 
-    def _call(self, operation: Callable[..., Exchange[Job]]) -> Exchange[JobStatus[R]]:
-        def in_database(_: object, reference: str, *, group: str) -> Exchange[Job]:
+    def _call(self, operation: Callable[..., Exchange[Job]], **options: bool) -> Exchange[JobStatus[R]]:
+        def in_database(_: object, reference: str, *, group: str, force: bool = False) -> Exchange[Job]:
             yield from ()  # it makes no request
-            return execute(_statements.job(_FUNCTIONS[operation], reference, group))
+            return execute(_statements.job(_FUNCTIONS[operation], reference, group, _jobs.check_force(force)))
 
-        return super()._call(operation if capture_of(self._task.client) else in_database)
+        return super()._call(operation if capture_of(self._task.client) else in_database, **options)
+
+
+def _children_page(reference: str, name: str, after: str | None) -> Generator[_statements.Operation[Any], Any, Any]:
+    """Yield the operation, so that the caller can turn its refusal into a RegentError."""
+    return (yield _statements.children_page(reference, name, after))
 
 
 class DjangoListedJob(ListedJob[V, R], _Job[R]):
@@ -259,16 +274,18 @@ class _Client(Regent):
     def job_status(self, reference: str | Unset, *, group: str | None = None) -> Job:
         return self._job(_jobs.status, reference, group)
 
-    def cancel_job(self, reference: str | Unset, *, group: str | None = None) -> Job:
-        return self._job(_jobs.cancel, reference, group)
+    def cancel_job(self, reference: str | Unset, *, group: str | None = None, force: bool = False) -> Job:
+        return self._job(_jobs.cancel, reference, group, force=_jobs.check_force(force))
 
     def retry_job(self, reference: str | Unset, *, group: str | None = None) -> Job:
         return self._job(_jobs.retry, reference, group)
 
-    def _job(self, operation: Callable[..., Exchange[Job]], reference: str | Unset, group: str | None) -> Job:
+    def _job(
+        self, operation: Callable[..., Exchange[Job]], reference: str | Unset, group: str | None, **options: bool
+    ) -> Job:
         if capture_of(self) or not in_test_case():
-            return run(self, operation(self, reference, group=group))
-        return _as_request(_statements.job(_FUNCTIONS[operation], require_reference(reference), group))
+            return run(self, operation(self, reference, group=group, **options))
+        return _as_request(_statements.job(_FUNCTIONS[operation], require_reference(reference), group, **options))
 
 
 def _as_request(operation: _statements.Operation[R]) -> R:
@@ -279,7 +296,9 @@ def _as_request(operation: _statements.Operation[R]) -> R:
     except DatabaseError as error:
         if not (code := sqlstate(error) or "").startswith("QN"):
             raise
-        raise RegentError(str(error).partition("\n")[0], int(code[2:]), code) from error
+        refusal = RegentError(str(error).partition("\n")[0], int(code[2:]), code)
+        refusal._invalid = getattr(getattr(error.__cause__, "diag", None), "message_detail", None) or ""
+        raise refusal from error
 
 
 regent = _Client(**getattr(settings, "REGENT_OPTIONS", {}))

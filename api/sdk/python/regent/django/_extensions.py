@@ -88,10 +88,7 @@ def _source_of(task: Any, split: Callable[[Any], tuple[Sequence[Any], Mapping[st
     def identify(job: NewJob) -> object:  # the payload also has times, and the id of a delayed job is generated
         return [job.data["task"], job.data["args"], job.data["kwargs"]]
 
-    def return_value(output: Any) -> Any:
-        return output and source._function.decode_output(output).return_value
-
-    return _journal_spawn.Source(source, new_job, return_value, identify)
+    return _journal_spawn.Source(source, new_job, source._decode_for_parent, identify)
 
 
 def _split(call: object) -> tuple[Sequence[Any], Mapping[str, Any]]:

@@ -111,6 +111,9 @@ class QueueTask(DjangoTask[Call, Record]):
         call = Call(self.name, list(args), dict(kwargs), int(self._owner.priority))
         return self._new_job(self.prepare(call))
 
+    def _decode_for_parent(self, output: Any) -> Any:
+        return output and self._function.decode_output(output).return_value
+
     def _describe(self, value: Any) -> tuple[object, dict[str, Any]]:
         task = find_task(value.task)
         try:

@@ -19,13 +19,15 @@ from ._database import execute, in_transaction
 
 _LEASE = 'i."partitionId", i."offset", i."leaseId"'
 _GROUP = 'p_group => i."consumerGroup"'
+_CALL = "p_call => i.call"
 _RETRY = 'p_error_type => i."errorType", p_may_retry => i."mayRetry" IS TRUE, p_retry_limit => i."retryLimit"'
 _CALLS = {
     "open": f"log_open_journal_v1({_LEASE}, p_step => i.step, {_GROUP})",
-    "record": f"log_record_result_v1({_LEASE}, i.name, i.value::json, i.error, {_GROUP}, {_RETRY})",
-    "await": f'log_await_entry_v1({_LEASE}, i.kind, i.name, i.number, i."timeoutMs", i.until, {_GROUP})',
+    "record": f"log_record_result_v1({_LEASE}, i.name, i.value::json, i.error, {_GROUP}, {_RETRY}, {_CALL})",
+    "await": f'log_await_entry_v1({_LEASE}, i.kind, i.name, i.number, i."timeoutMs", i.until, {_GROUP}, {_CALL})',
     "reopen": f"log_reopen_entry_v1({_LEASE}, i.kind, i.name, i.number, {_GROUP})",
-    "spawn": f"log_spawn_jobs_v1({_LEASE}, i.name, i.position, i.last, i.queue, i.payloads, i.jobs, i.items, {_GROUP})",
+    "spawn": f"log_spawn_jobs_v1({_LEASE}, i.name, i.position, i.last, i.queue, i.payloads, i.jobs, i.items, "
+    f"{_GROUP}, {_CALL})",
     "define": "ensure_job_queue_v1(i.queue, i.definition)",
     "children": "list_children_v1(i.reference, i.name, i.after)",
 }
@@ -36,7 +38,7 @@ FROM json_to_record(CAST($1 AS text)::json)
                name text, number integer, value text, error text, "timeoutMs" bigint, until timestamptz,
                position integer, last boolean, queue text, payloads text[], jobs jsonb, items text[],
                definition jsonb, reference text, after text, "errorType" text, "mayRetry" boolean,
-               "retryLimit" integer)"""
+               "retryLimit" integer, call integer)"""
 
 # The step would do nothing while a server is running one.
 _LOCK_CHECKS = "SELECT count(pg_advisory_xact_lock(queen._lock_id(CAST($1 AS text)::json ->> 'name')))::text"

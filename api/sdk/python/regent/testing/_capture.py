@@ -3,7 +3,6 @@
 import asyncio
 import contextlib
 import inspect
-import itertools
 import json
 import sys
 from collections.abc import Awaitable, Iterator, Sequence
@@ -47,10 +46,11 @@ class _Runner(Memory):
             return
         if job.state == "scheduled":
             job._due = datetime.now(UTC)
-        while (job._replaced_by or job)._is_waiting():
-            related = itertools.chain([job], job._descendants())
-            holders = (self._holder(each) or each if each._awaits_key else each for each in related)
-            if not (following := self.next_job(other for each in holders for other in self.same_key(each))):
+        while (job._replaced_by or job)._is_waiting() or job.state == "canceling":
+            holders = (self._holder(each) or each if each._awaits_key else each for each in job._needed_jobs())
+            earlier = (other for each in holders for other in self.may_precede(each))
+            candidates = (n for each in earlier for n in (each._needed_jobs() if each.state == "canceling" else [each]))
+            if not (following := self.next_job(candidates)):
                 return
             yield following
 
@@ -147,8 +147,10 @@ class CapturedJobs(Sequence[CapturedJob]):
     def run(self, *, scheduled: bool = False) -> int:
         """Run the jobs that are due, and those that they enqueue, one at a time. Return how many have succeeded.
 
-        Priorities, order and handler middleware apply, but timeouts, limits and cron do not. The first error is raised
-        after it has been recorded. The next call makes the retry, if the task allows one, or calls on_failure.
+        Priorities, order and handler middleware apply, but the timeouts of tasks, limits and cron do not. The first
+        error is raised after it has been recorded. The next call makes the retry, if the task allows one, or calls
+        on_failure.
+
         scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and
         the delay of every child, and lets a wait time out when nothing else can run.
         """

@@ -5,7 +5,7 @@ import json
 import uuid
 from collections.abc import Callable, Iterator
 from datetime import UTC, datetime, timedelta
-from typing import Any
+from typing import Any, Literal
 
 from .._core._encoding import encode_json
 from .._core._items import Encoded, new_id
@@ -22,7 +22,8 @@ from ._journal import Journal
 from ._message import message as new_message
 
 _Source = BaseTask[Any, Any]
-_CallHook = Callable[["CapturedJob", str], None]
+_CallHook = Callable[["CapturedJob", str], "CapturedJob | None"]
+_Awaited = Literal["function", "cancellation of children", "children", "hook"]
 
 DEFAULT_RETRY_LIMIT = 12
 
@@ -72,6 +73,10 @@ class CapturedJob:
         self._journal, self._call_hook = Journal(), call_hook
         self._parent: CapturedJob | None = None
         self._awaits_key = False  # it is a child whose unique key was taken
+        self._was_delivered = self._is_forced = False
+        self._awaited: _Awaited = "function"  # while it is canceling
+        self._hook_job: CapturedJob | None = None  # that of its on_cancel
+        self._hook_of: CapturedJob | None = None  # the reverse
 
     def __repr__(self) -> str:
         arguments = ", ".join(f"{name}={value!r}" for name, value in self.arguments.items())
@@ -83,10 +88,15 @@ class CapturedJob:
     def _is_waiting(self) -> bool:
         """Report whether it is still to be run. It may turn out to have expired."""
         waiting = self.state in _WAITING
-        if self._is_too_late() and self._members["lastError"] is None:  # Memory ends one that has failed
-            self._end("canceled", expired=True, lastError="the job expired before it started")
+        # Memory ends one that may need a hook.
+        if self._is_too_late() and self._members["lastError"] is None and not self._defers_cancellation():
+            self._expire()
             return False
         return waiting
+
+    def _expire(self) -> None:
+        self._members |= {"expired": True, "lastError": "the job expired before it started"}
+        self._begin_cancellation()
 
     def _is_too_late(self) -> bool:
         """Report whether it waits for an attempt that its expiry rules out."""
@@ -96,9 +106,21 @@ class CapturedJob:
         return self._due <= now or self._journal.is_ready()
 
     def _descendants(self) -> Iterator[CapturedJob]:
-        for child in (child for spawn in list(self._journal.spawns.values()) for child in spawn.children):
+        for child in self._journal.children():
             yield child
             yield from child._descendants()
+
+    def _ancestors(self) -> Iterator[CapturedJob]:
+        job = self
+        while job._parent:
+            yield (job := job._parent)
+
+    def _needed_jobs(self) -> Iterator[CapturedJob]:
+        """Yield this job and those that may have to run before it ends."""
+        for job in self, *self._descendants():
+            yield job
+            if job._hook_job:
+                yield from job._hook_job._needed_jobs()
 
     def _is_unfinished(self) -> bool:
         return self._is_waiting() or self.state in ("running", "canceling")
@@ -119,15 +141,63 @@ class CapturedJob:
         for other in self._skipped:
             if state != "canceled" and other._is_waiting():
                 other.state, other._replaced_by = "completed", self
-        if state == "canceled" and self._journal.has_steps():
-            self._call_hook(self, "on_cancel")
+        for waiter in filter(None, (self._hook_of, *self._ancestors())):
+            if waiter.state == "canceling":
+                waiter._continue_cancellation()
 
-    def _cancel(self) -> None:
-        for job in self, *self._descendants():
-            if job._is_waiting():
-                job._end("canceled")
-            elif job.state == "running":
-                job.state, job._cancellation.found = "canceling", True
+    def _has_cancel_hook(self) -> bool:
+        return "on_cancel" in self._source._hooks
+
+    def _defers_cancellation(self) -> bool:
+        return self._was_delivered and any(job._has_cancel_hook() for job in (self, *self._ancestors()))
+
+    def _cancel(self, force: bool = False) -> None:
+        """Cancel the job if it has not ended, or is a dead letter that a hook can undo, and its descendants."""
+        self._is_forced |= force and self.state not in ("completed", "canceled")
+        if self._is_waiting() or (self.state == "dead_letter" and self._has_cancel_hook()):
+            self._begin_cancellation()
+        elif self.state == "running" or (self.state == "canceling" and self._awaited == "function"):
+            self.state, self._awaited, self._cancellation.found = "canceling", "function", True
+            if self._is_forced or not self._defers_cancellation():
+                self._cancellation.interrupts = True
+                self._cancel_children(force)
+        elif self.state != "canceling":
+            self._cancel_children(force)
+        elif force:
+            self._cancel_children(force)
+            if self._hook_job:
+                self._hook_job._cancel(force)
+            self._continue_cancellation()
+
+    def _cancel_children(self, force: bool) -> None:
+        for child in self._journal.children():
+            child._cancel(force)
+
+    def _begin_cancellation(self) -> None:
+        """Cancel a job whose function is not running."""
+        if self._defers_cancellation():
+            self.state, self._awaited = "canceling", "children"
+            self._members.pop("finishedAt", None)
+            self._continue_cancellation()
+        else:
+            self._end("canceled")
+            self._cancel_children(self._is_forced)
+
+    def _continue_cancellation(self) -> None:
+        """End a canceling job after its children, and then after its hook."""
+        if self.state == "canceling" and self._awaited == "children":
+            self._awaited = "cancellation of children"  # each that ends at once calls this again
+            self._cancel_children(self._is_forced)
+            self._awaited = "children"
+            if any(job._is_unfinished() for job in self._descendants()):
+                return
+            self._awaited = "hook"
+            if not self._is_forced and (hook_job := self._call_hook(self, "on_cancel")):
+                self._hook_job, hook_job._hook_of = hook_job, self
+        if self.state == "canceling" and self._awaited == "hook":
+            hook_state = self._hook_job.state if self._hook_job else "completed"
+            if hook_state in ("completed", "canceled") or (hook_state == "dead_letter" and self._is_forced):
+                self._end("canceled")
 
     def _is_caught(self) -> bool:
         return bool(self._parent and self._parent._journal.has_gone_past(self))
@@ -142,9 +212,12 @@ class CapturedJob:
         self.state, self._place, self._expires_at = "pending", (self._due, next(_sequence)), None
         self._attempts = self._failures = 0
         self._members, self._skipped = {"lastError": None}, []
+        self._is_forced, self._hook_job = False, None
 
     def _start(self) -> Message:
         self._cancellation, self._journal.waiting = Cancellation(), None
+        self._journal.awaits_forgotten = False
+        self._was_delivered = True
         self._due = min(self._due, datetime.now(UTC))  # a wait can end early
         self.state, self._attempts = "running", self._attempts + 1
         self._members["startedAt"] = datetime.now(UTC).isoformat()

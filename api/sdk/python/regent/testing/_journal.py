@@ -70,41 +70,59 @@ class Journal:
         self.spawns: dict[str, Spawn] = {}
         self.waiting: Entry | None = None  # the wait for which the job has been postponed
         self.marked: list[Key] = []  # the entries that a redrive forgets
-        self._errors = collections.Counter[str]()  # of each step
+        self._forgotten: list[Any] = []  # the children of the spawns that a rewind has forgotten
+        self.awaits_forgotten = False  # the job has been postponed for those
         self._id, self._size = uuid.uuid4(), 0
 
     def has_steps(self) -> bool:
         return any(kind != "signal" for kind, _, _ in self.entries)
 
+    def children(self) -> list[Any]:
+        return [*self._forgotten, *(child for spawn in list(self.spawns.values()) for child in spawn.children)]
+
+    def in_order(self) -> list[Key]:
+        """Return the keys in the order of the function's calls. A signal follows the last call before its arrival."""
+        return sorted(self.entries, key=lambda key: self.entries[key]["call"])
+
     def add(self, kind: str, name: str, number: int = 0, **members: Any) -> tuple[Entry, bool]:
-        """Return an entry, and whether it is new."""
-        if earlier := self.entries.get((kind, name, number)):
+        """Return an entry, and whether it is new. It replaces a step that is retrying, whose place it keeps."""
+        if (earlier := self.entries.get((kind, name, number))) and earlier["state"] != "retrying":
             return earlier, False
+        if earlier:
+            members["call"] = earlier["call"]
+        elif kind == "signal":
+            members["call"] = max((entry["call"] for entry in self.entries.values()), default=0)
         size = len(encode_json(members.get("value")))
         if size > _MAX_VALUE or self._size + size > _MAX_SIZE or len(self.entries) >= _MAX_ENTRIES:
             text = "a journal can have at most 10,000 entries, 1 MiB for each value and 16 MiB in all"
             raise RegentError(f"{name!r} cannot be recorded: {text}", 413, "QN413")
         self._size += size
         entry = {"kind": kind, "name": name, "number": number, "state": "completed", "createdAt": _now()} | members
-        return self.entries.setdefault((kind, name, number), entry), True
+        self.entries[kind, name, number] = entry
+        return entry, True
 
     def open(self) -> dict[str, Any]:
         self.marked = []
-        ended = [e for e in self.entries.values() if e["state"] not in ("waiting", "started") and e["kind"] != "signal"]
-        return {"journalId": str(self._id), "entries": ended}
+        calls = [entry for entry in self.entries.values() if entry["kind"] != "signal"]
+        self.awaits_forgotten = any(child._is_unfinished() for child in self._forgotten)
+        return {
+            "journalId": str(self._id),
+            "entries": [entry for entry in calls if entry["state"] not in ("waiting", "started", "retrying")],
+            "retrying": [entry for entry in calls if entry["state"] == "retrying"],
+            "postponeMs": _MAX_DELAY // timedelta(milliseconds=1) if self.awaits_forgotten else 0,
+        }
 
     def record(self, request: dict[str, Any], is_last_attempt: bool) -> dict[str, Any]:
         name, limit = request["name"], request.get("retryLimit")
         if "error" not in request:
-            self.add("step", name, value=request["value"])
+            self.add("step", name, call=request["call"], value=request["value"])
             return {}
-        self._errors[name] += 1
-        if request["mayRetry"] and (not is_last_attempt if limit is None else self._errors[name] <= limit):
+        errors = self.entries.get(("step", name, 0), {}).get("errors", 0) + 1
+        members = {member: request[member] for member in ("call", "error", "errorType")} | {"errors": errors}
+        if request["mayRetry"] and (not is_last_attempt if limit is None else errors <= limit):
+            self.add("step", name, state="retrying", **members)
             return {"retry": True} | ({} if limit is None else {"retryAfterMs": 0})
-        del self._errors[name]
-        return {
-            "failure": self.add("step", name, state="failed", error=request["error"], errorType=request["errorType"])[0]
-        }
+        return {"failure": self.add("step", name, state="failed", **members)[0]}
 
     def wait(self, request: dict[str, Any]) -> tuple[dict[str, Any], bool]:
         """Return the response, and whether the job is postponed for a new wait."""
@@ -114,7 +132,8 @@ class Journal:
             limit["until"] = (now + timedelta(milliseconds=milliseconds)).isoformat()
         if limit and datetime.fromisoformat(limit["until"]) >= _END_OF_TIME:
             raise RegentError(f"the wait {request['name']!r} must end before the year 2200", 400, "QN400")
-        entry, is_new = self.add(request["kind"], request["name"], request["number"], state="waiting", **limit)
+        key = request["kind"], request["name"], request["number"]
+        entry, is_new = self.add(*key, call=request["call"], state="waiting", **limit)
         if entry["state"] == "waiting" and (ending := self._ending(entry)):
             entry |= ending | {"endedAt": _now()}
         self.waiting = entry if entry["state"] == "waiting" else None
@@ -137,11 +156,14 @@ class Journal:
 
     def to_forget(self, from_step: str | None) -> set[Key] | None:
         """Return the entries that a redrive forgets, or None if from_step is unknown."""
-        later = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
-        if from_step is not None and not later:
+        written = list(itertools.dropwhile(lambda key: key[0] == "signal" or key[1] != from_step, self.entries))
+        if from_step is not None and not written:
             return None
+        calls = {key: entry["call"] for key, entry in self.entries.items() if key[0] != "signal"}
+        first = min((call for key, call in calls.items() if key[1] == from_step), default=math.inf)
+        later = [key for key, call in calls.items() if call >= first or self.entries[key]["state"] == "retrying"]
         received = [key for key, e in self.entries.items() if key[0] == "signal_wait" and e["state"] == "completed"]
-        named = [*self.marked, *later, ("signal", from_step, 0)]
+        named = [*self.marked, *written, ("signal", from_step, 0)]
         signals = [key for key in self.entries if key[0] == "signal" and key in named]
         return {*self.marked, *later, *signals, *(key for key in received if ("signal", key[1], 0) in signals)}
 
@@ -151,11 +173,12 @@ class Journal:
         for key in keys:
             self._remove(key)
             for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
+                self._forgotten.append(child)
                 child._cancel()
         for name, spawn in self.spawns.items():  # a forgotten call may be in its generator
             if any(key[0] != "signal" for key in keys & spawn.before_end):
                 self.entries["spawn", name, 0]["state"] = "started"
-        self.marked, self._errors, self._id = [], collections.Counter(), uuid.uuid4() if from_step else self._id
+        self.marked, self._id = [], uuid.uuid4() if from_step else self._id
         spawns = [spawn for name, spawn in self.spawns.items() if any(key[:2] == ("child_wait", name) for key in keys)]
         return [child for spawn in spawns for child in spawn.children]
 
@@ -169,6 +192,8 @@ class Journal:
 
     def is_ready(self) -> bool:
         """Report whether the job's wait is over."""
+        if self.awaits_forgotten:
+            return not any(child._is_unfinished() for child in self._forgotten)
         return bool(self.waiting and self._ending(self.waiting))
 
     def _ending(self, wait: Entry) -> Entry | None:
@@ -191,7 +216,7 @@ class Journal:
         def shown(entry: Entry) -> Entry:
             return entry | ({"children": self.spawns[entry["name"]].counts()} if entry["kind"] == "spawn" else {})
 
-        return {"entries": list(map(shown, self.entries.values()))}
+        return {"entries": [shown(self.entries[key]) for key in self.in_order()]}
 
 
 def skips() -> Iterator[None]:

@@ -27,7 +27,7 @@ from ._captured_job import CapturedJob, unknown_status
 _ID_WINDOW = timedelta(hours=1)
 _KEY_TAKEN = "an unfinished job has its unique key"
 _QUERY_ROUTE = re.compile(r"/api/v1/jobs/(query|count|cancel|retry|redrive)")
-_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal)?")
+_JOB_ROUTE = re.compile(r"/api/v1/jobs/([^/]+)(/cancel|/retry|/redrive|/signals|/journal|/children)?")
 
 
 def _as_sent(status: dict[str, Any]) -> dict[str, Any]:
@@ -43,11 +43,11 @@ class Memory:
         self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
-        # The running job from which another took each key. It holds the key too, and must end first.
+        # The running or canceling job from which another took each key. It holds the key too, and must end first.
         self._predecessors: dict[tuple[str, str | None], CapturedJob | None] = {}
         self._partitions: dict[tuple[str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._by_priority = {name: collections.deque[CapturedJob]() for name in ("high", "normal", "low")}
-        self._failed: list[CapturedJob] = []  # those whose expiry may come before their retry
+        self._expiring: list[CapturedJob] = []  # those whose expiry may come before their next delivery
         self._lock = threading.RLock()
 
     def add(self, task: BaseTask[Any, Any], jobs: list[NewJob]) -> list[Enqueued]:
@@ -71,7 +71,7 @@ class Memory:
             replaced._end("canceled")
         holder = self._holder(job)
         if holder and not (
-            holder in self.running and (holder.state == "canceling" or debounce or task._settings.one_run_per)
+            holder.state == "canceling" or (holder in self.running and (debounce or task._settings.one_run_per))
         ):
             return Enqueued(holder.reference, duplicate=True)
         if replaced:
@@ -123,9 +123,9 @@ class Memory:
 
     def next_job(self, candidates: Iterable[CapturedJob]) -> CapturedJob | None:
         """Return the first job that a worker could start."""
-        now = datetime.now(UTC)
         with self._lock:
             self._end_late_jobs()
+            now = datetime.now(UTC)
             for job in (job for job in candidates if job._is_waiting() and job._is_due(now)):
                 predecessor = self._predecessors.get((job._source.name, job._key))
                 if predecessor and predecessor is not job and predecessor._is_unfinished():
@@ -154,10 +154,12 @@ class Memory:
         return None
 
     def _end_late_jobs(self) -> None:
-        for job in self._failed:
-            if job._is_too_late():
+        for job in (job for job in self._expiring if job._is_too_late()):
+            if job._members["lastError"] is None:
+                job._expire()
+            else:
                 self._make_dead_letter(job)
-        self._failed = [job for job in self._failed if job._expires_at and job._is_unfinished()]
+        self._expiring = [job for job in self._expiring if job._expires_at and job._is_unfinished()]
 
     def _finished_later_request(self, job: CapturedJob) -> CapturedJob | None:
         """Return the job that has run in the place of a debounced one under one_run_per."""
@@ -171,6 +173,11 @@ class Memory:
             self._partitions[job._source.name, job._partition] if job._source._settings.definition["ordered"] else [job]
         )
 
+    def may_precede(self, job: CapturedJob) -> list[CapturedJob]:
+        """Return the jobs of same_key, and a canceling job that still has the unique key."""
+        predecessor = self._predecessors.get((job._source.name, job._key))
+        return self.same_key(job) + ([predecessor] if predecessor and predecessor.state == "canceling" else [])
+
     @contextlib.contextmanager
     def attempt(self, job: CapturedJob) -> Iterator[Message]:
         """Record how the block ends, and raise its error."""
@@ -180,7 +187,7 @@ class Memory:
             yield message
         except BaseException as error:
             if job.state == "canceling":
-                job._end("canceled")
+                job._begin_cancellation()
             elif isinstance(error, Postpone):
                 job.state, job._attempts = "postponed", job._attempts - 1
                 # Without a least delay, a job that always postpones itself would keep run from returning.
@@ -193,6 +200,9 @@ class Memory:
             job._end("completed")
         finally:
             self.running.remove(job)
+            if job._expires_at:
+                with self._lock:
+                    self._expiring.append(job)
 
     def _fail(self, job: CapturedJob, message: Message, error: BaseException) -> None:
         verdict = job._source._settings.retries.verdict(error, message)
@@ -200,19 +210,17 @@ class Memory:
         job._failures += verdict != "repeat" and "retryAfterMs" not in (message._step_retry or {})
         if verdict in ("last", "reject") or job._is_too_late():
             self._make_dead_letter(job)
-        elif job._expires_at:
-            with self._lock:
-                self._failed.append(job)
 
     def _make_dead_letter(self, job: CapturedJob) -> None:
         job._end("dead_letter")
         self._call_hook(job, "on_failure")
 
-    def _call_hook(self, job: CapturedJob, option: str) -> None:
-        if hook := job._source._hooks.get(option):
-            notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
-            with self._lock:
-                self._add(hook, notice, job._notice())
+    def _call_hook(self, job: CapturedJob, option: str) -> CapturedJob | None:
+        if not (hook := job._source._hooks.get(option)):
+            return None
+        notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
+        with self._lock:
+            return self.find(self._add(hook, notice, job._notice()).reference)
 
     def store_output(self, job: CapturedJob, message: Message, output: object) -> None:
         job._members |= {"output": None} | encode_result(job._source._function, message, output)
@@ -232,16 +240,28 @@ class Memory:
                 f"a captured client has only tasks and their jobs, and cannot {request.method} {request.url.path}; "
                 "use redirect with a Server"
             )
-        if route[2] in ("/signals", "/journal", "/redrive"):
+        if route[2] in ("/signals", "/journal", "/redrive", "/children"):
             if not (job := self.find(route[1])):
                 return httpx.Response(404, json={"error": "the job is unknown", "code": "QN404"})
+            if route[2] == "/children":
+                return self._answer_children(job, request.url.params["name"])
             answer = self._answer_redrive if route[2] == "/redrive" else self._answer_journal
             return answer(job, json.loads(request.content or "null"))
         if not (found := self.find(route[1])):
             return httpx.Response(200, json=unknown_status(route[1]))
-        self._change((route[2] or "/")[1:], found)
+        if route[2] == "/cancel":
+            with self._lock:
+                if found._is_unfinished() or found.state == "dead_letter":
+                    found._cancel(force=request.url.params.get("force") == "true")
+        elif route[2]:
+            self._change("retry", found)
         status = found._status()
         return httpx.Response(200, json=_as_sent(status))
+
+    def _answer_children(self, job: CapturedJob, name: str) -> httpx.Response:
+        if spawn := job._journal.spawns.get(name):
+            return httpx.Response(200, json={"children": spawn.outcomes()})
+        return httpx.Response(404, json={"error": "the job has no such spawn", "code": "QN404", "invalid": "name"})
 
     def _answer_redrive(self, job: CapturedJob, request: dict[str, Any]) -> httpx.Response:
         if job.state != "dead_letter" or self._holder(job):
@@ -250,7 +270,7 @@ class Memory:
         if (keys := job._journal.to_forget(name := request.get("fromStep"))) is None:
             return httpx.Response(400, json={"error": f"the job has no step, wait or spawn {name!r}", "code": "QN400"})
         response: dict[str, list[Any]] = {"kept": [], "forgotten": []}
-        for key, entry in zip(job._journal.entries, job._journal.page()["entries"], strict=True):
+        for key, entry in zip(job._journal.in_order(), job._journal.page()["entries"], strict=True):
             response["forgotten" if key in keys else "kept"].append(entry)
         if not request["dryRun"]:
             self._redrive(job, name)
@@ -297,7 +317,7 @@ class Memory:
 
     def _change(self, action: str, job: CapturedJob) -> bool:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
-        if action == "cancel" and job._is_unfinished():
+        if action == "cancel" and (job._is_unfinished() or (job.state == "dead_letter" and job._has_cancel_hook())):
             job._cancel()
         elif action == "retry" and job.state in ("retrying", "postponed") and not job._journal.waiting:
             job._due = datetime.now(UTC)

@@ -62,7 +62,7 @@ class MemoryLink(Link):
         if task.client is not self._job._source.client:
             raise RegentError(f"task {task.name!r} belongs to another client than the captured one", 400, "QN400")
         with self._memory._lock:
-            entry, _ = self._journal.add("spawn", body["name"], state="started")
+            entry, _ = self._journal.add("spawn", body["name"], call=body["call"], state="started")
             spawn = self._journal.spawns.setdefault(body["name"], Spawn(task.name))
             if not body["position"]:
                 spawn.read.clear()
@@ -97,7 +97,7 @@ class MemoryLink(Link):
 
 
 def _line(job: CapturedJob | None) -> Iterator[CapturedJob]:
-    """Yield a job and its ancestors."""
+    """Yield a job and its ancestors. A canceling job waits for its hook as for a child."""
     while job:
         yield job
-        job = job._parent
+        job = job._parent or job._hook_of
