@@ -102,10 +102,17 @@ func (h *journalWorkerHandler) open(ctx context.Context, in *openJournalInput) (
 			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Step: body.Step,
 		})
 	})
-	for i := 0; err == nil && i < len(reply.Body.Entries); i++ {
-		err = h.openEntry(ctx, &reply.Body.Entries[i])
+	if err != nil {
+		return nil, err
 	}
-	return reply, err
+	for _, entries := range [][]wire.JournalEntry{reply.Body.Entries, reply.Body.Retrying} {
+		for i := range entries {
+			if err := h.openEntry(ctx, &entries[i]); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return reply, nil
 }
 
 func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput) (*typedReply[wire.RecordResultResponse], error) {
@@ -117,6 +124,7 @@ func (h *journalWorkerHandler) record(ctx context.Context, in *recordResultInput
 	args := db.StoreResultParams{
 		PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx), Name: body.Name,
 		ErrorType: codec.NilIfEmpty(codec.EscapeNUL(codec.Deref(body.ErrorType))), MayRetry: body.MayRetry, RetryLimit: body.RetryLimit,
+		CallNumber: body.Call,
 	}
 	var response wire.RecordResultResponse
 	encrypted, err := h.keyring.EncryptedPartitions(ctx, args.TenantID, []uuid.UUID{partition})
@@ -167,7 +175,7 @@ func (h *journalWorkerHandler) await(ctx context.Context, in *awaitInput) (*type
 	reply, err := writeDocument[wire.AwaitResponse](ctx, h.base, "await an entry", func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.AwaitEntry(ctx, db.AwaitEntryParams{
 			PartitionID: partition, MessageOffset: body.Offset, LeaseID: body.LeaseID, ConsumerGroup: group, TenantID: auth.Tenant(ctx),
-			Kind: body.Kind, Name: body.Name, Number: body.Number, TimeoutMs: body.TimeoutMs, Until: body.Until,
+			Kind: body.Kind, Name: body.Name, Number: body.Number, TimeoutMs: body.TimeoutMs, Until: body.Until, CallNumber: body.Call,
 		})
 	})
 	if err != nil {

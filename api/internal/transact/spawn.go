@@ -46,7 +46,7 @@ func (c *Committer) Spawn(ctx context.Context, tenant, partition uuid.UUID, chun
 		args := db.SpawnJobsParams{
 			PartitionID: partition, MessageOffset: chunk.Offset, LeaseID: chunk.LeaseID, ConsumerGroup: codec.NilIfEmpty(codec.Deref(chunk.ConsumerGroup)),
 			TenantID: tenant, Name: chunk.Name, ItemPosition: chunk.Position, IsLast: chunk.Last, Queue: queue.Queue, Payloads: jobs.Payloads,
-			Options: markGeneratedIDs(jobs.Options, chunk.Items), Sealed: jobs.Sealed, Keyed: jobs.Sealed, ProducerSub: subject,
+			Options: markGeneratedIDs(jobs.Options, chunk.Items), Sealed: jobs.Sealed, Keyed: jobs.Sealed, ProducerSub: subject, CallNumber: chunk.Call,
 		}
 		result, err = c.storeChunk(ctx, queue, args, items)
 		if err != nil && dberr.From(err).Detail == "p_keyed" { // the encryption has changed since the first chunk
