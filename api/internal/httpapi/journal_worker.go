@@ -79,14 +79,23 @@ func checkJournalCall(lease wire.JobLease, name string) (partition uuid.UUID, gr
 	return partition, codec.NilIfEmpty(codec.Deref(lease.ConsumerGroup)), nil
 }
 
-// openEntry decrypts the value or error of an entry, which may be nil. A worker must never replay an envelope.
+// openEntry decrypts the value, error or outputs of an entry, which may be nil. A worker must never replay an envelope.
 func (h *journalWorkerHandler) openEntry(ctx context.Context, entry *wire.JournalEntry) error {
 	if entry == nil {
 		return nil
 	}
-	openResult(h.keyring.For(auth.Tenant(ctx)), &entry.Value, entry.Error, &entry.Encrypted)
+	cipher := h.keyring.For(auth.Tenant(ctx))
+	openResult(cipher, &entry.Value, entry.Error, &entry.Encrypted)
 	if entry.Encrypted {
 		return errUnreadableJournal
+	}
+	for i, output := range entry.Outputs {
+		text, isReadable := cipher.TryDecrypt(string(output))
+		if !isReadable {
+			entry.Outputs = nil // a function that needs them lists the children, which tells an envelope from a text that resembles one
+			break
+		}
+		entry.Outputs[i] = json.RawMessage(text)
 	}
 	return nil
 }

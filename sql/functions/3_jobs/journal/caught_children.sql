@@ -1,5 +1,5 @@
--- A child's failure is caught if its parent has waited for it and has continued without it, or has been canceled. A bulk redrive
--- leaves such a child out.
+-- A child's failure is caught if its parent has waited for it and has continued without it, or has been canceled. So is that of
+-- a forgotten child. A bulk redrive leaves such a child out.
 
 /*
  * Reports whether the failure of a dead letter is caught, or that of an ancestor which has failed with it.
@@ -16,6 +16,7 @@ BEGIN
                 SELECT w.state <> 'waiting' AND NOT w.reopened FROM queen.job_journal w
                 WHERE w.partition_id = p.partition_id AND w."offset" = p."offset" AND w.kind = 'child_wait' AND w.name = p.name
                 ORDER BY w.number DESC LIMIT 1) THEN true
+            WHEN queen._is_forgotten(p.partition_id, p."offset", p.name) THEN true
             WHEN (queen._latest_status(p.partition_id, p."offset")).state IN ('canceling', 'canceled') THEN true
             ELSE p_depth < 100 AND EXISTS (
                 SELECT FROM queen._journal_messages(p.partition_id, p."offset") m CROSS JOIN LATERAL (

@@ -118,7 +118,8 @@ BEGIN
         RETURN k;
     END IF;
     PERFORM queen._forget_references_to(ARRAY[k.partition_id], ARRAY[k."offset"]); -- a signal may have committed after the job's deletion
-    IF EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind = 'spawn') THEN
+    IF EXISTS (SELECT FROM queen.job_journal e WHERE e.partition_id = k.partition_id AND e."offset" = k."offset"
+        AND e.kind IN ('spawn', 'rewind')) THEN
         RETURN NULL;
     ELSIF EXISTS (
         SELECT FROM queen.job_checks x WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.item > 0 AND x.cancels) THEN

@@ -59,7 +59,9 @@ BEGIN
         END IF;
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN json_build_object('entry', queen._entry_document(w), 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j),
+    RETURN json_build_object(
+        'entry', CASE WHEN queen._inline_bytes(w) IS NULL THEN queen._entry_document(w) ELSE queen._document_with_outputs(w) END,
+        'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j),
         'postponeMs', CASE WHEN w.state = 'waiting'
         THEN greatest(ceil(1000 * least(date_part('epoch', w.until - clock_timestamp()), 365 * 86400)), 1)::bigint ELSE 0 END);
 END $$;

@@ -89,6 +89,9 @@ BEGIN
     END LOOP;
     -- A later transaction takes these, when a parent's worker can see the results that this one has copied.
     INSERT INTO queen.job_checks (partition_id, "offset") SELECT DISTINCT p.partition_id, p."offset" FROM unnest(v_parents) p;
+    INSERT INTO queen.job_checks (partition_id, "offset", name)
+    SELECT p.partition_id, p."offset", 'rewind' FROM (SELECT DISTINCT * FROM unnest(v_parents)) p
+    WHERE (SELECT true FROM queen._forgotten_spawns(p.partition_id, p."offset") LIMIT 1);
     RETURN v_count;
 END $$;
 
@@ -108,6 +111,7 @@ BEGIN
     k.redriven := false;
     k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
     k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)
+        WHEN k.name = 'rewind' THEN queen._check_rewind(k)
         WHEN k.timer_reference IS NULL THEN queen._check_job(k) ELSE queen._check_early_signals(k) END;
     IF k.due_at IS NOT NULL THEN
         INSERT INTO queen.job_checks SELECT k.*;

@@ -2,9 +2,9 @@
  * Returns the entries that a run of a job replays, and removes the marks of the previous run. From now on the job cannot expire,
  * whatever postpones it.
  *
- * Locks:     as _leased_job, then the job's expiry and the marked entries, then as _reset_attempts;
+ * Locks:     as _leased_job, then the job's expiry and the marked entries, then as _await_forgotten or _reset_attempts;
  *            waits at most 5 s for each.
- * Bounds:    the journal.
+ * Bounds:    the journal, and 8 MiB of the outputs of children.
  * Raises:    as _leased_job; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.log_open_journal_v1(
@@ -21,8 +21,12 @@ DECLARE
     v_timeout text := queen._limit_lock_wait();
     j queen._held_job := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
     v_id_hash bigint;
-    v_entries json[];
+    r queen.job_journal;
+    v_bytes bigint;
+    v_free_bytes bigint := 8388608;
+    v_entries json[] := '{}';
     v_retrying json[];
+    v_postpone_ms integer := 0;
 BEGIN
     DELETE FROM queen.log_cancellations x
     WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group();
@@ -36,11 +40,23 @@ BEGIN
             WHERE x.origin_partition_id = j.journal_id AND x.origin_offset = j.journal_offset LIMIT 1);
     END IF;
     IF p_step IS NULL THEN
-        SELECT coalesce(array_agg(queen._entry_document(e)) FILTER (WHERE e.state <> 'retrying'), '{}'),
-            array_agg(queen._entry_document(e)) FILTER (WHERE e.state = 'retrying')
-        INTO v_entries, v_retrying FROM queen.job_journal e
-        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
-          AND e.state NOT IN ('waiting', 'started');
+        v_postpone_ms := queen._await_forgotten(j);
+        -- A loop, because the outputs of children have a limit for the whole response.
+        FOR r IN
+            SELECT * FROM queen.job_journal e
+            WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind <> 'signal'
+              AND e.state NOT IN ('waiting', 'started')
+        LOOP
+            v_bytes := CASE WHEN r.kind = 'child_wait' THEN queen._inline_bytes(r) END;
+            IF r.state = 'retrying' THEN
+                v_retrying := array_append(v_retrying, queen._entry_document(r));
+            ELSIF v_bytes <= v_free_bytes THEN
+                v_free_bytes := v_free_bytes - v_bytes;
+                v_entries := array_append(v_entries, queen._document_with_outputs(r));
+            ELSE
+                v_entries := array_append(v_entries, queen._entry_document(r));
+            END IF;
+        END LOOP;
     ELSE
         v_entries := ARRAY(SELECT queen._entry_document(e) FROM queen._entry(j.journal_id, j.journal_offset, 'step', p_step, 0) e
             WHERE e.state IN ('completed', 'failed'));
@@ -50,7 +66,8 @@ BEGIN
     v_timeout := set_config('lock_timeout', v_timeout, true);
     RETURN json_build_object('journalId', queen._hash_uuid(concat_ws('/', j.journal_id, j.journal_offset, v_id_hash,
             queen._latest_rewind(p_partition_id, p_offset))),
-        'entries', v_entries, 'retrying', v_retrying, 'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
+        'entries', v_entries, 'retrying', v_retrying, 'postponeMs', v_postpone_ms,
+        'canceled', j.canceled, 'lastAttempt', queen._is_last_attempt(j));
 END $$;
 COMMENT ON FUNCTION queen.log_open_journal_v1(uuid, bigint, text, text, text, uuid) IS
 'Returns the steps, waits and spawns of a leased job that have ended, and the steps that will run again. With p_step, it '

@@ -4,7 +4,7 @@
  * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
  * whose id is unique already.
  *
- * Locks:     as _leased_job, the spawn and its items, then as _store_jobs.
+ * Locks:     as _leased_job and _free_spawn_name, the spawn and its items, then as _store_jobs.
  * Isolation: READ COMMITTED.
  * Bounds:    1,000 jobs, and 100 ancestors.
  * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; as _leased_job, _add_entry and log_enqueue_v2.

@@ -2,8 +2,7 @@
  * Redrives the dead letter of a job. With p_from_step it rewinds the job: see redrives.sql. p_sealed_payload is as in
  * replay_dead_letter_v1.
  *
- * Locks:     to rewind a job with children, the advisory lock of the checks; then as replay_dead_letter_v1 and _forget_entries.
- *            It waits at most 5 s for each. None in a dry run.
+ * Locks:     as replay_dead_letter_v1 and _rewind; it waits at most 5 s for each. None in a dry run.
  * Isolation: READ COMMITTED only, except in a dry run.
  * Bounds:    the journal, and the children of the spawns and waits that it forgets.
  * Raises:    QN400 for an unknown p_from_step; QN404 for an unknown job; QN409 for one that is not a dead letter or cannot be
@@ -54,9 +53,9 @@ BEGIN
             CASE WHEN x.position > 0 THEN queen._call_of(x) ELSE max(queen._call_of(x)) OVER (ORDER BY x.created_at) END AS call,
             queen._entry_document(x, queen._children_document(x)) AS document
         FROM queen.job_journal x WHERE x.partition_id = r_place.partition_id AND x."offset" = r_place."offset" AND r_place."offset" >= 0
+          AND x.kind <> 'rewind'
     ) e;
     IF NOT p_dry_run THEN
-        PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks')) WHERE v_spawns <> '{}';
         SELECT * INTO r FROM queen.replay_dead_letter_v1(j.dead_letter_id, p_tenant_id => v_tenant, p_sealed_payload => p_sealed_payload);
         IF r.result <> 'moved' THEN
             PERFORM queen._raise('QN409', coalesce(r.error, 'the dead letter has just been redriven or deleted'),

@@ -36,8 +36,8 @@ BEGIN
 END $$;
 
 /*
- * Runs a child again if it is a dead letter or has expired, unless its parent has been canceled. Returns false if that must be
- * tried again later, for example because another job has its unique key.
+ * Runs a child again if it is a dead letter or has expired, unless its parent has been canceled or has forgotten it. Returns false if
+ * that must be tried again later, for example because another job has its unique key.
  *
  * Locks:     as replay_dead_letter_v1 and _enqueue_expired.
  */
@@ -51,7 +51,8 @@ DECLARE
 BEGIN
     SELECT * INTO c FROM queen.job_children x
     WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND x.item = k.item;
-    IF v_tenant IS NULL OR c.reference IS NULL OR (queen._latest_status(k.partition_id, k."offset")).state IN ('canceling', 'canceled') THEN
+    IF v_tenant IS NULL OR c.reference IS NULL OR queen._is_forgotten(k.partition_id, k."offset", k.name)
+       OR (queen._latest_status(k.partition_id, k."offset")).state IN ('canceling', 'canceled') THEN
         RETURN true;
     END IF;
     j := queen._job_status(v_tenant, c.reference, NULL);

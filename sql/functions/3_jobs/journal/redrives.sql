@@ -17,7 +17,8 @@ BEGIN
         SELECT min(queen._call_of(e)) FILTER (WHERE e.position > 0), min(e.position) FILTER (WHERE e.position > 0),
             min(e.created_at) FILTER (WHERE e.position = 0)
         INTO v_from, v_position, v_since FROM queen.job_journal e
-        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C" AND e.kind <> 'signal';
+        WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.name = p_from_step COLLATE "C"
+          AND e.kind NOT IN ('signal', 'rewind');
         IF v_from IS NULL AND v_since IS NULL THEN
             PERFORM queen._raise('QN400', format('the job has no step, wait or spawn %s', to_json(left(p_from_step, 255))), 'fromStep');
         END IF;
@@ -29,7 +30,7 @@ BEGIN
                 OR CASE WHEN x.kind = 'signal' THEN x.position >= v_position ELSE queen._call_of(x) >= v_from END
                 OR x.kind = 'step' AND x.state = 'started' AND p_from_step IS NOT NULL
                 OR x.kind = 'signal' AND x.name = p_from_step COLLATE "C") IS TRUE AS is_forgotten
-            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset
+            FROM queen.job_journal x WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.kind <> 'rewind'
         )
         -- A wait has no copy of its signal's value, so it cannot outlast the signal.
         SELECT f FROM entries e CROSS JOIN LATERAL queen._entry(p_partition_id, p_offset, e.kind, e.name, e.number) f
@@ -91,7 +92,8 @@ END $$;
 /*
  * Completes the rewind of a job whose dead letter has just been redriven. j is its status from before that.
  *
- * Locks:     as _forget_entries and _forget_spawn.
+ * Locks:     as _forget_entries and _recount_entries.
+ * Bounds:    as _forget_entries. Checks do the work for the children of forgotten spawns.
  */
 CREATE OR REPLACE FUNCTION queen._rewind(j queen.job_row_v2, p_entries queen.job_journal[]) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
@@ -129,35 +131,6 @@ BEGIN
         SET call_number = queen._call_of(e), position = least(e.position, r.entries), total_bytes = least(e.total_bytes, r.bytes)
         WHERE e.ctid = r.row_id;
     END LOOP;
-END $$;
-
-/*
- * Cancels the unfinished children of a spawn, and deletes its rows, so that the job can start it afresh.
- *
- * Locks:     the caller holds the advisory lock of the checks. As _cancel_children and _run_check, then the rows.
- * Bounds:    the children.
- */
-CREATE OR REPLACE FUNCTION queen._forget_spawn(e queen.job_journal) RETURNS void
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    r_spawn queen.job_checks;
-BEGIN
-    SELECT e.partition_id, e."offset", e.name INTO r_spawn.partition_id, r_spawn."offset", r_spawn.name;
-    LOOP
-        EXIT WHEN NOT queen._cancel_children(r_spawn);
-    END LOOP;
-    PERFORM queen._run_check(k) FROM queen.job_checks k
-    WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0 AND k.cancels) IS TRUE;
-    PERFORM queen._record_caught(e.partition_id, e."offset", e.name);
-    WITH children AS (
-        DELETE FROM queen.job_children c
-        WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name RETURNING c.key
-    )
-    DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c));
-    DELETE FROM queen.job_checks k
-    WHERE k.partition_id = e.partition_id AND k."offset" = e."offset" AND k.name = e.name AND (k.item > 0) IS TRUE;
-    DELETE FROM queen.job_child_counts c WHERE c.partition_id = e.partition_id AND c."offset" = e."offset" AND c.name = e.name;
-    DELETE FROM queen.job_spawns s WHERE s.partition_id = e.partition_id AND s."offset" = e."offset" AND s.name = e.name;
 END $$;
 
 -- Identifies the latest rewind of the job of a message, or returns NULL if it has had none.

@@ -45,6 +45,7 @@ DECLARE
     s queen.job_spawns;
 BEGIN
     PERFORM queen._check_entry_name(p_name), queen._check_timer_key(p_queue, '-');
+    PERFORM queen._free_spawn_name(j, p_name) WHERE queen._is_forgotten(j.journal_id, j.journal_offset, p_name);
     e.kind := 'spawn';
     e.name := p_name;
     e.state := 'started';

@@ -25,6 +25,8 @@ BEGIN
     IF w.kind = 'signal_wait' THEN
         v_is_complete := EXISTS (
             SELECT FROM queen._entry(w.partition_id, w."offset", 'signal', w.name, 0) s WHERE s.created_at <= v_deadline);
+    ELSIF w.kind = 'rewind' THEN -- see forgotten_spawns.sql
+        v_is_complete := NOT EXISTS (SELECT FROM queen._child_counts(w.partition_id, w."offset", w.name));
     ELSIF w.kind = 'child_wait' THEN
         w.value := (
             SELECT json_build_object('completed', c.completed, 'failed', c.failed)
@@ -86,7 +88,8 @@ CREATE OR REPLACE FUNCTION queen._wait_document(w queen.job_journal) RETURNS jso
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     RETURN CASE WHEN w.kind IS NOT NULL
-        THEN json_build_object('kind', w.kind, 'name', w.name, 'until', CASE WHEN w.until IS NOT NULL THEN queen._utc_ms(w.until) END) END;
+        THEN json_build_object('kind', CASE w.kind WHEN 'rewind' THEN 'child_wait' ELSE w.kind END, 'name', w.name,
+            'until', CASE WHEN w.until IS NOT NULL THEN queen._utc_ms(w.until) END) END;
 END $$;
 
 -- Explains the wait of a postponed job, or returns NULL fields if it has none.
@@ -98,10 +101,12 @@ DECLARE
     r queen.job_wait_row;
 BEGIN
     r.waits_until := w.until;
-    r.cause := CASE w.kind WHEN 'sleep' THEN 'sleep' WHEN 'signal_wait' THEN 'signal' WHEN 'child_wait' THEN 'children' END;
+    r.cause := CASE w.kind WHEN 'sleep' THEN 'sleep' WHEN 'signal_wait' THEN 'signal' WHEN 'child_wait' THEN 'children'
+        WHEN 'rewind' THEN 'children' END;
     r.explanation := CASE w.kind
         WHEN 'sleep' THEN format('It is in the sleep %s until %s.', to_json(w.name), queen._utc_seconds(w.until))
         WHEN 'signal_wait' THEN format('It waits for the signal %s%s.', to_json(w.name), v_timeout)
+        WHEN 'rewind' THEN format('It waits until the children %s, which a rewind has canceled, have ended.', to_json(w.name))
         WHEN 'child_wait' THEN (
             SELECT format('It waits for %s of its %s children %s%s.', c.unfinished, c.total, to_json(w.name), v_timeout)
                 || CASE WHEN EXISTS (

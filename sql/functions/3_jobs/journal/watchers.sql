@@ -126,7 +126,7 @@ BEGIN
         RETURNING d.partition_id, d."offset", d.kind, d.name, d.kind = 'child_wait' AND NOT d.reopened AS has_waited
     )
     SELECT count(*) AS entries,
-        array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind = 'spawn') AS parents,
+        array_agg(DISTINCT ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.kind IN ('spawn', 'rewind')) AS parents,
         array_agg(ROW(e.partition_id, e."offset")::queen._journal_key) FILTER (WHERE e.has_waited) AS waiters,
         array_agg(e.name) FILTER (WHERE e.has_waited) AS waits,
         ARRAY(

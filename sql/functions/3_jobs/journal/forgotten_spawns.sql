@@ -1,0 +1,155 @@
+/*
+ * A rewind replaces the entry of each spawn that it forgets with one of the kind rewind, and leaves the spawn's other rows. Checks with
+ * the name rewind then cancel its children, wait until they have ended, and delete those rows.
+ *
+ * The entry is a wait that is over when the rows are gone. Until then, each run of the job is postponed before its first call, so the
+ * new children cannot overtake the old ones. The entry's position 0 keeps it out of all lists.
+ */
+
+-- Forgets a spawn, whose entry e the caller has deleted.
+CREATE OR REPLACE FUNCTION queen._forget_spawn(e queen.job_journal) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
+    VALUES (e.partition_id, e."offset", clock_timestamp(), 0, 0, 0, false, false, 'rewind', e.name, 'waiting');
+    INSERT INTO queen.job_checks (partition_id, "offset", name) VALUES (e.partition_id, e."offset", 'rewind');
+END $$;
+
+-- Reports whether a rewind has forgotten the spawn with this name, and the job has not started it afresh.
+CREATE OR REPLACE FUNCTION queen._is_forgotten(p_partition_id uuid, p_offset bigint, p_name text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT EXISTS (SELECT FROM queen._entry(p_partition_id, p_offset, 'rewind', p_name, 0))
+$$;
+
+-- Returns the forgotten spawns of a journal whose rows still exist. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._forgotten_spawns(p_partition_id uuid, p_offset bigint) RETURNS SETOF queen.job_spawns
+LANGUAGE sql STABLE AS $$
+    SELECT s.* FROM queen.job_journal e CROSS JOIN LATERAL (
+        SELECT * FROM queen.job_spawns x WHERE x.partition_id = e.partition_id AND x."offset" = e."offset" AND x.name = e.name OFFSET 0) s
+    WHERE e.partition_id = p_partition_id AND e."offset" = p_offset AND e.state = 'waiting' AND (e.kind = 'rewind') IS TRUE
+$$;
+
+/*
+ * Cancels or deletes some forgotten children, and returns the next request, or NULL fields.
+ *
+ * Locks:     each forgotten spawn, because a worker that has lost its lease may be adding a chunk; then as _cancel_children or
+ *            _delete_spawn_step.
+ * Bounds:    as one of those, and the failed children of each spawn that has no unfinished ones.
+ */
+CREATE OR REPLACE FUNCTION queen._check_rewind(k queen.job_checks) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_spawn queen.job_checks := k;
+    v_waits boolean := false;
+BEGIN
+    FOR r_spawn.name IN SELECT s.name FROM queen._forgotten_spawns(k.partition_id, k."offset") s LOOP
+        PERFORM FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.name = r_spawn.name FOR UPDATE;
+        IF queen._cancel_children(r_spawn) THEN
+            NULL;
+        ELSIF NOT queen._has_spawn_ended(r_spawn) THEN
+            v_waits := true;
+            CONTINUE;
+        ELSIF queen._delete_spawn_step(r_spawn) THEN
+            INSERT INTO queen.job_checks (partition_id, "offset") VALUES (k.partition_id, k."offset"); -- it wakes the job
+        END IF;
+        k.due_at := clock_timestamp();
+        RETURN k;
+    END LOOP;
+    RETURN CASE WHEN v_waits THEN k END;
+END $$;
+
+-- Reports whether the children of the spawn k.name have ended. A cancellation or redrive that has not been checked can undo that.
+CREATE OR REPLACE FUNCTION queen._has_spawn_ended(k queen.job_checks) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT c.unfinished = 0 FROM queen._child_counts(k.partition_id, k."offset", k.name) c) AND NOT EXISTS (
+        SELECT FROM queen.job_checks x
+        WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name
+          AND (x.item > 0 AND (x.cancels OR x.redriven)) IS TRUE);
+END $$;
+
+/*
+ * Deletes rows of the spawn k.name, and reports whether none is left. The dead letters of its children stay caught.
+ *
+ * Locks:     those rows; the dead letters SKIP LOCKED.
+ * Bounds:    1,000 children.
+ */
+CREATE OR REPLACE FUNCTION queen._delete_spawn_step(k queen.job_checks) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_items integer[];
+BEGIN
+    WITH children AS (
+        DELETE FROM queen.job_children c WHERE c.ctid = ANY (ARRAY(
+            SELECT x.ctid FROM queen.job_children x
+            WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name ORDER BY x.item LIMIT 1000))
+        RETURNING c.item, c.key
+    ), keys AS (
+        DELETE FROM queen.job_child_keys x WHERE x.key = ANY (ARRAY(SELECT c.key FROM children c))
+    )
+    SELECT coalesce(array_agg(c.item), '{}') INTO v_items FROM children c;
+    WITH watches AS (
+        DELETE FROM queen.job_checks d
+        WHERE d.partition_id = k.partition_id AND d."offset" = k."offset" AND d.name = k.name AND d.item = ANY (v_items)
+        RETURNING d.watched_id, d.watched_offset
+    )
+    UPDATE queen.log_dlq d SET caught = true
+    WHERE d.ctid = ANY (ARRAY(
+        SELECT l.ctid FROM watches w CROSS JOIN LATERAL (
+            SELECT x.ctid FROM queen.log_dlq x WHERE x.partition_id = w.watched_id AND x."offset" = w.watched_offset AND x.caught IS NULL
+            FOR NO KEY UPDATE SKIP LOCKED) l
+        WHERE w.watched_offset >= 0));
+    IF cardinality(v_items) = 1000 THEN
+        RETURN false;
+    END IF;
+    DELETE FROM queen.job_child_counts c WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.name = k.name;
+    DELETE FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset" AND s.name = k.name;
+    RETURN true;
+END $$;
+
+/*
+ * Ends a leased job's waits for forgotten spawns that are gone, and returns the milliseconds for which the others postpone it, or 0.
+ * A check wakes it earlier.
+ *
+ * Locks:     the entries of those waits.
+ */
+CREATE OR REPLACE FUNCTION queen._await_forgotten(j queen._held_job) RETURNS integer
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.job_journal e
+    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.state = 'waiting'
+      AND (CASE WHEN e.kind = 'rewind' THEN (queen._current_wait(e)).state = 'completed' END) IS TRUE;
+    RETURN CASE WHEN EXISTS (
+        SELECT FROM queen.job_journal e
+        WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.state = 'waiting' AND (e.kind = 'rewind') IS TRUE)
+        THEN 3600000 ELSE 0 END;
+END $$;
+
+/*
+ * Frees the name of a forgotten spawn at once, for a worker that has ignored the postponement, as those of release 9 do. The
+ * children are canceled, but may not have ended.
+ *
+ * Locks:     the advisory lock of the checks, then as _cancel_children, _run_check and _delete_spawn_step.
+ * Bounds:    the children.
+ */
+CREATE OR REPLACE FUNCTION queen._free_spawn_name(j queen._held_job, p_name text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    k queen.job_checks;
+BEGIN
+    PERFORM pg_advisory_xact_lock(queen._lock_id('job_checks'));
+    DELETE FROM queen.job_journal e
+    WHERE e.partition_id = j.journal_id AND e."offset" = j.journal_offset AND e.kind = 'rewind' AND e.name = p_name COLLATE "C"
+    RETURNING e.partition_id, e."offset", e.name INTO k.partition_id, k."offset", k.name;
+    IF NOT FOUND THEN
+        RETURN;
+    END IF;
+    LOOP
+        EXIT WHEN NOT queen._cancel_children(k);
+    END LOOP;
+    PERFORM queen._run_check(x) FROM queen.job_checks x
+    WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item > 0 AND x.cancels) IS TRUE;
+    LOOP
+        EXIT WHEN queen._delete_spawn_step(k);
+    END LOOP;
+END $$;
