@@ -1,8 +1,10 @@
 package httpapi_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,6 +137,11 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	require.Equal(t, secret, string(apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, `,"step":"a"`)).Entries[0].Value))
 	require.Equal(t, `"secret"`, string(apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"signal_wait","name":"go"`)).Entry.Value))
 	require.Equal(t, `"secret"`, string(childrenOf(ts, reference)[1].Output))
+	outputs := []json.RawMessage{json.RawMessage(`"secret"`), json.RawMessage(`"secret"`)}
+	const awaitChildren = `,"kind":"child_wait","name":"parts"`
+	require.Equal(t, outputs, apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, awaitChildren)).Entry.Outputs)
+	entries := apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, "")).Entries
+	require.Equal(t, outputs, entries[slices.IndexFunc(entries, func(e wire.JournalEntry) bool { return e.Kind == "child_wait" })].Outputs)
 
 	keyless := apitest.NewServerOn(t, ts.DB)
 	for _, r := range []apitest.Response{
@@ -144,6 +151,31 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 		require.Equal(t, http.StatusServiceUnavailable, r.Status, "%.200s", r.Body)
 	}
 	require.True(t, apitest.DecodeOK[wire.JournalPage](t, keyless.Get("/api/v1/jobs/"+reference+"/journal")).Entries[1].Encrypted)
+	require.Empty(t, apitest.DecodeOK[wire.AwaitResponse](t, postJournal(keyless, "await", m, awaitChildren)).Entry.Outputs, "a worker gets no envelope")
+}
+
+func TestJournalKeepsTheOrderOfCallsAndPostponesARewoundJob(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	reference, m := startJob(ts)
+	apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"d","call":4,"error":"busy","mayRetry":true`))
+	apitest.DecodeOK[wire.AwaitResponse](t, postJournal(ts, "await", m, `,"kind":"sleep","name":"c","call":3,"timeoutMs":0`))
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, `,"name":"b","call":2,"queue":"child","position":0,"last":true,"jobs":[{"payload":1}]`))
+	apitest.DecodeOK[wire.RecordResultResponse](t, postJournal(ts, "record", m, `,"name":"a","call":1`))
+	var calls []string
+	for _, e := range apitest.DecodeOK[wire.JournalPage](t, ts.Get("/api/v1/jobs/"+reference+"/journal")).Entries {
+		calls = append(calls, fmt.Sprint(e.Name, e.Call))
+	}
+	require.Equal(t, []string{"a1", "b2", "c3", "d4"}, calls)
+	retrying := apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, "")).Retrying
+	require.Len(t, retrying, 1)
+	require.EqualValues(t, 4, retrying[0].Call)
+
+	ts.Take("child", "")
+	ackJob(ts, m, `"status":"dlq"`)
+	require.Len(t, apitest.DecodeOK[wire.RedriveJobResponse](t, ts.Post("/api/v1/jobs/"+reference+"/redrive", `{"fromStep":"b"}`)).Kept, 1)
+	m = ts.Take("q", "").Messages[0]
+	require.Positive(t, apitest.DecodeOK[wire.OpenJournalResponse](t, postJournal(ts, "open", m, "")).PostponeMs)
 }
 
 func TestErrorsInAnEncryptedJournal(t *testing.T) {

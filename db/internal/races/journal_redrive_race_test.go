@@ -1,6 +1,7 @@
 package races
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -41,4 +42,53 @@ func TestCancelHookFollowsAnUncommittedFirstStep(t *testing.T) {
 	r.Wants(r.A, postponeJob, "true")
 	runChecks(r)
 	require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))
+}
+
+// The parent's cancellation or rewind cannot see the duplicate of its child, whose transaction commits later.
+func TestUncommittedDuplicateOutlivesTheChild(t *testing.T) {
+	const (
+		spawn = `SELECT queen.log_spawn_jobs_v1(h.id, h.at, h.lease, 'parts', 0, true, 'sole', '{1}', '[{"uniqueKey": "k"}]', '{1}') FROM held h`
+		fail  = `SELECT queen.ack_v1(h.id, ARRAY[h.txn], h.lease, NULL, 'dlq') FROM held h`
+	)
+	for name, ending := range map[string][]string{
+		"cancellation": {`SELECT queen.cancel_job_v1(h.reference) FROM held h`},
+		"rewind":       {fail, `SELECT queen.redrive_job_v1(h.reference, 'parts') FROM held h`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newJournalRace(t, `{}`)
+			r.Exec(`SELECT queen.ensure_job_queue_v1('sole'), queen.enqueue_v1('q', '1')`)
+			r.Exec(leaseJob)
+			r.Exec(spawn)
+			r.A.Exec(t, `BEGIN`)
+			r.Wants(r.A, `SELECT j.duplicate::text FROM queen.enqueue_v2('sole', '2', '{"uniqueKey": "k"}') j`, "true")
+			for _, sql := range ending {
+				r.Exec(sql)
+			}
+			runChecks(r)
+			r.A.Exec(t, `COMMIT`)
+			runChecks(r)
+			r.Exec(`SELECT queen.log_fire_timers_step_v1()`)
+			r.Wants(r.B, `SELECT string_agg(p.payload::text, ' ') FROM queen.pop_v2('sole', 10) p`, "2")
+			require.Zero(t, enginetest.Scalar[int](t, r.DB, `SELECT count(*) FROM queen.log_timers`))
+		})
+	}
+}
+
+// A worker that has lost its lease commits a chunk of children after the rewind of their spawn.
+func TestRewindCancelsTheChildrenOfALateChunk(t *testing.T) {
+	const chunk = `SELECT (queen.log_spawn_jobs_v1(h.id, h.at, h.lease, 'parts', %d, false, 'part', '{1}', '[{}]', '{1}') ->> 'pushed') FROM held h`
+	r := newJournalRace(t, `{}`)
+	r.Exec(`SELECT queen.ensure_job_queue_v1('part'), queen.enqueue_v1('q', '1')`)
+	r.Exec(leaseJob)
+	r.Wants(r.A, fmt.Sprintf(chunk, 0), "1")
+	r.A.Exec(t, `BEGIN`)
+	r.Wants(r.A, fmt.Sprintf(chunk, 1), "1")
+	r.Exec(`SELECT queen.ack_v1(h.id, ARRAY[h.txn], h.lease, NULL, 'dlq') FROM held h`)
+	r.Exec(`SELECT queen.redrive_job_v1(h.reference, 'parts') FROM held h`)
+	runChecks(r)
+	r.A.Exec(t, `COMMIT`)
+	runChecks(r)
+	runChecks(r)
+	r.Wants(r.B, `SELECT count(*)::text FROM queen.pop_v2('part', 10)`, "0")
+	require.Zero(t, enginetest.Scalar[int](t, r.DB, `SELECT count(*) FROM queen.job_children`))
 }

@@ -51,17 +51,22 @@ DECLARE
     v_rows bigint := (SELECT count(*) FROM queen.job_children) + (SELECT count(*) FROM queen.job_child_keys);
 BEGIN
     PERFORM pg_temp.spawn('many', 'late', ARRAY(SELECT generate_series(1, 30)), '{"delayMs": 3600000}', p_name => 'late');
-    PERFORM pg_temp.spawn('many', 'now', ARRAY(SELECT generate_series(1, 1000)), p_last => false), pg_temp.spawn('many', 'now', '{0}', p_position => 1000);
     PERFORM pg_temp.await('other', 'signal_wait', 'go'), pg_temp.end_job('many', 0, 'dlq'), pg_temp.run_checks(), pg_temp.rewind(v_ref, 'late');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'late'), 30, 'after the rewind');
     PERFORM pg_temp.is(pg_temp.resume('many'), true, 'postponed');
     PERFORM queen.log_check_jobs_step_v1(5);
     PERFORM queen.signal_job_v1(v_other, 'go');
     PERFORM queen.log_check_jobs_step_v1(5);
-    ASSERT (SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'late') >= 25, 'a step has canceled too many';
+    PERFORM queen.log_check_jobs_step_v1(5); -- a step has a time limit
+    ASSERT (SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'late') >= 20, 'a step has canceled too many';
     ASSERT NOT EXISTS (SELECT FROM queen.get_job_v2(v_other) j WHERE j.run_at > clock_timestamp()), 'the signal has not woken its job';
-    PERFORM pg_temp.run_checks(), pg_temp.run_checks(), pg_temp.is(pg_temp.resume('many'), false, 'woken'), pg_temp.is(pg_temp.take('now'), '', 'canceled');
+    PERFORM pg_temp.run_checks(), pg_temp.run_checks(), pg_temp.is(pg_temp.resume('many'), false, 'woken');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.log_timers t WHERE t.queue = 'late'), 0, 'timers');
+
+    -- These need several steps to cancel, and to delete.
+    PERFORM pg_temp.spawn('many', 'now', ARRAY(SELECT generate_series(1, 1000)), p_last => false), pg_temp.spawn('many', 'now', '{0}', p_position => 1000);
+    PERFORM pg_temp.end_job('many', 0, 'dlq'), pg_temp.rewind(v_ref, 'parts'), pg_temp.is(pg_temp.resume('many'), true, 'postponed again');
+    PERFORM pg_temp.run_checks(), pg_temp.run_checks(), pg_temp.is(pg_temp.resume('many'), false, 'woken again'), pg_temp.is(pg_temp.take('now'), '', 'canceled');
     PERFORM pg_temp.is((SELECT count(*) FROM queen.job_children) + (SELECT count(*) FROM queen.job_child_keys), v_rows, 'rows');
 END $$;
 

@@ -1,5 +1,5 @@
 /*
- * A job whose unique key is held is usually a duplicate, and nothing is stored. In three cases it becomes a timer instead, which
+ * A job whose unique key is held is usually a duplicate, and nothing is stored. In four cases it becomes a timer instead, which
  * is decided when it is due. Timers fire under READ COMMITTED, and only after the enqueue has committed. The timer's key_role
  * tells the case:
  *
@@ -12,6 +12,7 @@
  *   the commit, or above READ COMMITTED may have ended already. If a job with the key still waits after the commit, the timer is
  *   deleted. Otherwise it follows the holder. Each transaction has its own timer, so duplicates wait for nothing, and nothing waits
  *   for them.
+ * - repeats_child. The job is a duplicate of a child, and runs only if the parent has canceled that; see journal/shared_children.sql.
  */
 
 /*
@@ -63,7 +64,8 @@ BEGIN
             holder := r.reference;
             IF p_in_transaction AND r.is_own IS NOT TRUE
                AND (r.state <> 'running' OR current_setting('transaction_isolation') <> 'read committed') THEN
-                PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r.reference, r.state);
+                PERFORM queen._store_repeat(p_tenant_id, p_queue, job, r.reference,
+                    CASE WHEN r.state = 'running' THEN 'repeats_running' ELSE 'repeats_waiting' END, p_sealed => false, p_producer_sub => NULL);
             END IF;
         END IF;
         RETURN NEXT;
@@ -85,19 +87,26 @@ BEGIN
     RETURN r;
 END $$;
 
--- Stores the timer of a duplicate in an application's transaction, unless the transaction has one for that holder.
-CREATE OR REPLACE FUNCTION queen._store_repeat(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_holder text, p_state text)
-RETURNS void
+-- Returns the key of this transaction's timer for a duplicate of p_holder.
+CREATE OR REPLACE FUNCTION queen._repeat_key(p_holder text, p_role text) RETURNS text
+LANGUAGE sql VOLATILE AS $$
+    SELECT concat('%repeat/', pg_current_xact_id(), '/', queen._hash_uuid(p_holder), CASE WHEN p_role = 'repeats_child' THEN '/child' END)
+$$;
+
+-- Stores the timer of a duplicate and returns its reference, or returns NULL if the transaction has one for that holder.
+CREATE OR REPLACE FUNCTION queen._store_repeat(p_tenant_id uuid, p_queue text, r_job queen._new_job, p_holder text, p_role text,
+    p_sealed boolean, p_producer_sub text) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
-    r_job.timer_key := concat('%repeat/', pg_current_xact_id(), '/', queen._hash_uuid(p_holder));
+    r_job.timer_key := queen._repeat_key(p_holder, p_role);
     PERFORM FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue AND t.timer_key = r_job.timer_key;
-    IF NOT FOUND THEN
-        r_job.id := NULL; -- a duplicate does not take its id
-        r_job.repeated_job := p_holder;
-        r_job := queen._as_key_timer(r_job, CASE WHEN p_state = 'running' THEN 'repeats_running' ELSE 'repeats_waiting' END);
-        PERFORM queen._schedule_job(p_tenant_id, p_queue, r_job, false, NULL, nextval('queen.log_timers_id_seq'));
+    IF FOUND THEN
+        RETURN NULL;
     END IF;
+    r_job.id := NULL; -- a duplicate does not take its id
+    r_job.repeated_job := p_holder;
+    RETURN (queen._schedule_job(p_tenant_id, p_queue, queen._as_key_timer(r_job, p_role), p_sealed, p_producer_sub,
+        nextval('queen.log_timers_id_seq'))).reference;
 END $$;
 
 -- Returns when a timer that has waited for a job since p_since is examined again: after a tenth of that time, and at most a minute.
@@ -161,6 +170,8 @@ DECLARE
     r_first queen.log_timers;
     v_holder text;
     v_state text;
+    v_waiter text; -- the first, if it is due
+    v_turn text; -- the decision for a duplicate that must run
     j queen.job_row_v2;
 BEGIN
     SELECT * INTO r_first FROM queen._first_waiter(t.tenant_id, t.queue, t.unique_key);
@@ -171,11 +182,24 @@ BEGIN
     WHERE k.tenant_id = t.tenant_id AND k.queue = t.queue AND k.key = t.unique_key;
     IF t.key_role = 'awaits' THEN
         RETURN CASE WHEN v_holder IS NULL THEN 'take' ELSE 'wait' END;
-    ELSIF r_first.deliver_at <= clock_timestamp() THEN
+    ELSIF t.key_role = 'repeats_child' THEN
+        j := queen._job_status(t.tenant_id, t.repeated_job, p_group => NULL);
+        IF j.state NOT IN ('canceling', 'canceled', 'unknown') THEN
+            RETURN CASE WHEN queen._is_holding(j.state) THEN 'wait' ELSE 'drop' END;
+        END IF;
+    END IF;
+    IF r_first.deliver_at <= clock_timestamp() THEN
+        v_waiter := queen._encode_reference(r_first.queue, r_first.partition, r_first.transaction_id, p_offset => NULL,
+            p_deliver_at => r_first.deliver_at);
+    END IF;
+    v_turn := CASE WHEN v_waiter IS NULL THEN 'take' ELSE 'wait' END;
+    IF v_waiter IS NOT NULL AND queen._can_rely_on(t, v_waiter) THEN
         RETURN 'drop';
     ELSIF v_holder IS NOT NULL AND NOT queen._is_ending(t.tenant_id, v_holder, v_state)
         AND NOT queen._has_worker(t.tenant_id, v_holder) THEN
-        RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) THEN 'wait' ELSE 'drop' END;
+        RETURN CASE WHEN queen._may_be_starting(t.tenant_id, v_holder) OR NOT queen._can_rely_on(t, v_holder) THEN 'wait' ELSE 'drop' END;
+    ELSIF t.key_role = 'repeats_child' THEN
+        RETURN v_turn;
     END IF;
     -- The caller has the reference of the repeated job, so a later cancellation of that job applies to this request too. And a
     -- request during a run is dropped at every isolation level.
@@ -186,7 +210,15 @@ BEGIN
             CASE WHEN j.state = 'canceled' AND NOT j.expired THEN j.finished_at END) THEN 'drop'
         WHEN t.key_role = 'repeats_running' AND j.state IN ('running', 'completed', 'dead_letter')
             AND t.created_at BETWEEN j.started_at AND coalesce(j.finished_at, 'infinity') THEN 'drop'
-        ELSE 'take' END;
+        ELSE v_turn END;
+END $$;
+
+-- Reports whether a waiting job can do the work of a duplicate's timer. Its parent could cancel a child, unless the duplicate
+-- has repeated that one, and so has shared it.
+CREATE OR REPLACE FUNCTION queen._can_rely_on(t queen.log_timers, p_reference text) RETURNS boolean
+LANGUAGE plpgsql STABLE STRICT AS $$
+BEGIN
+    RETURN CASE WHEN p_reference = t.repeated_job THEN true ELSE (queen._unshared_child(t.tenant_id, p_reference)).item IS NULL END;
 END $$;
 
 -- Reports whether an open transaction may have popped a job that seems to wait, and may be running it already. Such a transaction

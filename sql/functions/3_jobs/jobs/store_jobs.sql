@@ -103,6 +103,7 @@ BEGIN
             ELSIF r.holder IS NOT NULL THEN
                 v_results[r_job.item] := ROW(r_job.item, r.holder, true, queen._referenced_id(p_tenant_id, r.holder))::queen.enqueued_job;
                 v_repeats_key[r_job.item] := true;
+                PERFORM queen._request_sharing(p_tenant_id, p_queue, r_job, r.holder, p_sealed, p_producer_sub);
             ELSE
                 v_rest := array_append(v_rest, r_job);
                 v_has_roles := v_has_roles OR r_job.key_role IS NOT NULL;

@@ -29,12 +29,12 @@ BEGIN
     IF v_name IS NULL THEN
         RETURN false;
     END IF;
-    -- A child that has further checks may have moved.
+    -- A child that has further checks may have moved, and the check of a shared one releases it.
     v_watches := ARRAY(
-        SELECT w.checks[1] FROM unnest(v_items) i (item) CROSS JOIN LATERAL (
+        SELECT w.checks[1] FROM unnest(v_children) i CROSS JOIN LATERAL (
             SELECT array_agg(x) AS checks FROM queen.job_checks x
             WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = v_name COLLATE "C" AND x.item = i.item) w
-        WHERE cardinality(w.checks) = 1);
+        WHERE i.name = v_name AND NOT i.shared AND cardinality(w.checks) = 1);
     v_runs := queen._child_runs(k, v_name, v_watches);
     IF v_runs <> '{}' THEN
         v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs];
@@ -134,7 +134,7 @@ BEGIN
             CROSS JOIN LATERAL (
                 SELECT c.item FROM queen.job_children c
                 WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
-                  AND (c.follows AND c.state IN ('unfinished', 'dead_letter')) IS TRUE
+                  AND (c.follows AND NOT c.shared AND c.state IN ('unfinished', 'dead_letter')) IS TRUE
                   AND (SELECT q.has_journals FROM queen.queues q WHERE q.id = (SELECT x.id FROM queen._named_queue(p_tenant_id, s.queue) x))
                 LIMIT 100000) c
             CROSS JOIN LATERAL (
@@ -148,7 +148,7 @@ BEGIN
             SELECT s.partition_id, s."offset", s.name, c.item FROM spawn s CROSS JOIN LATERAL (
                 SELECT c.item FROM queen.job_children c
                 WHERE c.partition_id = s.partition_id AND c."offset" = s."offset" AND c.name = s.name
-                  AND (c.follows AND c.state = 'unfinished') IS TRUE
+                  AND (c.follows AND NOT c.shared AND c.state = 'unfinished') IS TRUE
                 OFFSET 0) c
             EXCEPT
             SELECT w.* FROM unnest(p_counted) u CROSS JOIN LATERAL (

@@ -98,16 +98,23 @@ END $$;
 -- Replaces all requests for the job or child of k with the next one, if that is needed.
 CREATE OR REPLACE FUNCTION queen._run_check(k queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timers text[]; -- those of the duplicates of a child
 BEGIN
     WITH taken AS (
         DELETE FROM queen.job_checks d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.job_checks x
             WHERE x.partition_id = k.partition_id AND x."offset" = k."offset" AND x.name = k.name AND (x.item BETWEEN k.item AND k.item)
             FOR UPDATE SKIP LOCKED))
-        RETURNING d.since, d.cancels, d.redrives
+        RETURNING d.since, d.cancels, d.redrives, d.timer_reference
     )
-    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives) INTO k.since, k.cancels, k.redrives
-    FROM taken t;
+    SELECT coalesce(max(t.since), k.since), coalesce(bool_or(t.cancels), false), bool_or(t.redrives),
+        array_agg(t.timer_reference) FILTER (WHERE k.item > 0 AND t.timer_reference IS NOT NULL)
+    INTO k.since, k.cancels, k.redrives, v_timers FROM taken t;
+    IF v_timers IS NOT NULL THEN
+        PERFORM queen._share_child(k, t.reference) FROM unnest(v_timers) t (reference);
+        k.timer_reference := NULL;
+    END IF;
     k.redriven := false;
     k.due_at := clock_timestamp() + least(greatest(clock_timestamp() - k.since, '20 ms'), '1 hour');
     k := CASE WHEN k.item > 0 THEN queen._follow_child(k) WHEN k.name = 'on_cancel' THEN queen._check_cancellation(k)

@@ -5,7 +5,7 @@
  * Does what _check_child does, but first redrives the child if that is requested. It keeps watching an expired child, so that
  * retention leaves its payload for as long as the parent could be redriven.
  *
- * Locks:     as _redrive_child and _check_child.
+ * Locks:     as _release_shared, or as _redrive_child and _check_child.
  */
 CREATE OR REPLACE FUNCTION queen._follow_child(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
@@ -14,6 +14,9 @@ DECLARE
     c queen.job_children;
     j queen.job_row_v2;
 BEGIN
+    IF (CASE WHEN k.cancels THEN queen._release_shared(k) END) THEN
+        RETURN NULL;
+    END IF;
     k.redriven := CASE WHEN k.redrives AND NOT k.cancels THEN NOT queen._redrive_child(k) ELSE false END;
     k.redrives := nullif(k.redriven, false);
     IF NOT k.redriven THEN
