@@ -458,7 +458,7 @@ class Waits(StepsCase):
             except DeadLetter as error:
                 return str(error)
 
-        job = self.task(body).enqueue(1)
+        job = self.task(body, rollout=0).enqueue(1)
         job.send_signal("go", {"to": 7})
         with self.working():
             self.assertRegex(job.wait(PATIENCE), "signal 'go' does not match.*to: expected str")
@@ -697,7 +697,7 @@ class Async(StepsCase):
 
         job = self.task(body, retry_limit=1).enqueue(1)
         with self.assertLogs("regent", "ERROR"), self.working():
-            self.dead_letter(job, "step 'hang' was canceled.*inside the step", attempts=2)
+            self.dead_letter(job, "step 'hang' was canceled.*give the step a timeout", attempts=2)
         self.assertEqual(self.ran, [])
 
     def test_waits_for_children_overlap_each_other_and_spawns(self) -> None:

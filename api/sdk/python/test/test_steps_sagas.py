@@ -77,7 +77,7 @@ class Sagas(StepsCase):
         self.assertEqual((self.ran, len(keys)), (["quote", "hotel", "undo", "hotel", "car"], 2))
 
     def test_a_signal_of_the_wrong_type_can_be_sent_again(self) -> None:
-        job = self.task(lambda _: wait_for_signal("go", int)).enqueue(1)
+        job = self.task(lambda _: wait_for_signal("go", int), rollout=0).enqueue(1)
         job.send_signal("go", "seven")
         self.run_until(job, "dead_letter")
         job.redrive()
@@ -86,7 +86,7 @@ class Sagas(StepsCase):
         self.assertEqual(job.wait(PATIENCE), 7)
 
     def test_a_signal_of_the_wrong_type_can_be_sent_again_before_the_redrive(self) -> None:
-        job = self.task(lambda _: wait_for_signal("go", int)).enqueue(1)
+        job = self.task(lambda _: wait_for_signal("go", int), rollout=0).enqueue(1)
         job.send_signal("go", "seven")
         self.run_until(job, "dead_letter")
         self.assertEqual([job.send_signal("go", 7), job.send_signal("go", 8)], [False, True])

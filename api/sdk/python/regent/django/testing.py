@@ -20,7 +20,9 @@ from .._sql._statements import job, set_output
 from .._tasks._function import MISMATCH
 from .._tasks._handler import encode_result
 from .._tasks._task import BaseTask
+from .._worker._call import current_cancellation
 from .._worker._current_job import CurrentJob, as_current_job
+from .._worker._lease import Cancellation
 from ..testing import message as new_message
 from ..testing._journal import skips
 from ._client import regent
@@ -82,9 +84,9 @@ FROM json_to_record(CAST($1 AS text)::json)
 def run_tasks(*queues: str, scheduled: bool = False) -> int:
     """Run the jobs of these queues, or of all, including those that they enqueue. Return how many have succeeded.
 
-    They run one at a time on the test's connection, without a server or a timeout, so it also works in a TestCase. The
-    first error is raised after it has been recorded, and the next call makes the retry, if the queue allows one, or
-    calls on_failure. A job that is not understood fails at once.
+    They run one at a time on the test's connection, without a server or the task's timeout, so it also works in a
+    TestCase. The first error is raised after it has been recorded, and the next call makes the retry, if the queue
+    allows one, or calls on_failure. A job that is not understood fails at once.
     scheduled makes the jobs due that are waiting for their time when the call begins. It also ends every sleep and the
     delay of every child, and lets a wait time out when nothing else can run.
     """
@@ -142,7 +144,7 @@ def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
 
 def _run(task: BaseTask[Any, Any], message: Message) -> bool:
     try:
-        with _keeping_progress(message), _survivable():
+        with _keeping_progress(message), _survivable(), current_cancellation.set(Cancellation()):
             _call(task, message)
     except Postpone as postponed:
         _end(message, "retry", delay=postponed.delay_ms)

@@ -74,7 +74,8 @@ print(job_of(note_once.enqueue("once")).wait().return_value)"""
         self.wait_for(lambda: {"cleaned up", "periodic"} <= set(self.notes()))
         self.sql("DELETE FROM shop_note WHERE text IN ('cleaned up', 'periodic')")
         self.assertEqual(self.finish(web, "special", "exit")["errors"], ["SystemExit: 3"] * 3)
-        self.assertIn("HandlerTimeout", self.finish(web, "overrun")["errors"][0])
+        self.assertIn("HandlerTimeout", self.finish(web, "overrun", True)["errors"][0])
+        self.assertEqual(self.finish(web, "overrun", False)["status"], "SUCCESSFUL")
 
         # Newer code has another task, and another argument. The last job fails inside its function.
         calls = {"task": "shop.tasks.later"}, {"kwargs": {"name": "Ada", "title": "Dr"}}, {"args": [7]}

@@ -83,6 +83,14 @@ class InDatabase(TestCase):
         self.run_jobs()
         self.assertCountEqual(notes(), ["room", "release room"])
 
+    def test_the_hook_sees_the_children_and_force_skips_it(self) -> None:
+        jobs = [job_of(tasks.assemble.enqueue()) for _ in range(2)]
+        self.run_jobs()
+        self.assertEqual(jobs[0].cancel().state, "canceling")
+        jobs[1].cancel(force=True)
+        self.run_jobs()
+        self.assertEqual(([job.status().state for job in jobs], notes()), (["canceled"] * 2, ["release [1.0, 0.5]"]))
+
     def test_a_task_without_the_option(self) -> None:
         tasks.lacks_steps.enqueue()
         with self.assertLogs(level="ERROR"):

@@ -85,6 +85,17 @@ def reserve() -> int:
     return regent.wait_for_signal("nights", int)
 
 
+def release_parts(canceled: Any) -> None:
+    write(f"release {[child.output for name in ('parts', 'later') for child in canceled.job.children(name)]}")
+
+
+@task
+@options(steps=True, on_cancel="pipeline.tasks.release_parts")
+def assemble() -> None:
+    spawn_many(invert, "parts", [(1,), (2,)]).wait()
+    regent.wait_for_signal("never")
+
+
 @task
 def lacks_steps() -> None:
     write("never")

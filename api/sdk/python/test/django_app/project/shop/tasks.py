@@ -103,8 +103,9 @@ def hold(text: str) -> None:
 
 
 @task(queue_name="limited")
-def overrun() -> None:
+def overrun(asks: bool) -> bool:
     time.sleep(0.02)
+    return asks and regent.canceled()
 
 
 @task
