@@ -117,9 +117,13 @@ class Cancellations(EndingsCase):
 
         helper, may_end = self.task(lambda _: may_end.wait(PATIENCE), "helper", steps=False), threading.Event()
 
+        def end_helper() -> None:
+            eventually(job_canceled)
+            time.sleep(1.5)  # wait polls at least once in this time
+            may_end.set()
+
         def body(_: int) -> None:
-            watcher = functools.partial(contextvars.copy_context().run, eventually, job_canceled)
-            threading.Thread(target=lambda: (watcher(), time.sleep(1.5), may_end.set())).start()
+            threading.Thread(target=contextvars.copy_context().run, args=[end_helper]).start()
             step("book", book)
             sleep("later", HOUR)
 
@@ -171,7 +175,7 @@ class Cancellations(EndingsCase):
                 self.regent.within(self.database).cancel_job(jobs[1].reference, force=True)
             for job in jobs:
                 self.await_state(job, "canceled")
-        self.assertEqual(self.regent.jobs(task=f"{self.name}.on_cancel").count().total, 0)
+        self.assertCountEqual(self.ran, ["began", "told"] * 2)
         self.assertRaisesRegex(TypeError, "force must be", jobs[0].cancel, force="no")
 
 
@@ -184,6 +188,11 @@ class Timeouts(EndingsCase):
                 return step("undo", self.note(failure.error_type))
 
         return body
+
+    def returns_late(self) -> str:
+        self.ran.append("late")
+        eventually(canceled)
+        return "late"
 
     def test_a_plain_function_that_was_never_told_completes_late(self) -> None:
         def report(asks: bool) -> str:
@@ -261,10 +270,10 @@ class Timeouts(EndingsCase):
 
     def test_a_late_result_counts_and_the_job_goes_on_without_an_attempt(self) -> None:
         def plain(_: int) -> object:
-            return step("slow", lambda: [self.ran.append("plain"), eventually(canceled)]), step("next", lambda: 1)
+            return step("slow", self.returns_late), step("next", lambda: 1)
 
         async def hangs_afterward(_: int) -> None:
-            await asyncio.to_thread(step, "blocking", lambda: [self.ran.append("async"), eventually(canceled)])
+            await asyncio.to_thread(step, "blocking", self.returns_late)
             if canceled():
                 await hang()
 
@@ -272,7 +281,7 @@ class Timeouts(EndingsCase):
         with self.working():
             for job in [task.enqueue(1) for task in tasks]:
                 job.wait(PATIENCE)
-        self.assertCountEqual(self.ran, ["plain", "async"])
+        self.assertEqual(self.ran, ["late"] * 2)
 
     def test_a_timeout_outside_a_step_fails_the_attempt(self) -> None:
         async def body(_: int) -> None:
@@ -304,7 +313,7 @@ class Timeouts(EndingsCase):
         self.assertEqual(self.ran, [False, False, True])
 
     def test_a_plain_step_sees_its_own_timeout(self) -> None:
-        late = self.task(self.saga(lambda: [eventually(canceled), "late"][1], timeout=0.05), "late").enqueue(1)
+        late = self.task(self.saga(self.returns_late, timeout=0.05), "late").enqueue(1)
         rejected = self.task(self.saga(until_canceled, timeout=0.05), "rejected", retry_on=KeyError)
         invalid = self.task(lambda timeout: step("a", int, timeout=timeout), "invalid").enqueue_many([0, "1", True])
         with self.working_with_failures():
@@ -395,7 +404,7 @@ class Journals(EndingsCase):
         self.assertNotIn("children", self.ran)
 
     def test_a_value_that_cannot_be_decoded_waits_for_a_newer_worker(self) -> None:
-        def version(result_type: type, signal_type: type) -> Callable[[int], object]:
+        def version(result_type: type, signal_type: type) -> Callable[[int], Any]:
             def body(_: int) -> object:
                 with contextlib.suppress(Exception):  # that must not take another path
                     return step("a", lambda: "new", result_type=result_type), wait_for_signal("go", signal_type)
