@@ -30,21 +30,28 @@ func (q *Queries) AddKeySecret(ctx context.Context, arg AddKeySecretParams) erro
 }
 
 const cancelJob = `-- name: CancelJob :one
-SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output FROM queen.cancel_job_v1(
+SELECT state, queue, partition, transaction_id, partition_id, "offset", consumer_group, attempts, last_error, worker, run_at, limited, dead_letter_id, output FROM queen.cancel_job_v2(
     p_reference => $1::text,
-    p_group => $2::text,
-    p_tenant_id => $3::uuid)
+    p_force => $2::boolean,
+    p_group => $3::text,
+    p_tenant_id => $4::uuid)
 `
 
 type CancelJobParams struct {
 	Reference     string
+	Force         bool
 	ConsumerGroup *string
 	TenantID      *uuid.UUID
 }
 
 // CancelJob cancels a job for one group or for all, and returns its status.
 func (q *Queries) CancelJob(ctx context.Context, arg CancelJobParams) (JobRow, error) {
-	row := q.db.QueryRow(ctx, cancelJob, arg.Reference, arg.ConsumerGroup, arg.TenantID)
+	row := q.db.QueryRow(ctx, cancelJob,
+		arg.Reference,
+		arg.Force,
+		arg.ConsumerGroup,
+		arg.TenantID,
+	)
 	var i JobRow
 	err := row.Scan(
 		&i.State,
@@ -309,7 +316,7 @@ func (q *Queries) GetKeyHashing(ctx context.Context, arg GetKeyHashingParams) ([
 }
 
 const listCanceled = `-- name: ListCanceled :many
-SELECT partition_id, "offset" FROM queen.log_list_canceled_v1(
+SELECT partition_id, "offset", deferred FROM queen.log_list_canceled_v1(
     p_group => $1::text,
     p_partition_ids => $2::uuid[],
     p_first_offsets => $3::bigint[],
@@ -341,7 +348,7 @@ func (q *Queries) ListCanceled(ctx context.Context, arg ListCanceledParams) ([]C
 	var items []CanceledMessageRow
 	for rows.Next() {
 		var i CanceledMessageRow
-		if err := rows.Scan(&i.PartitionID, &i.Offset); err != nil {
+		if err := rows.Scan(&i.PartitionID, &i.Offset, &i.Deferred); err != nil {
 			return nil, err
 		}
 		items = append(items, i)

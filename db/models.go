@@ -43,6 +43,7 @@ type AnnouncementRow struct {
 type CanceledMessageRow struct {
 	PartitionID uuid.UUID
 	Offset      int64
+	Deferred    bool
 }
 
 // A partition returned by partitions_changed_v1. If no partition matches, one row with a null name carries the safe time.

@@ -309,7 +309,7 @@ CREATE TABLE queen.job_checks (
     needs_key boolean,
     -- The child is to run again, because its parent has been redriven.
     redrives boolean,
-    -- The queue of the job, if it waits for children that in turn wait for it.
+    -- The queue of the job, if it waits for children that in turn wait for it, or for a hook that is a dead letter.
     deadlocked_queue_id uuid
 ) WITH (autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX job_checks_deadlocked_idx ON queen.job_checks USING btree (deadlocked_queue_id) WHERE (deadlocked_queue_id IS NOT NULL);
@@ -401,8 +401,11 @@ CREATE TABLE queen.job_journal (
     failed_lease_id text COLLATE "C",
     -- The transaction in which the function of the step runs.
     begun_xid bigint,
+    -- The place of the entry among the calls of the job's function. A signal has that of the last entry before it. Without one, position counts.
+    call_number integer,
     CONSTRAINT job_journal_pkey PRIMARY KEY (partition_id, "offset", kind, name, number)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
+CREATE INDEX job_journal_call_idx ON queen.job_journal USING btree (partition_id, "offset", COALESCE(call_number, "position"), "position") WHERE ("position" > 0);
 CREATE INDEX job_journal_position_idx ON queen.job_journal USING btree (partition_id, "offset", "position") WHERE ("position" > 0);
 CREATE INDEX job_journal_waiting_idx ON queen.job_journal USING btree (partition_id, "offset", "position") WHERE (state = 'waiting'::text);
 
@@ -676,6 +679,8 @@ CREATE TABLE queen.log_cancellations (
     consumer_group text COLLATE "C" NOT NULL,
     -- If set, the row cancels the message only in the groups that have not started it by then. Its consumer_group is the byte 0x1f.
     expires_at timestamp with time zone,
+    -- final, or in the group of a task deferred (the job ends after its children and its hook) or forced (their hooks are skipped).
+    mode text COLLATE "C" NOT NULL DEFAULT 'final'::text,
     CONSTRAINT log_cancellations_apply TRIGGER DEFERRABLE INITIALLY DEFERRED,
     CONSTRAINT log_cancellations_pkey PRIMARY KEY (partition_id, "offset", consumer_group)
 );

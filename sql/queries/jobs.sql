@@ -7,8 +7,9 @@ SELECT * FROM queen.get_job_v2(
 
 -- name: CancelJob :one
 -- CancelJob cancels a job for one group or for all, and returns its status.
-SELECT * FROM queen.cancel_job_v1(
+SELECT * FROM queen.cancel_job_v2(
     p_reference => @reference::text,
+    p_force => @force::boolean,
     p_group => sqlc.narg('consumer_group')::text,
     p_tenant_id => sqlc.narg('tenant_id')::uuid);
 

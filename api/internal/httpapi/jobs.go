@@ -96,7 +96,7 @@ func (h *jobHandler) get(ctx context.Context, in *getJobInput) (*typedReply[wire
 	reply.Body.Details, err = readDocument[*wire.JobDetails](ctx, h.base, "describe a job", withErrors(h.keyring, func(ctx context.Context, q db.Querier) ([]byte, error) {
 		return q.DescribeJob(ctx, db.DescribeJobParams(args))
 	}))
-	if err != nil || !reply.Body.Waits() {
+	if err != nil || !reply.Body.Waits() && reply.Body.State != "canceling" {
 		return reply, err
 	}
 	rows, err := readValue(ctx, h.base, "explain a job", func(ctx context.Context, q db.Querier) ([]db.JobWaitRow, error) {
@@ -125,7 +125,7 @@ func (h *jobHandler) find(ctx context.Context, in *findJobInput) (*typedReply[wi
 func (h *jobHandler) cancel(ctx context.Context, in *cancelJobInput) (*typedReply[wire.Job], error) {
 	defer h.waiting.Poke() // the messages behind it may be ready now
 	return h.call(ctx, "cancel a job", &jobInput{in.Reference, in.ConsumerGroup}, h.pool.Write, func(ctx context.Context, q db.Querier, args db.GetJobV2Params) (db.JobRow, error) {
-		return q.CancelJob(ctx, db.CancelJobParams(args))
+		return q.CancelJob(ctx, db.CancelJobParams{Reference: args.Reference, Force: in.Force, ConsumerGroup: args.ConsumerGroup, TenantID: args.TenantID})
 	})
 }
 

@@ -211,7 +211,7 @@ func (h *jobWorkerHandler) cancellations(ctx context.Context, in *cancellationsI
 	})
 	canceled := make([]wire.CanceledMessage, len(rows))
 	for i, row := range rows {
-		canceled[i] = wire.CanceledMessage{PartitionID: row.PartitionID.String(), Offset: row.Offset}
+		canceled[i] = wire.CanceledMessage{PartitionID: row.PartitionID.String(), Offset: row.Offset, Deferred: row.Deferred}
 	}
 	return &typedReply[wire.CancellationsResponse]{wire.CancellationsResponse{Canceled: canceled}}, err
 }

@@ -92,3 +92,48 @@ func TestRewindCancelsTheChildrenOfALateChunk(t *testing.T) {
 	r.Wants(r.B, `SELECT count(*)::text FROM queen.pop_v2('part', 10)`, "0")
 	require.Zero(t, enginetest.Scalar[int](t, r.DB, `SELECT count(*) FROM queen.job_children`))
 }
+
+// A worker stalls in the transaction of a step, and loses its lease. Either the hook sees that step, or the step cannot commit.
+func TestCancelHookSeesEveryStepThatCommits(t *testing.T) {
+	const (
+		hooks  = `SELECT count(*) FROM queen.log_timers WHERE queue = 'q.on_cancel'`
+		record = `SELECT queen.record_result_v1(h.id, h.at, h.lease, 'car', '1')::text FROM held h`
+	)
+	setup := func(t *testing.T, definition string) enginetest.Race {
+		r := newJournalRace(t, definition)
+		r.Exec(`SELECT queen.define_job_queue_v1('q.on_cancel'), queen.enqueue_v1('q', '1')`)
+		r.Exec(leaseJob)
+		r.Exec(`SELECT queen.log_open_journal_v1(h.id, h.at, h.lease) FROM held h`)
+		return r
+	}
+	cancelAfterTheLease := func(r enginetest.Race) {
+		r.Wants(r.B, `SELECT j.state FROM held h, queen.cancel_job_v1(h.reference) j`, "canceling")
+		r.Exec(`UPDATE queen.log_open_messages SET due_at = now() - interval '1 s'`)
+		r.Exec(`UPDATE queen.log_consumers SET lease_expires_at = now() - interval '1 s' WHERE worker_id IS NOT NULL`)
+		runChecks(r)
+	}
+	for _, definition := range []string{`{"jobs": {"onCancel": true}}`, `{"ordered": true, "jobs": {"onCancel": true}}`} {
+		t.Run("before its commit "+definition, func(t *testing.T) {
+			r := setup(t, definition)
+			r.A.Exec(t, `BEGIN`)
+			r.Wants(r.A, record, "false")
+			cancelAfterTheLease(r)
+			require.Zero(t, enginetest.Scalar[int](t, r.DB, hooks))
+			r.A.Exec(t, `COMMIT`)
+			runChecks(r)
+			require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))
+		})
+		for level, code := range map[string]string{"READ COMMITTED": "QN409", "REPEATABLE READ": "40001"} {
+			t.Run("before its record under "+level+" "+definition, func(t *testing.T) {
+				r := setup(t, definition)
+				r.A.Exec(t, `BEGIN ISOLATION LEVEL `+level)
+				r.Wants(r.A, `SELECT count(*)::text FROM held`, "1")
+				cancelAfterTheLease(r)
+				require.Equal(t, 1, enginetest.Scalar[int](t, r.DB, hooks))
+				r.A.Go(record)
+				r.Fails(r.A, code)
+				r.A.Exec(t, `ROLLBACK`)
+			})
+		}
+	}
+}

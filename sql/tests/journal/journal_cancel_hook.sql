@@ -1,4 +1,5 @@
--- The hook on_cancel gets one job for each canceled job that has a journal.
+-- The hook on_cancel gets one job for each canceled job that has been delivered. Here the definition in force lacks the hook, so the
+-- job does not wait for it.
 BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
@@ -6,11 +7,7 @@ BEGIN;
 \ir ../lib/enqueue.sql
 \ir ../lib/journal.sql
 \ir ../lib/rewind.sql
--- Returns the payloads of the hook's jobs that have become ready.
-CREATE FUNCTION pg_temp.hooks(p_queue text) RETURNS text LANGUAGE sql AS $$
-    SELECT pg_temp.run_checks(), pg_temp.pass('1 second');
-    SELECT pg_temp.take(p_queue || '.on_cancel')
-$$;
+\ir ../lib/cancellation.sql
 
 DO $$
 DECLARE
@@ -36,8 +33,9 @@ BEGIN
             PERFORM pg_temp.step(q, 'hotel', '7') WHERE r.state = 'running';
             PERFORM pg_temp.end_job(q, 0, CASE r.state WHEN 'completing' THEN 'completed' ELSE 'failed' END);
         END IF;
-        PERFORM pg_temp.is(pg_temp.hooks(q), CASE WHEN r.state IN ('completing', 'unused') THEN '' ELSE '0' END, q);
-        CONTINUE WHEN r.state IN ('completing', 'unused');
+        PERFORM pg_temp.is(pg_temp.hooks(q), CASE WHEN r.state = 'completing' THEN '' ELSE '0' END, q);
+        CONTINUE WHEN r.state = 'completing';
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'canceled', q);
 
         -- Neither a further cancellation nor a further check enqueues a second job.
         EXECUTE r.action USING q, v_ref;
@@ -50,7 +48,7 @@ BEGIN
         PERFORM pg_temp.end_job(q || '.on_cancel', 0, 'dlq');
         UPDATE queen.job_checks SET due_at = now();
         PERFORM pg_temp.run_checks(), pg_temp.retain(q);
-        PERFORM pg_temp.is(pg_temp.journal(v_ref), CASE r.state WHEN 'waiting' THEN 'hotel go' ELSE 'hotel' END, q);
+        PERFORM pg_temp.is(pg_temp.journal(v_ref), CASE r.state WHEN 'waiting' THEN 'hotel go' WHEN 'unused' THEN '' ELSE 'hotel' END, q);
         PERFORM queen.redrive_dead_letters_step_v1(q || '.on_cancel');
         PERFORM pg_temp.is(pg_temp.run_all(q || '.on_cancel'), '0', q);
         UPDATE queen.job_checks SET due_at = now();

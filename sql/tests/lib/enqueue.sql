@@ -60,6 +60,7 @@ BEGIN
 END $$;
 -- Lets time pass for the expiries, timers, back-offs and schedules of all queues, and fires what is due.
 CREATE FUNCTION pg_temp.pass(p_time interval) RETURNS void LANGUAGE sql AS $$
+    UPDATE queen.log_cancellations k SET canceled_at = k.canceled_at - p_time WHERE k.canceled_at = queen._expiry_of(k.partition_id, k."offset");
     UPDATE queen.log_cancellations SET expires_at = expires_at - p_time WHERE expires_at IS NOT NULL;
     UPDATE queen.log_timers SET fire_at = fire_at - p_time, expires_at = expires_at - p_time;
     UPDATE queen.log_open_messages SET due_at = due_at - p_time WHERE lease_id IS NULL;

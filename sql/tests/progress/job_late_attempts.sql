@@ -1,4 +1,4 @@
--- No attempt starts after the expiry. A job that has failed or crashed becomes a dead letter instead, and any other is canceled.
+-- No attempt starts after the expiry. A job that has failed or is blamed for a crash becomes a dead letter instead, and any other is canceled.
 BEGIN;
 \ir ../lib/ack.sql
 \ir ../lib/unordered.sql
@@ -63,6 +63,34 @@ BEGIN
         PERFORM queen.log_open_journal_v1(h.partition_id, h.at, h.lease_id, pg_temp.group_of(h.queue)) FROM held h WHERE h.queue = q AND h.n = 11;
         ASSERT NOT pg_temp.fail(q, 11, 90000), q;
         PERFORM pg_temp.pass('2 minutes'), pg_temp.is(pg_temp.run_all(q), '11', q || ' with a journal');
+    END LOOP;
+END $$;
+
+-- A crash is no reason for a dead letter unless the job can have caused it.
+DO $$
+DECLARE
+    r record;
+    q text;
+BEGIN
+    FOR r IN
+        SELECT * FROM unnest('{"{}", "{\"ordered\": true}"}'::jsonb[]) definition, (VALUES
+            ('fetched ahead', 'lease_ahead = true', 'expired'),
+            ('beside others', 'lease_shared = true', 'expired'),
+            ('killed during a stop', 'stopping_lease_id = $1', 'expired'),
+            ('maybe cut off by an outage', 'awaited_lease_id = $1', 'expired'),
+            ('past its timeout', 'lease_shared = true, lease_timed_out = true', 'dead_letter'),
+            ('after a failure', 'lease_ahead = true', 'dead_letter')) c (name, lease, ending)
+    LOOP
+        q := concat_ws(' ', r.name, r.definition);
+        PERFORM queen.define_job_queue_v1(q, r.definition), queen.define_job_queue_v1(q || '.on_failure');
+        PERFORM pg_temp.enqueue(q, 0, '[{"partition": "p", "expiresMs": 60000}]'), pg_temp.take(q);
+        PERFORM pg_temp.fail(q, 0, 0), pg_temp.take(q) WHERE r.name = 'after a failure';
+        EXECUTE format('UPDATE queen.log_open_messages SET %1$s WHERE lease_id = $1; UPDATE queen.log_consumers SET %1$s WHERE worker_id = $1',
+            r.lease) USING (SELECT h.lease_id FROM held h WHERE h.queue = q);
+        PERFORM pg_temp.elapse(q, '1 hour'), pg_temp.pass('1 hour');
+        PERFORM pg_temp.is(split_part(pg_temp.ending(q, 0), ' after', 1), '1, ' || r.ending, q);
+        PERFORM pg_temp.pass('1 second');
+        PERFORM pg_temp.is(pg_temp.take(q || '.on_failure'), CASE r.ending WHEN 'dead_letter' THEN '0' ELSE '' END, q);
     END LOOP;
 END $$;
 ROLLBACK;

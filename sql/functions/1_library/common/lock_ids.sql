@@ -124,6 +124,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT uuid_hash_extended(p_partition_id, p_offset)
 $$;
 
+-- Shows that a transaction may add to a journal. It is only held in shared mode, and tested with _is_locked.
+CREATE OR REPLACE FUNCTION queen._journal_lock(p_partition_id uuid, p_offset bigint) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashint8extended(p_offset, uuid_hash_extended(p_partition_id, -96))
+$$;
+
 -- Orders the unique jobs that replace each other under one timer key.
 CREATE OR REPLACE FUNCTION queen._timer_lock(p_tenant_id uuid, p_queue text, p_timer_key text) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

@@ -94,7 +94,8 @@ WHERE false;
 CREATE OR REPLACE VIEW queen.canceled_message_row AS
 SELECT
     '00000000-0000-0000-0000-000000000000'::uuid AS partition_id,
-    0::bigint AS "offset"
+    0::bigint AS "offset",
+    false::boolean AS deferred
 WHERE false;
 COMMENT ON VIEW queen.canceled_message_row IS 'A message that has been canceled for a group.';
 

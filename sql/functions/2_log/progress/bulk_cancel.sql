@@ -16,6 +16,9 @@ DECLARE
     v_leading integer := (SELECT count(*) FROM unnest(p_runs) u WHERE u.partition_id = r_first.partition_id);
     v_at timestamptz := clock_timestamp();
     v_finished bigint;
+    v_has_hook boolean := (SELECT queen._has_hook(q, '.on_cancel') FROM queen.queues q WHERE q.id = r_first.queue_id);
+    v_deferred int8multirange;
+    v_item integer;
     r queen._job_changes;
 BEGIN
     PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_first.queue_id));
@@ -41,9 +44,20 @@ BEGIN
             OFFSET 0) k));
     GET DIAGNOSTICS v_finished = ROW_COUNT;
     r.changed := (SELECT sum(u.jobs) FROM unnest(p_runs) u) - v_finished;
-    PERFORM queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets) FROM unnest(p_runs) u
-    WHERE (SELECT queen._has_hook(q, '.on_cancel') FROM queen.queues q WHERE q.id = r_first.queue_id);
-    r.canceling := queen._finish_canceled(p_runs);
+    r.canceling := 0;
+    -- A loop, because the jobs whose cancellation is deferred leave their runs.
+    FOR v_item, v_deferred IN
+        SELECT u.ordinality, queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets * (
+            SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
+            WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
+              AND x.canceled_at = v_at), v_at)
+        FROM unnest(p_runs) WITH ORDINALITY u
+        WHERE v_has_hook OR (SELECT true FROM queen._watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) LIMIT 1)
+    LOOP
+        p_runs[v_item].offsets := p_runs[v_item].offsets - v_deferred;
+        r.canceling := r.canceling + queen._count_offsets(v_deferred);
+    END LOOP;
+    r.canceling := r.canceling + queen._finish_canceled(p_runs);
     RETURN r;
 END $$;
 

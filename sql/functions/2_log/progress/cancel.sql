@@ -1,6 +1,6 @@
 -- A row in log_cancellations keeps a message from being delivered, and makes it canceled unless it is leased or was
 -- finished before. cancel_locks.sql describes how pops learn of one that has not committed. Acks do not, so _endings
--- corrects the state of a message that has failed for good meanwhile.
+-- corrects the state of a message that has failed for good meanwhile. deferred_cancel.sql has the jobs that end later.
 
 -- Reports whether a message has been canceled for a group.
 CREATE OR REPLACE FUNCTION queen._is_canceled(p_partition_id uuid, p_group text, p_offset bigint) RETURNS boolean
@@ -11,22 +11,28 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group IN ('', p_group));
 END $$;
 
+-- Returns the mode of a message's cancellation for a group, or NULL if it has none. Only the group's own row can have another than final.
+CREATE OR REPLACE FUNCTION queen._cancellation_mode(p_partition_id uuid, p_group text, p_offset bigint) RETURNS text
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT coalesce(min(x.mode) FILTER (WHERE x.mode <> 'final'), min(x.mode)) FROM queen.log_cancellations x
+        WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group IN ('', p_group));
+END $$;
+
 /*
  * Runs when a cancellation commits, so that no other message waits for the back-off of the canceled one. It also deletes
  * a dead letter that was filed since the cancellation answered. The commit must not fail, so a locked cursor or message
  * is left to the next pop, as is a leased one.
  *
- * Locks:     the cursors, the open message and the dead letter, SKIP LOCKED; as _await_ack.
+ * Locks:     as _await_ack and _settle_canceled; the dead letter, SKIP LOCKED.
  */
 CREATE OR REPLACE FUNCTION queen._apply_cancellation(r queen.log_cancellations) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     c queen.log_consumers;
-    r_message queen.log_open_messages;
-    v_passed boolean;
 BEGIN
     PERFORM queen._alert_watchers(r.partition_id, r."offset", r."offset");
-    PERFORM queen._request_cancel_hooks(r.queue_id, r.partition_id, r.consumer_group, queen._offsets(r."offset", r."offset"));
     FOR c IN
         SELECT * FROM queen.log_consumers x
         WHERE x.partition_id = r.partition_id AND queen._matches_group(x.consumer_group, nullif(r.consumer_group, ''))
@@ -34,20 +40,7 @@ BEGIN
         IF r."offset" <= (queen._cursor_at(c, r."offset")).batch_end THEN
             PERFORM queen._await_ack(r.partition_id, c.consumer_group);
         END IF;
-        SELECT queen._pass_canceled(x, p_open_before => NULL) INTO v_passed
-        FROM (
-            SELECT y FROM queen.log_consumers y
-            WHERE y.partition_id = r.partition_id AND y.consumer_group = c.consumer_group AND y.committed < r."offset"
-              AND (y.lease_expires_at > clock_timestamp()) IS NOT TRUE
-            FOR UPDATE SKIP LOCKED) l (x);
-        SELECT * INTO r_message FROM queen.log_open_messages m
-        WHERE m.partition_id = r.partition_id AND m.consumer_group = c.consumer_group AND m."offset" = r."offset"
-          AND (m.lease_id IS NULL OR m.due_at <= clock_timestamp())
-        FOR UPDATE SKIP LOCKED;
-        IF FOUND OR v_passed THEN
-            PERFORM queen._drop_open_message(r_message) WHERE r_message."offset" IS NOT NULL;
-            PERFORM queen._record_lease_changes(ARRAY[r.partition_id], ARRAY[c.consumer_group]);
-        END IF;
+        PERFORM queen._settle_canceled(r.partition_id, c.consumer_group, r."offset");
         -- The messages that it has replaced still need the dead letter.
         DELETE FROM queen.log_dlq d WHERE d.ctid = ANY (ARRAY(
             SELECT x.ctid FROM queen.log_dlq x
@@ -56,6 +49,42 @@ BEGIN
               AND (SELECT o.replaced_by FROM queen._outcome_at(r.partition_id, c.consumer_group, r."offset") o) IS NULL
             FOR UPDATE SKIP LOCKED));
     END LOOP;
+END $$;
+
+/*
+ * Does what the next pop would do with a canceled message, unless that has a live lease.
+ *
+ * Locks:     the cursor and the open message, SKIP LOCKED.
+ */
+CREATE OR REPLACE FUNCTION queen._settle_canceled(p_partition_id uuid, p_group text, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_message queen.log_open_messages;
+    v_passed boolean;
+BEGIN
+    SELECT queen._pass_canceled(x, p_open_before => NULL) INTO v_passed
+    FROM (
+        SELECT y FROM queen.log_consumers y
+        WHERE y.partition_id = p_partition_id AND y.consumer_group = p_group AND y.committed < p_offset
+          AND (y.lease_expires_at > clock_timestamp()) IS NOT TRUE
+        FOR UPDATE SKIP LOCKED) l (x);
+    SELECT * INTO r_message FROM queen.log_open_messages m
+    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset
+      AND (m.lease_id IS NULL OR m.due_at <= clock_timestamp())
+    FOR UPDATE SKIP LOCKED;
+    IF FOUND OR v_passed THEN
+        PERFORM queen._drop_open_message(r_message) WHERE r_message."offset" IS NOT NULL;
+        PERFORM queen._record_lease_changes(ARRAY[p_partition_id], ARRAY[p_group]);
+    END IF;
+END $$;
+
+-- Waits for the locks of a group's cursor and of its open message at an offset, so that _settle_canceled skips neither.
+CREATE OR REPLACE FUNCTION queen._lock_delivery(p_partition_id uuid, p_group text, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._lock_cursor(p_partition_id, p_group);
+    PERFORM FROM queen.log_open_messages m
+    WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = p_offset FOR UPDATE;
 END $$;
 
 -- Waits briefly for a cursor, because an ack that holds it may be failing the canceled message. The cancellations of a
@@ -72,10 +101,14 @@ EXCEPTION WHEN lock_not_available OR deadlock_detected THEN
     RETURN; -- the rollback also restores lock_timeout
 END $$;
 
--- Finishes an open message that is canceled. The caller holds its row.
+-- Finishes an open message that is canceled or has expired, or postpones it if its end is deferred. The caller holds its row.
 CREATE OR REPLACE FUNCTION queen._drop_open_message(r queen.log_open_messages) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
+    IF queen._is_deferred(r.partition_id, r.consumer_group, r."offset") THEN
+        PERFORM queen._postpone_canceled(r);
+        RETURN;
+    END IF;
     PERFORM queen._record_outcomes(ARRAY[queen._message_outcome(r, 'canceled')]);
     DELETE FROM queen.log_open_messages m
     WHERE m.partition_id = r.partition_id AND m.consumer_group = r.consumer_group AND m."offset" = r."offset";
@@ -84,6 +117,7 @@ END $$;
 /*
  * Moves a cursor past the canceled or expired messages that follow it, and reports whether there were any. It also passes those
  * from before p_open_before that an open transaction has canceled, which become open messages in case it rolls back.
+ * A message whose cancellation is deferred is postponed, so in an ordered partition the cursor stops before it.
  *
  * Locks:     the caller holds the cursor, which has no live lease.
  * Bounds:    10,000 messages.
@@ -95,12 +129,23 @@ DECLARE
     r record;
     v_last bigint;
     v_outcomes queen._job_outcome[];
+    v_mode text;
+    v_stops boolean := false;
 BEGIN
     c.retry_at := CASE WHEN c.lease_conflated THEN c.retry_at END; -- see _after_offset
     FOR r IN SELECT * FROM queen._message_offsets(c.partition_id, c.consumer_group, greatest(c.committed + 1, v_log_start), 10000) LOOP
-        IF queen._is_canceled(c.partition_id, c.consumer_group, r.at) OR queen._expiry_of(c.partition_id, r.at) <= clock_timestamp()
+        v_mode := queen._cancellation_mode(c.partition_id, c.consumer_group, r.at);
+        IF v_mode IS NULL AND queen._expiry_of(c.partition_id, r.at) <= clock_timestamp()
            AND NOT r.at <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
            AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group) THEN
+            v_mode := CASE WHEN v_last IS NULL AND c.attempt_offset IS NOT NULL
+                AND queen._defer_expired(c.partition_id, c.consumer_group, r.at) THEN 'deferred' ELSE 'final' END;
+        END IF;
+        IF v_mode = 'deferred' THEN
+            v_stops := NOT queen._is_unordered(c.partition_id, c.consumer_group);
+            EXIT WHEN v_stops;
+            c.next_due := least(c.next_due, queen._store_open_message(queen._postponed_cursor(c), r.at));
+        ELSIF v_mode IS NOT NULL THEN
             v_outcomes := array_append(v_outcomes, queen._run_outcome(c, r.at, r.at, 'canceled'));
         ELSIF r.created_at <= p_open_before AND queen._is_held(queen._message_lock(c.partition_id, r.at)) THEN
             c.next_due := least(c.next_due, queen._store_open_message(c, r.at));
@@ -112,7 +157,10 @@ BEGIN
     END LOOP;
     IF v_last IS NOT NULL THEN
         c.skipped := queen._unreported(c, v_log_start);
-        PERFORM queen._record_outcomes(v_outcomes), queen._store_cursor(queen._after_offset(c, v_last));
+        c := queen._after_offset(c, v_last);
+    ELSIF NOT v_stops THEN
+        RETURN false;
     END IF;
-    RETURN v_last IS NOT NULL;
+    PERFORM queen._record_outcomes(v_outcomes), queen._store_cursor(CASE WHEN v_stops THEN queen._postponed_cursor(c) ELSE c END);
+    RETURN true;
 END $$;

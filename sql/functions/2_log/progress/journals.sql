@@ -1,5 +1,18 @@
 -- What deliveries have to do with the journals of 3_jobs/journal.
 
+-- Reports whether a redrive continues a job. That of another group which reads a task only copies its message. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._continues_job(p_origin_partition_id uuid, p_group text) RETURNS boolean
+LANGUAGE sql STABLE AS $$
+    SELECT CASE WHEN p_group IN ('__QUEUE_MODE__', 'tasks', '__timer__') THEN true ELSE NOT queen._is_of_task(p_origin_partition_id) END
+$$;
+
+-- Reports whether a partition belongs to a task.
+CREATE OR REPLACE FUNCTION queen._is_of_task(p_partition_id uuid) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT queen._task_group(o.queue_id) FROM queen._owner(p_partition_id) o) IS NOT NULL;
+END $$;
+
 -- Returns the key of the journal of a message: the place of the job's first message, before any redrive.
 CREATE OR REPLACE FUNCTION queen._journal_of(p_partition_id uuid, p_offset bigint) RETURNS queen._journal_key
 LANGUAGE plpgsql STABLE AS $$
@@ -9,7 +22,7 @@ DECLARE
 BEGIN
     LOOP
         SELECT x.origin_partition_id, x.origin_offset INTO r_earlier FROM queen.log_redrives x
-        WHERE x.partition_id = r.partition_id AND x."offset" = r."offset";
+        WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND queen._continues_job(x.origin_partition_id, x.consumer_group);
         EXIT WHEN (r_earlier."offset" >= 0) IS NOT TRUE;
         r := r_earlier;
     END LOOP;

@@ -9,9 +9,28 @@ BEGIN
 END $$;
 
 /*
+ * Reports whether a failure of the job that a cursor would deliver again has been reported, or its expired lease blames it for a
+ * crash. As in _expire_lease, that lease must have had only this job, and its consumer must have started it and nothing else.
+ */
+CREATE OR REPLACE FUNCTION queen._has_failed(r queen.log_consumers) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF r.batch_retry_count > 0 AND r.failed_offset > r.committed
+       OR r.last_error_offset > r.committed AND NOT starts_with(r.last_error, 'the lease expired') THEN
+        RETURN true;
+    ELSIF r.worker_id IS NULL THEN
+        RETURN false;
+    END IF;
+    RETURN r.lease_timed_out IS TRUE OR NOT r.lease_ahead AND r.lease_shared IS NOT TRUE
+        AND (r.worker_id COLLATE "C" IN (r.stopping_lease_id, r.awaited_lease_id)) IS NOT TRUE
+        AND CASE WHEN queen._is_open_lease(r.worker_id) THEN queen._lease_length(r.worker_id) = 1
+            ELSE (r.lease_conflated OR r.attempt_offset = r.batch_end)
+                AND NOT EXISTS (SELECT FROM queen.log_lease_members m WHERE m.lease_id = r.worker_id) END;
+END $$;
+
+/*
  * Ends the job that a cursor would deliver again, if its expiry has passed, and returns the cursor for the caller to store. A
- * job that has an error, as after a failure or a crash, becomes a dead letter. One that was only interrupted gets a
- * cancellation, which the caller must apply.
+ * job for which _has_failed holds becomes a dead letter. Any other gets a cancellation, which the caller must apply.
  *
  * Locks:     the caller holds the cursor, or the open message for which it stands. Its lease has ended or expired.
  */
@@ -19,24 +38,24 @@ CREATE OR REPLACE FUNCTION queen._end_late_job(r queen.log_consumers, p_queue_id
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_offset bigint := CASE WHEN r.lease_conflated THEN greatest(r.attempt_offset, r.attempt_end) ELSE r.attempt_offset END;
+    v_has_failed boolean;
 BEGIN
     -- A loop, because a conflating group falls back on an earlier message if the latest one is canceled.
     WHILE r.attempt_count > 0 AND v_offset >= r.attempt_offset AND v_offset > r.committed LOOP
         IF NOT (queen._is_being_canceled(p_queue_id, r.partition_id, v_offset)
             OR queen._is_canceled(r.partition_id, r.consumer_group, v_offset)) THEN
             EXIT WHEN NOT queen._is_too_late(r.partition_id, r.consumer_group, v_offset, clock_timestamp());
+            v_has_failed := coalesce(v_has_failed, queen._has_failed(r));
             IF r.worker_id IS NOT NULL THEN
                 r := queen._expire_lease(r, p_queue_id, p_single => false); -- without blame, so that the job ends only once
             END IF;
-            IF r.last_error IS NOT NULL AND r.last_error_offset > r.committed THEN
+            IF v_has_failed AND r.last_error IS NOT NULL AND r.last_error_offset > r.committed THEN
                 PERFORM queen._record_failure(r, v_offset, r.last_error, CASE WHEN r.failed_offset = v_offset THEN r.last_stack END,
                     p_keep => (SELECT queen._keeps_dead_letters(q) FROM queen.queues q WHERE q.id = p_queue_id));
                 r.total_consumed := r.total_consumed + v_offset - r.committed;
                 RETURN queen._after_offset(r, v_offset);
             END IF;
-            INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
-            VALUES (r.partition_id, v_offset, p_queue_id, r.consumer_group, queen._expiry_of(r.partition_id, v_offset))
-            ON CONFLICT DO NOTHING;
+            PERFORM queen._cancel_late_job(p_queue_id, r.partition_id, r.consumer_group, v_offset);
         END IF;
         v_offset := v_offset - 1;
     END LOOP;

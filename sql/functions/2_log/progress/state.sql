@@ -5,7 +5,7 @@
 --   queued     is leased, behind others of an ordered batch     pending, retrying, running       pending      processing
 --   running    is leased, or a message that replaces it is      retrying, canceling, any ending  running      processing
 --   retrying   was delivered, and its lease has ended           queued, running, any ending      retrying     pending
---   canceling  is leased and canceled                           completed, canceled              canceling    processing
+--   canceling  is canceled, but leased or its end is deferred   completed, canceled              canceling    processing
 --
 -- The other states are endings. A seek back, or the deletion of the group, makes the message pending again unless it
 -- has been canceled, and deletes its outcome and output. Retention makes it unknown unless it has a dead letter.
@@ -52,12 +52,17 @@ DECLARE
     v_foreign int8multirange := '{}';
     v_unfinished int8multirange;
     v_expired int8multirange := '{}';
+    v_deferred int8multirange := '{}';
     r_rule queen._state_rule;
 BEGIN
-    SELECT p AS part, (SELECT x FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group) AS cursor, (
-        SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
-        WHERE x.partition_id = p.id AND x."offset" BETWEEN p_from AND p_to AND x.consumer_group IN ('', p_group)) AS canceled
-    INTO r FROM queen.log_partitions p WHERE p.id = p_partition_id;
+    SELECT p AS part, (SELECT x FROM queen.log_consumers x WHERE x.partition_id = p.id AND x.consumer_group = p_group) AS cursor,
+        k.canceled, k.deferred
+    INTO r FROM queen.log_partitions p, (
+        SELECT coalesce(range_agg(queen._just(x."offset")), '{}') AS canceled,
+            range_agg(queen._just(x."offset")) FILTER (WHERE x.mode = 'deferred') AS deferred
+        FROM queen.log_cancellations x
+        WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN p_from AND p_to AND x.consumer_group IN ('', p_group)) k
+    WHERE p.id = p_partition_id;
     c := r.cursor;
     IF c.partition_id IS NULL THEN
         c.partition_id := p_partition_id;
@@ -79,10 +84,16 @@ BEGIN
     IF v_unfinished && v_left THEN
         v_expired := queen._expired_offsets(c, v_unfinished * v_left, p_now);
     END IF;
+    IF r.deferred IS NOT NULL THEN
+        v_deferred := queen._deferred_offsets(r.part, c, r.deferred, v_unfinished);
+    END IF;
+    IF NOT isempty(v_expired) THEN
+        v_deferred := v_deferred + queen._expired_before_hook((r.part).queue_id, p_partition_id, p_group, v_expired - r.canceled);
+    END IF;
 
     FOREACH r_rule IN ARRAY ARRAY[
         ('redriven to another group', 'unknown', v_foreign),
-        ('canceled during its lease', 'canceling', v_unfinished * r.canceled * r_lease.leased),
+        ('canceled during its lease, or before its hook', 'canceling', v_unfinished * r.canceled * r_lease.leased + v_deferred),
         ('canceled or expired', 'canceled', v_unfinished * r.canceled + v_expired),
         ('its handler has it', 'running', v_unfinished * r_lease.running),
         ('leased behind others', 'queued', v_unfinished * r_lease.leased),

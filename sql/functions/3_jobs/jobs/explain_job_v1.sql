@@ -21,10 +21,13 @@ BEGIN
             ELSE 'It has been due since %s, but no server has fired its timer.' END, j.run_at);
     ELSIF j.state IN ('pending', 'retrying') THEN
         RETURN NEXT queen._why_waiting(j, queen._find_queue(j.queue, v_tenant));
+    ELSIF j.state = 'canceling' THEN
+        RETURN NEXT queen._explain_canceling(v_tenant, j);
     END IF;
 END $$;
 COMMENT ON FUNCTION queen.explain_job_v1(text, text, uuid) IS
-'Says in one sentence why a scheduled, pending or retrying job does not run. It returns no row for a job in another state.';
+'Says in one sentence why a scheduled, pending or retrying job does not run, or what a canceling one waits for. '
+'It returns no row for a job in another state.';
 
 -- Builds a result of explain_job_v1. %s in p_text stands for p_until.
 CREATE OR REPLACE FUNCTION queen._job_wait(p_cause text, p_text text, p_until timestamptz DEFAULT NULL) RETURNS queen.job_wait_row

@@ -19,15 +19,17 @@ BEGIN
     PERFORM queen._check_lengths('p_partition_ids', queen._list_length(p_partition_ids),
         queen._list_length(p_first_offsets), queen._list_length(p_last_offsets));
     RETURN QUERY
-    SELECT u.id, c.at
+    SELECT u.id, c.at, c.deferred
     FROM unnest(p_partition_ids, p_first_offsets, p_last_offsets) u (id, first_offset, last_offset)
     CROSS JOIN LATERAL (
-        SELECT DISTINCT x."offset" AS at FROM queen.log_cancellations x
+        SELECT x."offset" AS at, bool_or(x.mode = 'deferred') AS deferred FROM queen.log_cancellations x
         WHERE x.partition_id = u.id AND x."offset" BETWEEN u.first_offset AND u.last_offset
           AND x.consumer_group IN ('', coalesce(p_group, '__QUEUE_MODE__'))
           AND (SELECT q.tenant_id FROM queen.queues q WHERE q.id = x.queue_id) = v_tenant
+        GROUP BY x."offset"
     ) c
     LIMIT 10000;
 END $$;
 COMMENT ON FUNCTION queen.log_list_canceled_v1(text, uuid[], bigint[], bigint[], uuid) IS
-'Returns the messages in the given ranges of offsets that have been canceled for a group. A NULL p_group means queue mode.';
+'Returns the messages in the given ranges of offsets that have been canceled for a group. A NULL p_group means queue mode. '
+'If a cancellation is deferred, the consumer must not interrupt the handler.';

@@ -105,7 +105,8 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._wait_behind(r_ahead queen.job_row_v2) RETURNS queen.job_wait_row
 LANGUAGE sql STABLE AS $$
     SELECT ROW('behind', format('It waits behind job %s, which %s.', to_json(left(r_ahead.transaction_id, 100)), CASE
-        WHEN r_ahead.state IN ('running', 'canceling') THEN concat('has been running', ' since ' || queen._utc_seconds(r_ahead.started_at))
+        WHEN r_ahead.state = 'canceling' THEN 'is being canceled'
+        WHEN r_ahead.state = 'running' THEN concat('has been running', ' since ' || queen._utc_seconds(r_ahead.started_at))
         WHEN r_ahead.run_at IS NOT NULL THEN 'has its next attempt at ' || queen._utc_seconds(r_ahead.run_at)
         ELSE 'waits for a free worker' END), r_ahead.run_at, r_ahead.reference)::queen.job_wait_row
 $$;

@@ -38,7 +38,10 @@ BEGIN
     v_runs := queen._child_runs(k, v_name, v_watches);
     IF v_runs <> '{}' THEN
         v_runs := v_runs[:(queen._cancel_runs(v_runs)).runs];
-        PERFORM queen._record_task_event(v_runs[1].queue_id, 'changed'), queen._end_canceled_children(v_runs, v_watches);
+        PERFORM queen._record_task_event(v_runs[1].queue_id, 'changed');
+        PERFORM queen._force_cancellations(u.queue_id, u.partition_id, u.offsets) FROM unnest(v_runs) u
+        WHERE (SELECT queen._is_forced(k.partition_id, k."offset"));
+        PERFORM queen._end_canceled_children(v_runs, v_watches);
     END IF;
     WITH reached AS (
         UPDATE queen.job_children c SET follows = false
@@ -49,6 +52,25 @@ BEGIN
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
     SELECT k.partition_id, k."offset", v_name, r.item, true FROM reached r;
     RETURN true;
+END $$;
+
+/*
+ * Cancels one child for its check. That check has deleted the requests by which _is_under_hook finds the parent, so one is there
+ * for the time of the cancellation.
+ *
+ * Locks:     as cancel_job_v2.
+ */
+CREATE OR REPLACE FUNCTION queen._cancel_child(p_tenant_id uuid, c queen.job_children) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_request tid;
+BEGIN
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, watched_id, watched_offset)
+    SELECT c.partition_id, c."offset", c.name, c.item, j.partition_id, j."offset"
+    FROM queen._job_status(p_tenant_id, c.reference, p_group => NULL) j WHERE j."offset" IS NOT NULL
+    RETURNING ctid INTO v_request;
+    PERFORM queen.cancel_job_v2(c.reference, queen._is_forced(c.partition_id, c."offset"), p_tenant_id => p_tenant_id);
+    DELETE FROM queen.job_checks k WHERE k.ctid = v_request;
 END $$;
 
 -- Returns the watched messages of a spawn as runs for _cancel_runs. Under one run for each key, a job can stand for others, so it has none.
@@ -113,7 +135,30 @@ LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
     INSERT INTO queen.job_checks (partition_id, "offset", cancels)
     SELECT j.partition_id, j."offset", true FROM queen._journal_of(p_partition_id, p_offset) j
-    WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1);
+    WHERE queen._has_spawns(j);
+END $$;
+
+-- Reports whether the job of a journal has spawned children.
+CREATE OR REPLACE FUNCTION queen._has_spawns(k queen._journal_key) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (SELECT FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset");
+END $$;
+
+/*
+ * Counts the children for which a canceled job waits. When all have ended, those are the dead letters that a check is about to
+ * cancel or has yet to find redriven.
+ *
+ * Bounds:    the spawns, and then the dead letters among the children.
+ */
+CREATE OR REPLACE FUNCTION queen._count_awaited_children(p_partition_id uuid, p_offset bigint) RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((
+        SELECT nullif(sum(c.unfinished), 0) FROM queen.job_spawns s, queen._child_counts(s.partition_id, s."offset", s.name) c
+        WHERE s.partition_id = p_partition_id AND s."offset" = p_offset), (
+        SELECT count(DISTINCT (k.name, k.item)) FROM queen.job_checks k
+        WHERE k.partition_id = p_partition_id AND k."offset" = p_offset AND (k.item > 0 AND (k.cancels OR k.redriven)) IS TRUE));
 END $$;
 
 /*

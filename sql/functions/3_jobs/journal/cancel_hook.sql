@@ -1,78 +1,275 @@
--- The task whose name is another's followed by .on_cancel gets a job for each canceled job that has a journal. A cancellation
--- requests a check with the name on_cancel, which waits for the handler to stop. It goes on watching the canceled job until the
--- hook's job has ended, so that retention keeps the journal.
+/*
+ * A canceled job ends last, after its handler, its children and its hook. The hook is a job of the task whose name is that of the
+ * canceled job's task followed by .on_cancel. A check with the name on_cancel takes the job through these phases:
+ *
+ * 1. It waits for the lease to end. It then closes the journal, by adding an entry of the kind hook, so that no step can be recorded.
+ * 2. In a later transaction, it waits for the steps that had passed that test and have not committed; see _leased_job.
+ * 3. It cancels the children, and waits for them.
+ * 4. It enqueues the hook's job, stores that job's reference in the entry, and waits for it.
+ * 5. It ends the deferral; see 2_log/progress/deferred_cancel.sql.
+ *
+ * If the hook's queue exists but the definition in force lacks the hook, only some workers have it, or none. The hook's job is then
+ * enqueued in the same way, but the canceled job does not wait for it. The check goes on watching that job, so that retention keeps
+ * its journal.
+ */
 
 /*
- * Requests that check for canceled offsets, if their task has the hook. A job that is leased may yet record its first step.
- * p_group is empty for all groups.
+ * Requests that check for offsets that the caller cancels at p_at, and returns those whose cancellation it has deferred. p_group is
+ * empty for all groups. It must run before the trigger of the caller's own rows, which SET CONSTRAINTS can make immediate.
  *
- * Bounds:    the offsets.
+ * Locks:     the cancellations.
+ * Bounds:    as _ever_delivered, and as _is_under_hook for each of those offsets that is a child.
  */
-CREATE OR REPLACE FUNCTION queen._request_cancel_hooks(p_queue_id uuid, p_partition_id uuid, p_group text, p_offsets int8multirange)
-RETURNS void
+CREATE OR REPLACE FUNCTION queen._request_cancel_hooks(p_queue_id uuid, p_partition_id uuid, p_group text, p_offsets int8multirange,
+    p_at timestamptz) RETURNS int8multirange
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_group text := (SELECT queen._task_group(q.id) FROM queen.queues q WHERE q.id = p_queue_id AND queen._has_hook(q, '.on_cancel'));
+    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_queue_id);
+    v_has_hook boolean := queen._has_hook(r_queue, '.on_cancel');
+    v_awaits_hook boolean;
+    v_group text;
+    v_deferred int8multirange;
 BEGIN
-    IF p_group IN ('', v_group) AND v_group IS NOT NULL THEN
-        INSERT INTO queen.job_checks (partition_id, "offset", name, watched_id, watched_offset)
-        SELECT k.partition_id, k."offset", 'on_cancel', p_partition_id, o.at
-        FROM queen._each_offset(p_offsets) o CROSS JOIN LATERAL queen._journal_of(p_partition_id, o.at) k
-        WHERE queen._has_begun(k) OR o.at <= (queen._job_delivery(p_partition_id, v_group, o.at)).batch_end;
+    IF v_has_hook OR EXISTS (SELECT FROM queen._watchers(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) w WHERE w.item > 0) THEN
+        v_group := queen._task_group(p_queue_id);
     END IF;
-END $$;
-
--- Reports whether a journal has a step, wait or spawn.
-CREATE OR REPLACE FUNCTION queen._has_begun(k queen._journal_key) RETURNS boolean
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN EXISTS (SELECT FROM queen.job_journal e
-        WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind <> 'signal');
-END $$;
-
--- Returns the status of the job of a journal, which is that of its latest message, or NULL fields if that has been deleted.
-CREATE OR REPLACE FUNCTION queen._latest_status(p_partition_id uuid, p_offset bigint) RETURNS queen.job_row_v2
-LANGUAGE plpgsql STABLE AS $$
-BEGIN
-    RETURN (
-        SELECT j FROM queen._journal_messages(p_partition_id, p_offset) m
-        CROSS JOIN LATERAL queen._owner(m.partition_id) o
-        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, queen._task_group(o.queue_id), clock_timestamp()) j
-        WHERE (SELECT true FROM queen.log_redrives x
-            WHERE x.origin_partition_id = m.partition_id AND x.origin_offset = m.at LIMIT 1) IS NULL
-        LIMIT 1);
+    -- With one run for each key, a job has no steps, and a newer one can replace it.
+    IF (v_group = '__QUEUE_MODE__' AND p_group IN ('', v_group)) IS NOT TRUE THEN
+        RETURN '{}';
+    END IF;
+    v_awaits_hook := v_has_hook AND queen._awaits_cancel_hook(p_queue_id);
+    WITH jobs AS MATERIALIZED (
+        SELECT journal.*, delivered.at, v_awaits_hook OR CASE
+            WHEN delivered.at <= (queen._job_delivery(p_partition_id, v_group, delivered.at)).batch_end OR queen._has_spawns(journal)
+            THEN queen._is_under_hook(p_partition_id, delivered.at) ELSE false END AS is_deferred
+        FROM queen._each_offset(queen._ever_delivered(p_partition_id, v_group, p_offsets)) delivered
+        CROSS JOIN LATERAL queen._journal_of(p_partition_id, delivered.at) journal
+        -- Another transaction may have canceled the job first.
+        WHERE (
+            SELECT bool_and(x.canceled_at = p_at) FROM queen.log_cancellations x
+            WHERE x.partition_id = p_partition_id AND x."offset" = delivered.at AND x.consumer_group IN ('', v_group)) IS NOT FALSE
+    ), deferred AS (
+        INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at, mode)
+        SELECT p_partition_id, j.at, p_queue_id, v_group, p_at, 'deferred' FROM jobs j WHERE j.is_deferred
+        ON CONFLICT ON CONSTRAINT log_cancellations_pkey DO UPDATE SET mode = excluded.mode
+    ), requested AS (
+        INSERT INTO queen.job_checks (partition_id, "offset", name, watched_id, watched_offset)
+        SELECT j.partition_id, j."offset", 'on_cancel', p_partition_id, j.at FROM jobs j WHERE j.is_deferred OR v_has_hook
+    )
+    SELECT coalesce(range_agg(queen._just(j.at)), '{}') INTO v_deferred FROM jobs j WHERE j.is_deferred;
+    RETURN v_deferred;
 END $$;
 
 /*
- * Enqueues the job of the hook once a job is canceled, and returns the next request, or NULL fields. The journal gets an entry
- * with that job's reference, so that a further request enqueues nothing. Its position 0 keeps it out of all lists.
+ * Reports whether the definition of a job's task, or of an ancestor's, has the hook.
+ *
+ * Bounds:    1,000 ancestors.
+ */
+CREATE OR REPLACE FUNCTION queen._is_under_hook(p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (
+        WITH RECURSIVE above (partition_id, at) AS (
+            SELECT p_partition_id, p_offset
+            UNION
+            SELECT m.partition_id, m.at FROM above a
+            CROSS JOIN LATERAL (
+                SELECT k.partition_id, k."offset" FROM queen.job_checks k
+                WHERE k.watched_id = a.partition_id AND k.watched_offset = a.at AND (k.item > 0) IS TRUE LIMIT 100) parent
+            CROSS JOIN LATERAL queen._journal_messages(parent.partition_id, parent."offset") m
+        )
+        SELECT FROM (SELECT * FROM above LIMIT 1000) a
+        WHERE queen._awaits_cancel_hook((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = a.partition_id)));
+END $$;
+
+-- Requests the check of a job's cancellation for now, if the job has one.
+CREATE OR REPLACE FUNCTION queen._repeat_cancel_check(p_partition_id uuid, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_checks (partition_id, "offset", name)
+    SELECT k.partition_id, k."offset", k.name FROM queen.job_checks k
+    WHERE k.partition_id = p_partition_id AND k."offset" = p_offset AND k.name = 'on_cancel' AND k.item = 0 LIMIT 1;
+END $$;
+
+-- Returns the entry that has closed a journal, or NULL fields. Its position 0 keeps it out of all lists.
+CREATE OR REPLACE FUNCTION queen._hook_entry(p_partition_id uuid, p_offset bigint) RETURNS queen.job_journal
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT e FROM queen._entry(p_partition_id, p_offset, 'hook', 'on_cancel', 0) e);
+END $$;
+
+-- Adds that entry unless it exists. Above READ COMMITTED, it raises 40001 if the snapshot lacks an existing one.
+CREATE OR REPLACE FUNCTION queen._close_journal(p_partition_id uuid, p_offset bigint) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted, reopened, kind, name, state)
+    VALUES (p_partition_id, p_offset, clock_timestamp(), 0, 0, 0, false, false, 'hook', 'on_cancel', 'started')
+    ON CONFLICT DO NOTHING;
+END $$;
+
+/*
+ * Runs the next phase of a cancellation, and returns the next request, or NULL fields.
+ *
+ * Locks:     as _close_canceled_job, _cancel_children, _follow_hook, _force_descendants or _end_deferral.
+ * Isolation: READ COMMITTED.
  */
 CREATE OR REPLACE FUNCTION queen._check_cancellation(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     j queen.job_row_v2 := queen._latest_status(k.partition_id, k."offset");
-    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(j.partition_id) o));
-    v_hook text := (SELECT e.value::json #>> '{}' FROM queen._entry(k.partition_id, k."offset", 'hook', k.name, 0) e);
+    r_entry queen.job_journal := queen._hook_entry(k.partition_id, k."offset");
+    v_soon timestamptz := least(k.due_at, clock_timestamp() + interval '1 second'); -- for what alerts no watcher
+    r_all_spawns queen.job_checks := k;
 BEGIN
+    r_all_spawns.name := '';
     k.watched_id := j.partition_id;
     k.watched_offset := j."offset";
-    IF j.state = 'canceling' THEN
-        RETURN k;
-    ELSIF (j.state = 'canceled' AND queen._has_hook(r_queue, '.on_cancel')
-        AND queen._has_begun(ROW(k.partition_id, k."offset"))) IS NOT TRUE THEN
+    k.deadlocked_queue_id := NULL;
+    IF (j.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- the handler has completed it, or it has been deleted
+        PERFORM queen._end_deferral(j);
         RETURN NULL;
-    ELSIF v_hook IS NULL THEN
-        INSERT INTO queen.job_journal (partition_id, "offset", created_at, number, position, total_bytes, encrypted,
-            reopened, kind, name, state, value)
-        SELECT k.partition_id, k."offset", clock_timestamp(), 0, 0, 0, false, false, 'hook', k.name, 'completed',
-            to_json(queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
-                queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id),
-                    queen._id_at(j.partition_id, 0, j."offset"), j."offset", NULL),
-                s.payloads[f.i], s.headers[f.i], '{}'))
-        FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i);
-    ELSIF (queen._job_status(r_queue.tenant_id, v_hook, NULL)).state IN ('completed', 'canceled', 'unknown') THEN
+    ELSIF queen._is_forced(k.partition_id, k."offset") THEN
+        PERFORM queen._force_descendants(k, r_entry.value::json #>> '{}'), queen._end_deferral(j);
+        RETURN NULL;
+    ELSIF r_entry.state = 'completed' THEN -- the hook's job has been enqueued
+        RETURN queen._follow_hook(k, j, r_entry);
+    ELSIF r_entry.state IS NULL THEN
+        k.due_at := CASE WHEN queen._close_canceled_job(k, j) THEN clock_timestamp() ELSE v_soon END;
+    ELSIF queen._is_locked(queen._journal_lock(k.partition_id, k."offset")) THEN
+        k.due_at := v_soon;
+    ELSIF queen._cancel_children(r_all_spawns) THEN
+        k.due_at := clock_timestamp();
+    ELSIF queen._count_awaited_children(k.partition_id, k."offset") > 0 THEN
+        k.due_at := clock_timestamp() + interval '1 minute'; -- _check_job requests it earlier
+    ELSE
+        RETURN queen._follow_hook(k, j, r_entry);
+    END IF;
+    RETURN k;
+END $$;
+
+/*
+ * Closes the journal of a canceled job unless the job has a live lease, and reports whether the next check can follow at once.
+ *
+ * Locks:     as _lock_delivery, so that no ack or renewal of the lease is still to commit; then as _settle_canceled.
+ */
+CREATE OR REPLACE FUNCTION queen._close_canceled_job(k queen.job_checks, j queen.job_row_v2) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    IF queen._has_live_lease(j) THEN
+        RETURN false;
+    END IF;
+    PERFORM queen._lock_delivery(j.partition_id, j.consumer_group, j."offset");
+    j := queen._latest_status(k.partition_id, k."offset");
+    IF j.state IN ('canceling', 'canceled') AND NOT queen._has_live_lease(j) THEN
+        PERFORM queen._settle_canceled(j.partition_id, j.consumer_group, j."offset"), queen._close_journal(k.partition_id, k."offset");
+    END IF;
+    RETURN true;
+END $$;
+
+-- Reports whether a job has a lease that has not expired.
+CREATE OR REPLACE FUNCTION queen._has_live_lease(j queen.job_row_v2) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    c queen.log_consumers := queen._job_delivery(j.partition_id, j.consumer_group, j."offset");
+BEGIN
+    RETURN (j."offset" BETWEEN c.committed + 1 AND c.batch_end AND c.lease_expires_at > clock_timestamp()) IS TRUE;
+END $$;
+
+/*
+ * Enqueues the job of the hook if that has not happened, and returns the request that waits for it, or NULL fields.
+ *
+ * Locks:     as _enqueue_cancel_hook and _end_deferral.
+ */
+CREATE OR REPLACE FUNCTION queen._follow_hook(k queen.job_checks, j queen.job_row_v2, r_entry queen.job_journal) RETURNS queen.job_checks
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = (SELECT o.queue_id FROM queen._owner(j.partition_id) o));
+    v_reference text := r_entry.value::json #>> '{}';
+    r_hook queen.job_row_v2;
+BEGIN
+    IF queen._has_hook(r_queue, '.on_cancel') THEN
+        v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(k, j, r_queue));
+        r_hook := queen._job_status(r_queue.tenant_id, v_reference, NULL);
+    END IF;
+    IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
+        PERFORM queen._end_deferral(j);
         RETURN NULL;
     END IF;
-    k.due_at := k.due_at + interval '1 minute';
+    k.due_at := clock_timestamp() + interval '1 minute'; -- for a deleted dead letter or queue, or a changed definition
+    IF j.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
+        PERFORM queen._end_deferral(j);
+        RETURN k;
+    END IF;
+    k.deadlocked_queue_id := CASE WHEN r_hook.state = 'dead_letter' THEN r_queue.id END;
+    -- Retention keeps a job that its group has not passed, so the request is free to watch the hook's job.
+    IF j."offset" > (queen._job_delivery(j.partition_id, j.consumer_group, j."offset")).committed THEN
+        SELECT w.partition_id, w."offset" INTO k.watched_id, k.watched_offset FROM queen._watched_place(r_queue.tenant_id, r_hook) w;
+    END IF;
     RETURN k;
+END $$;
+
+-- Enqueues the job of the hook, and returns its reference. The journal gets that, so that a further request enqueues nothing.
+CREATE OR REPLACE FUNCTION queen._enqueue_cancel_hook(k queen.job_checks, j queen.job_row_v2, r_queue queen.queues) RETURNS text
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_reference text;
+BEGIN
+    SELECT queen._enqueue_hook(r_queue, '.on_cancel', gen_random_uuid(),
+        queen._encode_reference(r_queue.name, queen._partition_name(j.partition_id), queen._id_at(j.partition_id, 0, j."offset"),
+            j."offset", p_deliver_at => NULL),
+        s.payloads[f.i], s.headers[f.i], '{}')
+    INTO STRICT v_reference FROM queen._segment_at(j.partition_id, j."offset") s, queen._frame_position(s, j."offset") f (i);
+    UPDATE queen.job_journal e SET state = 'completed', value = to_json(v_reference)
+    WHERE e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind = 'hook' AND e.name = k.name AND e.number = 0;
+    -- Through this request, _ancestors leads from the hook's job to the canceled one.
+    INSERT INTO queen.job_checks (partition_id, "offset", watched_id, watched_offset)
+    SELECT k.partition_id, k."offset", j.partition_id, j."offset" WHERE j.state = 'canceling';
+    RETURN v_reference;
+END $$;
+
+/*
+ * Makes a deferred cancellation final, and finishes the message of that or a forced one.
+ *
+ * Locks:     as _lock_delivery; the cancellation.
+ */
+CREATE OR REPLACE FUNCTION queen._end_deferral(j queen.job_row_v2) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r queen.log_cancellations := (
+        SELECT x FROM queen.log_cancellations x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" AND x.mode <> 'final');
+BEGIN
+    IF r.mode IS NULL THEN
+        RETURN;
+    END IF;
+    PERFORM queen._lock_delivery(r.partition_id, r.consumer_group, r."offset");
+    UPDATE queen.log_cancellations x SET mode = 'final'
+    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group = r.consumer_group AND x.mode = 'deferred';
+    PERFORM queen._settle_canceled(r.partition_id, r.consumer_group, r."offset"), queen._record_task_event(r.queue_id, 'changed'),
+        queen._alert_watchers(r.partition_id, r."offset", r."offset");
+END $$;
+
+-- Says what the cancellation of a job waits for.
+CREATE OR REPLACE FUNCTION queen._explain_canceling(p_tenant_id uuid, j queen.job_row_v2) RETURNS queen.job_wait_row
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    k queen._journal_key := queen._journal_of(j.partition_id, j."offset");
+    v_children bigint := queen._count_awaited_children(k.partition_id, k."offset");
+    v_hook text := (queen._hook_entry(k.partition_id, k."offset")).value::json #>> '{}';
+    r queen.job_wait_row;
+BEGIN
+    IF queen._has_live_lease(j) THEN
+        RETURN queen._job_wait('running', CASE WHEN queen._is_deferred(j.partition_id, j.consumer_group, j."offset")
+            THEN 'Its cancellation waits for what is running to end by itself.'
+            ELSE 'Its cancellation waits for its handler to stop.' END);
+    ELSIF v_hook IS NOT NULL THEN
+        r := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, NULL)).state
+            WHEN 'dead_letter' THEN 'Its cancellation is stuck, because the job of its hook on_cancel is a dead letter. '
+                'Redrive, cancel or delete that job.'
+            ELSE 'Its cancellation waits for the job of its hook on_cancel.' END);
+        r.blocked_by := v_hook;
+        RETURN r;
+    ELSIF v_children > 0 THEN
+        RETURN queen._job_wait('children', format('Its cancellation waits for %s of its children to end.', v_children));
+    END IF;
+    RETURN queen._job_wait('running', 'Its cancellation waits for maintenance, or for the open transaction of a step.');
 END $$;

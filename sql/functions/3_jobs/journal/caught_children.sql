@@ -49,7 +49,8 @@ END $$;
 -- Returns the reason why a bulk redrive leaves a dead letter out, or NULL.
 CREATE OR REPLACE FUNCTION queen._caught_error(d queen.log_dlq) RETURNS text
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN strpos(d.headers, 'regent-parent') > 0 THEN CASE WHEN d.caught OR queen._is_caught(d.partition_id, d."offset") THEN
+    SELECT CASE WHEN strpos(d.headers, 'regent-parent') > 0 AND queen._continues_job(d.partition_id, d.consumer_group)
+        THEN CASE WHEN d.caught OR queen._is_caught(d.partition_id, d."offset") THEN
         'its parent has continued without it; to run it anyway, redrive it alone or use includeCaught (--include-caught)' END END
 $$;
 
@@ -87,7 +88,8 @@ BEGIN
                 SELECT x.id, x.caught, ARRAY(
                     SELECT concat_ws('/', k.partition_id, k."offset", k.name) FROM queen.job_checks k
                     WHERE k.watched_id = x.partition_id AND k.watched_offset = x."offset" AND (k.item > 0) IS TRUE) AS spawns
-                FROM queen.log_dlq x WHERE x.id = u.id AND strpos(x.headers, 'regent-parent') > 0 OFFSET 0) d
+                FROM queen.log_dlq x WHERE x.id = u.id AND strpos(x.headers, 'regent-parent') > 0
+                  AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) d
             GROUP BY d.caught, d.spawns
         ) g
         WHERE (SELECT queen._caught_error(x) IS NOT NULL FROM queen.log_dlq x WHERE x.id = g.id));

@@ -9,10 +9,34 @@ LANGUAGE sql STABLE AS $$
         UNION
         SELECT x.partition_id, x."offset" FROM messages m CROSS JOIN LATERAL (
             SELECT * FROM queen.log_redrives y
-            WHERE y.origin_partition_id = m.partition_id AND y.origin_offset = m.at AND m.at >= 0 OFFSET 0) x
+            WHERE y.origin_partition_id = m.partition_id AND y.origin_offset = m.at AND m.at >= 0
+              AND queen._continues_job(m.partition_id, y.consumer_group) OFFSET 0) x
     )
     SELECT * FROM messages
 $$;
+
+-- Returns the status of the job of a journal, which is that of its latest message, or NULL fields if that has been deleted.
+CREATE OR REPLACE FUNCTION queen._latest_status(p_partition_id uuid, p_offset bigint) RETURNS queen.job_row_v2
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (
+        SELECT j FROM queen._journal_messages(p_partition_id, p_offset) m
+        CROSS JOIN LATERAL queen._owner(m.partition_id) o
+        CROSS JOIN LATERAL queen._message_jobs(m.partition_id, m.at, NULL, queen._task_group(o.queue_id), clock_timestamp()) j
+        WHERE (
+            SELECT true FROM queen.log_redrives x
+            WHERE x.origin_partition_id = m.partition_id AND x.origin_offset = m.at
+              AND queen._continues_job(m.partition_id, x.consumer_group) LIMIT 1) IS NULL
+        LIMIT 1);
+END $$;
+
+-- Returns the place that a check must watch to learn of a job's end: its message, or else its timer.
+CREATE OR REPLACE FUNCTION queen._watched_place(p_tenant_id uuid, j queen.job_row_v2) RETURNS queen._journal_key
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN ROW(coalesce(j.partition_id, queen._timer_place()), coalesce(j."offset",
+        CASE WHEN j.partition_id IS NULL THEN queen._job_hash(p_tenant_id, j.queue, j.partition, j.transaction_id) END, -1));
+END $$;
 
 -- Returns the tenant of a journal, and whether one of its messages is in an encrypted queue. Returns no row if all those queues are gone.
 CREATE OR REPLACE FUNCTION queen._journal_owner(p_partition_id uuid, p_offset bigint) RETURNS TABLE (tenant_id uuid, is_encrypted boolean)
@@ -37,6 +61,7 @@ DECLARE
     r record;
     v_repeats boolean := false;
     v_is_canceling boolean := false;
+    v_is_deferred boolean := false;
 BEGIN
     k.watched_id := NULL;
     k.watched_offset := NULL;
@@ -55,20 +80,27 @@ BEGIN
     LOOP
         k.cancels := k.cancels OR r.state = 'canceled';
         v_is_canceling := v_is_canceling OR r.state = 'canceling';
+        v_is_deferred := v_is_deferred
+            OR r.state = 'canceling' AND queen._is_deferred((r.job).partition_id, (r.job).consumer_group, (r.job)."offset");
         CONTINUE WHEN r.state NOT IN ('pending', 'running', 'retrying', 'canceling');
         k.watched_id := (r.job).partition_id;
         k.watched_offset := (r.job)."offset";
         v_repeats := NOT queen._wake_job(k, r.job, r.delivery) OR v_repeats;
     END LOOP;
+    IF k.cancels OR v_is_canceling THEN
+        PERFORM queen._repeat_cancel_check(k.partition_id, k."offset"); -- it may wait for a child that has just ended
+    END IF;
     IF k.watched_id IS NULL THEN
         RETURN queen._release_children(k);
     END IF;
     k.cancels := false; -- a seek has made the job run again
-    IF v_is_canceling THEN
+    IF v_is_deferred THEN
+        k.due_at := now() + interval '1 hour'; -- _check_cancellation cancels the children when the handler has ended
+    ELSIF v_is_canceling THEN
         k.due_at := CASE WHEN queen._cancel_children(k) THEN clock_timestamp() ELSE k.due_at END;
     ELSIF v_repeats THEN
         NULL;
-    ELSIF NOT EXISTS (SELECT FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset") THEN
+    ELSIF NOT queen._has_spawns(ROW(k.partition_id, k."offset")) THEN
         k.due_at := NULL;
     ELSIF queen._is_deadlocked(k) THEN
         k.deadlocked_queue_id := (SELECT o.queue_id FROM queen._owner(k.watched_id) o);
@@ -167,7 +199,7 @@ END $$;
  * Cancels a child if that is requested, and copies its result if it has ended. An encrypted parent gets no plaintext output, so such
  * a child stays unfinished until log_store_child_output_v1 has left the envelope in its row.
  *
- * Locks:     as cancel_job_v1 and _copy_result.
+ * Locks:     as _cancel_child and _copy_result.
  */
 CREATE OR REPLACE FUNCTION queen._check_child(k queen.job_checks) RETURNS queen.job_checks
 LANGUAGE plpgsql VOLATILE AS $$
@@ -175,6 +207,7 @@ DECLARE
     v_tenant uuid;
     c queen.job_children;
     j queen.job_row_v2;
+    r_place queen._journal_key;
     r record;
 BEGIN
     SELECT x AS child, parent.* INTO r
@@ -187,7 +220,7 @@ BEGIN
     c := r.child;
     v_tenant := r.tenant_id;
     IF k.cancels THEN
-        PERFORM queen.cancel_job_v1(c.reference, NULL, v_tenant);
+        PERFORM queen._cancel_child(v_tenant, c);
         k.cancels := false;
     END IF;
     j := queen._job_status(v_tenant, c.reference, NULL);
@@ -204,9 +237,9 @@ BEGIN
         k.due_at := CASE WHEN j.state = 'dead_letter' THEN 'infinity'::timestamptz END;
         PERFORM queen._copy_result(v_tenant, c, j, j.state);
     END IF;
-    k.watched_id := coalesce(j.partition_id, queen._timer_place());
-    k.watched_offset := coalesce(j."offset",
-        CASE WHEN j.partition_id IS NULL THEN queen._job_hash(v_tenant, j.queue, j.partition, j.transaction_id) END, -1);
+    r_place := queen._watched_place(v_tenant, j);
+    k.watched_id := r_place.partition_id;
+    k.watched_offset := r_place."offset";
     RETURN k;
 END $$;
 

@@ -19,4 +19,4 @@ BEGIN
     RETURN queen.finish_step_v2(p_partition_id, p_offset, p_lease_id, p_name, p_value, p_call => 0, p_group => p_group);
 END $$;
 COMMENT ON FUNCTION queen.finish_step_v1(uuid, bigint, text, text, json, text) IS
-'Like record_result_v1, for a step that begin_step_v1 has begun. It raises QN400 if the transaction has ended in between.';
+'Like finish_step_v2, without p_call, so the step follows all entries that exist.';

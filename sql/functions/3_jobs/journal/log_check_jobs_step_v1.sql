@@ -32,7 +32,7 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.log_check_jobs_step_v1(integer) IS
 'Wakes the jobs whose signal has arrived or whose children have ended, copies the results of children, cancels or redrives them with '
-'their parent, and enqueues the hooks of canceled jobs.';
+'their parent, and ends canceled jobs after their hooks.';
 
 -- Returns when the first check is due, or NULL.
 CREATE OR REPLACE FUNCTION queen._next_check_at() RETURNS timestamptz

@@ -21,8 +21,11 @@ BEGIN
     RETURN json_build_object(
         'children', queen._count_following(v_tenant, ARRAY(
             SELECT s FROM queen.job_spawns s WHERE s.partition_id = k.partition_id AND s."offset" = k."offset")),
-        'runsHook', (j.state IN ('pending', 'running', 'retrying') AND queen._has_hook(q, '.on_cancel')
-            AND queen._has_begun(ROW(k.partition_id, k."offset"))) IS TRUE);
+        'runsHook', (k.partition_id IS NOT NULL AND queen._has_hook(q, '.on_cancel') AND CASE
+            WHEN j.state = 'dead_letter' THEN (SELECT queen._cancels_dead_letter(d) FROM queen.log_dlq d WHERE d.id = j.dead_letter_id)
+            WHEN j.state IN ('pending', 'running', 'retrying', 'canceling') THEN NOT queen._is_forced(k.partition_id, k."offset")
+                AND j."offset" <@ queen._ever_delivered(j.partition_id, j.consumer_group, queen._offsets(j."offset", j."offset"))
+            END) IS TRUE);
 END $$;
 COMMENT ON FUNCTION queen.log_preview_cancellation_v1(text, text, uuid) IS
 'Returns what the cancellation of a job would affect besides the job.';

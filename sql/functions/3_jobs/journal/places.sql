@@ -8,8 +8,11 @@ $$;
  * Checks the lease of a job, and returns what the functions of its journal need. It ignores when the lease ends, which an old
  * snapshot has wrong. That is safe, because the first record of a step counts, whoever makes it.
  *
- * Locks:     the queue, for its first job with a journal.
- * Raises:    QN409 without the lease; QN403 as _tenant.
+ * A canceled job's hook must see every step, so this call and _check_cancellation each announce themselves before they look for
+ * the other: this one takes _journal_lock and then reads _hook_entry, and the check commits that entry and then tests the lock.
+ *
+ * Locks:     _journal_lock in shared mode; the queue, for its first job with a journal.
+ * Raises:    QN409 without the lease, or if a cancellation has closed the journal; QN403 as _tenant.
  */
 CREATE OR REPLACE FUNCTION queen._leased_job(p_partition_id uuid, p_offset bigint, p_lease_id text, p_group text, p_tenant_id uuid)
 RETURNS queen._held_job
@@ -17,27 +20,27 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     j queen._held_job;
     r record;
-    r_journal queen._journal_key;
+    r_journal queen._journal_key := queen._journal_of(p_partition_id, p_offset);
 BEGIN
     j.tenant_id := queen._tenant(p_tenant_id);
     j.partition_id := p_partition_id;
     j."offset" := p_offset;
     j.lease_id := p_lease_id;
     j.consumer_group := coalesce(p_group, '__QUEUE_MODE__');
+    j.journal_id := r_journal.partition_id;
+    j.journal_offset := r_journal."offset";
+    PERFORM pg_advisory_xact_lock_shared(queen._journal_lock(j.journal_id, j.journal_offset));
+    j.canceled := queen._is_canceled(p_partition_id, j.consumer_group, p_offset);
     SELECT q.id, q.encryption_enabled, q.has_journals INTO r FROM queen.queues q
     WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = p_partition_id)
       AND (q.tenant_id = j.tenant_id AND q.deleted_at IS NULL) IS TRUE
       AND EXISTS (SELECT FROM queen._live_delivery(p_partition_id, j.consumer_group, p_offset, p_lease_id, '-infinity'));
-    IF NOT FOUND THEN
+    IF NOT FOUND OR j.canceled AND (queen._hook_entry(j.journal_id, j.journal_offset)).state IS NOT NULL THEN
         PERFORM queen._raise('QN409', 'invalid or expired lease', 'leaseId');
     ELSIF NOT r.has_journals THEN
         UPDATE queen.queues q SET has_journals = true WHERE q.id = r.id AND NOT q.has_journals;
     END IF;
-    r_journal := queen._journal_of(p_partition_id, p_offset);
-    j.journal_id := r_journal.partition_id;
-    j.journal_offset := r_journal."offset";
     j.encrypted := r.encryption_enabled IS TRUE;
-    j.canceled := queen._is_canceled(p_partition_id, j.consumer_group, p_offset);
     RETURN j;
 END $$;
 

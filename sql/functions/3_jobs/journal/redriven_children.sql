@@ -101,6 +101,7 @@ BEGIN
         RETURN r;
     END IF;
     DELETE FROM queen.log_redrives x WHERE x.origin_partition_id = j.partition_id AND x.origin_offset = j."offset"
+      AND queen._continues_job(j.partition_id, x.consumer_group)
     RETURNING x.partition_id INTO v_partition_id;
     PERFORM queen._move_signals(queen._journal_of(j.partition_id, j."offset"), 0, ROW(v_partition_id, r."offset"), 0);
     -- _check_child makes a dead letter unfinished again. Items with the same id watch the same job.

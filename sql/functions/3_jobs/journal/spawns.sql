@@ -90,7 +90,8 @@ BEGIN
     FROM items i FULL JOIN counted c ON c.key = i.key; -- FULL rules out a nested loop
 END $$;
 
--- Returns the current places of a job and of up to 100 unfinished jobs that wait for it, directly or not.
+-- Returns the current places of a job and of up to 100 unfinished jobs that wait for it, directly or not. A canceled job waits for
+-- its hook.
 CREATE OR REPLACE FUNCTION queen._ancestors(p_partition_id uuid, p_offset bigint) RETURNS TABLE (partition_id uuid, at bigint)
 LANGUAGE sql STABLE AS $$
     WITH RECURSIVE above (partition_id, at) AS (
@@ -99,7 +100,8 @@ LANGUAGE sql STABLE AS $$
         SELECT own.watched_id, own.watched_offset FROM above a
         CROSS JOIN LATERAL (
             SELECT k.partition_id, k."offset" FROM queen.job_checks k
-            WHERE k.watched_id = a.partition_id AND k.watched_offset = a.at AND (k.item > 0) IS TRUE LIMIT 100) parent
+            WHERE k.watched_id = a.partition_id AND k.watched_offset = a.at AND (k.item > 0 OR k.name = 'on_cancel') IS TRUE
+            LIMIT 100) parent
         CROSS JOIN LATERAL (
             SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
             WHERE k.partition_id = parent.partition_id AND k."offset" = parent."offset" AND k.name = '' AND k.item = 0

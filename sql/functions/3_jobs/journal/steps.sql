@@ -71,8 +71,8 @@ END $$;
 /*
  * Stores the result of a step in an application's transaction, and returns as _store_step.
  *
- * Locks:     as _store_step and _require_undeleted.
- * Raises:    QN400 for a value on an encrypted queue; as _value_entry, _store_step and _require_undeleted.
+ * Locks:     as _store_step and _require_open_journal.
+ * Raises:    QN400 for a value on an encrypted queue; as _value_entry, _store_step and _require_open_journal.
  */
 CREATE OR REPLACE FUNCTION queen._store_own_result(j queen._held_job, p_name text, p_value json, p_call integer) RETURNS queen.job_journal
 LANGUAGE plpgsql VOLATILE AS $$
@@ -84,24 +84,26 @@ BEGIN
     END IF;
     r := queen._store_step(j, queen._value_entry('step', p_name, p_value, j.encrypted), p_call);
     IF r.name IS NOT NULL AND current_setting('transaction_isolation') <> 'read committed' THEN
-        PERFORM queen._require_undeleted(j.partition_id, j."offset");
+        PERFORM queen._require_open_journal(j);
     END IF;
     RETURN r;
 END $$;
 
 /*
- * Raises 40001 if a message has been deleted since the transaction's snapshot. That still shows the lease, and the entry
- * with which a repeated step would conflict has gone with the job.
+ * Raises 40001 if a job has been deleted since the transaction's snapshot, or a cancellation has closed its journal. The snapshot
+ * still shows the lease. But the entry with which a repeated step would conflict has gone with the job, and a hook may have read
+ * the journal already.
  *
- * Locks:     the segment FOR SHARE, which it releases.
+ * Locks:     the segment FOR SHARE and the entry of _close_journal, which it releases.
  */
-CREATE OR REPLACE FUNCTION queen._require_undeleted(p_partition_id uuid, p_offset bigint) RETURNS void
+CREATE OR REPLACE FUNCTION queen._require_open_journal(j queen._held_job) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     PERFORM FROM queen.log_segments s
-    WHERE s.partition_id = p_partition_id AND s.base_offset = (SELECT x.base_offset FROM queen._segment_at(p_partition_id, p_offset) x)
+    WHERE s.partition_id = j.partition_id AND s.base_offset = (SELECT x.base_offset FROM queen._segment_at(j.partition_id, j."offset") x)
     FOR SHARE;
-    PERFORM queen._raise('QN001', 'the message still exists'); -- releases the lock
+    PERFORM queen._close_journal(j.journal_id, j.journal_offset);
+    PERFORM queen._raise('QN001', 'the journal is still open'); -- undoes both
 EXCEPTION WHEN SQLSTATE 'QN001' THEN
     NULL;
 END $$;

@@ -71,20 +71,27 @@ END $$;
 
 /*
  * Prepares for the redrive of dead letters to the given messages. A child is unfinished again, and a parent is watched again,
- * so that its cancellation reaches its children. Another queue begins to look for journals.
+ * so that its cancellation reaches its children. So is the job of a hook. Another queue begins to look for journals.
  *
  * Locks:     the caller holds the dead letters. As _forget_entries; that queue, SKIP LOCKED, because it precedes them in the lock order.
  */
 CREATE OR REPLACE FUNCTION queen._follow_redrives(p_ids uuid[], p_partition_ids uuid[], p_offsets bigint[]) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._forget_failures(p_ids);
+    -- The hook of a job that is redriven only to be canceled must see its failures.
+    PERFORM queen._forget_failures(ARRAY(
+        SELECT u.id FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
+        CROSS JOIN LATERAL (SELECT x.partition_id, x.consumer_group FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
+        WHERE queen._continues_job(d.partition_id, d.consumer_group) AND (
+            SELECT true FROM queen.log_cancellations x WHERE x.partition_id = u.partition_id AND x."offset" = u.at LIMIT 1) IS NULL));
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, redriven, watched_id, watched_offset)
     SELECT k.*, u.partition_id, u.at FROM unnest(p_ids, p_partition_ids, p_offsets) u (id, partition_id, at)
-    CROSS JOIN LATERAL (SELECT x.partition_id, x."offset" FROM queen.log_dlq x WHERE x.id = u.id OFFSET 0) d
     CROSS JOIN LATERAL (
-        SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, true FROM queen.job_checks x
-        WHERE x.watched_id = d.partition_id AND x.watched_offset = d."offset" AND (x.item > 0) IS TRUE
+        SELECT x.partition_id, x."offset" FROM queen.log_dlq x
+        WHERE x.id = u.id AND queen._continues_job(x.partition_id, x.consumer_group) OFFSET 0) d
+    CROSS JOIN LATERAL (
+        SELECT DISTINCT x.partition_id, x."offset", x.name, x.item, x.item > 0 FROM queen.job_checks x
+        WHERE x.watched_id = d.partition_id AND x.watched_offset = d."offset" AND (x.item > 0 OR x.name = 'on_cancel') IS TRUE
         UNION ALL
         SELECT j.partition_id, j."offset", '', 0, false FROM queen._journal_of(d.partition_id, d."offset") j
         WHERE (SELECT true FROM queen.job_spawns s WHERE s.partition_id = j.partition_id AND s."offset" = j."offset" LIMIT 1)) k;

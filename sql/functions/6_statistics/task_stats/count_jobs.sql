@@ -54,7 +54,9 @@ BEGIN
                     FROM (SELECT queen._clamp_time(z.created_at) + v_delay FROM queen._segment_at((p.head).id, y.at) z) s (at)) END AS ready_at
             FROM queen._unfinished_jobs(p.head, p.cursor, p_at) y
             CROSS JOIN LATERAL (
-                SELECT CASE WHEN v_has_cancellations AND y.state = 'pending' AND y.at <= (p.cursor).committed THEN (
+                SELECT CASE WHEN v_has_cancellations AND y.state <> 'running' AND queen._is_deferred((p.head).id, p_group, y.at)
+                    THEN 'running' -- as in the lists
+                    WHEN v_has_cancellations AND y.state = 'pending' AND y.at <= (p.cursor).committed THEN (
                     SELECT min(CASE WHEN k.consumer_group IN ('', p_group) THEN 'canceled' WHEN k.expires_at <= p_at THEN 'expired' END)
                     FROM queen.log_cancellations k WHERE k.partition_id = (p.head).id AND k."offset" = y.at) END OFFSET 0) e (ending)
             OFFSET 0

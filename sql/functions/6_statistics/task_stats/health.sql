@@ -16,10 +16,13 @@ DECLARE
     v_unfinished bigint := queen._sum_unfinished(c);
     v_failing bigint := queen._failing_jobs(c.queue_id, c.queue_id, c);
     r_lost record := queen._expiring_jobs(c.queue_id);
-    v_deadlocked bigint := (SELECT count(*) FROM queen.job_checks k WHERE k.deadlocked_queue_id = c.queue_id);
+    v_deadlocked bigint;
+    v_dead_hooks bigint;
     v_is_limited boolean;
     r queen._health;
 BEGIN
+    SELECT count(*) FILTER (WHERE k.name = ''), count(*) FILTER (WHERE k.name = 'on_cancel') INTO v_deadlocked, v_dead_hooks
+    FROM queen.job_checks k WHERE k.deadlocked_queue_id = c.queue_id;
     r.delay_seconds := queen._lag_seconds(c.due_at, p_at);
     IF v_failing = 0 THEN
         SELECT coalesce(sum(queen._failing_jobs(c.queue_id, f.subject_id, f.counts)), 0) INTO v_failing
@@ -37,16 +40,17 @@ BEGIN
         (3, 'failing', v_failing > 0, v_failing, '%s affected by failures'),
         (4, 'stuck', c.stuck > 0, c.stuck, '%s held up by a handler that hangs, or by an attempt that is repeated without success'),
         (5, 'stuck', v_deadlocked > 0, v_deadlocked, '%s waiting for children that need the key of a job that waits in turn'),
-        (6, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
+        (6, 'stuck', v_dead_hooks > 0, v_dead_hooks, '%s still canceling, because the job of the hook on_cancel is a dead letter'),
+        (7, 'late', r.delay_seconds > c_late_seconds AND v_is_limited IS NOT TRUE, greatest(c.due, 1),
             '%s due, with a delay of ' || r.delay_seconds / 60 || ' minutes'),
-        (7, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
+        (8, 'expiring', r_lost.expired + r_lost.deleted > 0, r_lost.expired + r_lost.deleted, concat_ws(', and ',
             to_char(nullif(r_lost.expired, 0), c_number) || CASE r_lost.expired WHEN 1 THEN ' job has' ELSE ' jobs have' END
                 || ' expired without a run',
             'retention has deleted ' || to_char(nullif(r_lost.deleted, 0), c_number) || ' unfinished job'
                 || CASE r_lost.deleted WHEN 1 THEN '' ELSE 's' END)),
-        (8, 'limited', v_is_limited, 0, NULL),
-        (9, 'active', v_unfinished > 0, 0, NULL),
-        (10, 'idle', true, 0, NULL)
+        (9, 'limited', v_is_limited, 0, NULL),
+        (10, 'active', v_unfinished > 0, 0, NULL),
+        (11, 'idle', true, 0, NULL)
     ) s (precedence, state, applies, affected, reason)
     WHERE s.applies
     ORDER BY s.precedence

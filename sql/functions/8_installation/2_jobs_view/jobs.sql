@@ -86,7 +86,7 @@ COMMENT ON COLUMN queen.jobs.finished_at IS 'When the job was completed or cance
 COMMENT ON COLUMN queen.jobs.worker IS 'Name of the worker of the last attempt.';
 COMMENT ON COLUMN queen.jobs.output IS 'What a completed job has returned. Null if there is nothing, and in the same cases as payload.';
 COMMENT ON COLUMN queen.jobs.reference IS
-'Names the job for get_job_v2, explain_job_v1, cancel_job_v1, retry_job_v1 and the client libraries. '
+'Names the job for get_job_v2, explain_job_v1, cancel_job_v2, retry_job_v1 and the client libraries. '
 'A job can have other references too, so compare ids instead.';
 COMMENT ON COLUMN queen.jobs.queue IS 'The task in task_status. It differs from task only in a queue that Django tasks share.';
 COMMENT ON COLUMN queen.jobs.parent IS 'A reference to the job that has spawned this one, or null.';

@@ -16,7 +16,7 @@ LANGUAGE sql IMMUTABLE AS $$
             '{plan_cache_mode=force_generic_plan, enable_seqscan=off, enable_bitmapscan=off, jit=off}', ARRAY[
             '_alert_watchers', '_follow_ended_timer', '_follow_fired', '_follow_redrives', '_forget_endings', '_forget_job_ids',
             '_forget_journals', '_holder_state', '_push_and_ack', '_request_cancel_hooks', '_run_bulk_action', '_select_jobs',
-            '_states', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v1',
+            '_states', 'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v2',
             'cancel_timer_v1', 'check_unencrypted_v1', 'count_task_jobs_v1', 'dead_letter_message_v1', 'delete_consumer_group_v1',
             'delete_schedule_v1', 'describe_job_v1', 'detach_task_v1', 'enqueue_many_v1', 'enqueue_many_v2', 'explain_job_v1',
             'finish_step_v1', 'finish_step_v2', 'fire_schedule_v1', 'get_job_v2', 'get_journal_v1', 'get_latest_v1', 'get_schedule_v1',

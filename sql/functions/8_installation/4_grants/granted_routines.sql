@@ -28,7 +28,8 @@ LANGUAGE sql STABLE AS $$
                 'log_queue_stats_all_v1', 'message_mode_v1', 'partitions_changed_v1', 'read_v1', 'read_v2', 'reference_v1',
                 'search_dead_letters_v1', 'search_jobs_v1', 'search_messages_v1', 'summarize_dead_letters_v1']),
             ('queen_writer', ARRAY[
-                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_jobs_step_v1',
+                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_job_v2',
+                'cancel_jobs_step_v1',
                 'cancel_jobs_v1', 'cancel_timer_v1', 'check_unencrypted_v1', 'continue_group_reset_v1', 'count_timers_v1',
                 'cron_times_v1', 'delete_schedule_v1', 'describe_job_v1', 'enqueue_many_v1', 'enqueue_many_v2', 'enqueue_v1',
                 'enqueue_v2', 'ensure_job_queue_v1', 'explain_job_v1', 'find_job_v1', 'finish_step_v1', 'finish_step_v2',
@@ -45,7 +46,8 @@ LANGUAGE sql STABLE AS $$
                 'retry_jobs_step_v1', 'retry_jobs_v1', 'schedule_v1', 'schedule_v2', 'seek_consumer_group_v1', 'set_output_v1',
                 'set_progress_v1', 'set_schedule_v1', 'set_stream_expiry_v1', 'signal_job_v1', 'update_subscription_v1']),
             ('queen_admin', ARRAY[
-                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_jobs_step_v1',
+                'ack_lease_v1', 'ack_offset_v1', 'ack_v1', 'adopt_task_v1', 'begin_step_v1', 'cancel_job_v1', 'cancel_job_v2',
+                'cancel_jobs_step_v1',
                 'cancel_jobs_v1', 'cancel_timer_v1', 'check_unencrypted_v1', 'configure_queue_v1', 'continue_group_reset_v1',
                 'count_jobs_v1', 'count_task_jobs_v1', 'count_timers_v1', 'create_api_key_v1', 'cron_times_v1',
                 'dead_letter_message_v1', 'define_job_queue_v1', 'delete_consumer_group_v1', 'delete_dead_letter_v1',

@@ -1,0 +1,58 @@
+-- A forced cancellation does not wait, and runs no hook. The job's check passes it on to the children and to the hook's job.
+
+/*
+ * Forces the cancellations of some offsets in the group of their task.
+ *
+ * Locks:     the cancellations.
+ * Bounds:    the offsets.
+ */
+CREATE OR REPLACE FUNCTION queen._force_cancellations(p_queue_id uuid, p_partition_id uuid, p_offsets int8multirange) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_group text := queen._task_group(p_queue_id);
+BEGIN
+    WITH forced AS (
+        INSERT INTO queen.log_cancellations AS stored (partition_id, "offset", queue_id, consumer_group, canceled_at, mode)
+        SELECT p_partition_id, delivered.at, p_queue_id, v_group, canceled.at, 'forced'
+        FROM queen._each_offset(queen._ever_delivered(p_partition_id, v_group, p_offsets)) delivered
+        CROSS JOIN LATERAL (
+            SELECT min(x.canceled_at) FROM queen.log_cancellations x
+            WHERE x.partition_id = p_partition_id AND x."offset" = delivered.at AND x.consumer_group IN ('', v_group)) canceled (at)
+        WHERE canceled.at IS NOT NULL AND v_group IS NOT NULL
+        ON CONFLICT ON CONSTRAINT log_cancellations_pkey DO UPDATE SET mode = excluded.mode WHERE stored.mode <> excluded.mode
+        RETURNING stored."offset" AS at
+    )
+    INSERT INTO queen.job_checks (partition_id, "offset", name, watched_id, watched_offset)
+    SELECT journal.*, 'on_cancel', p_partition_id, f.at FROM forced f CROSS JOIN LATERAL queen._journal_of(p_partition_id, f.at) journal;
+END $$;
+
+-- Reports whether the cancellation of the job of a journal has been forced.
+CREATE OR REPLACE FUNCTION queen._is_forced(p_partition_id uuid, p_offset bigint) RETURNS boolean
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN EXISTS (
+        SELECT FROM queen._journal_messages(p_partition_id, p_offset) m
+        WHERE (
+            SELECT true FROM queen.log_cancellations x
+            WHERE x.partition_id = m.partition_id AND x."offset" = m.at AND x.mode = 'forced' LIMIT 1));
+END $$;
+
+/*
+ * Forces the cancellation of a hook's job, unless p_hook is NULL, and requests that of the children which are canceling already.
+ * _check_job cancels the others.
+ *
+ * Locks:     as cancel_job_v2.
+ * Bounds:    the children that have not ended.
+ */
+CREATE OR REPLACE FUNCTION queen._force_descendants(k queen.job_checks, p_hook text) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM FROM queen._journal_owner(k.partition_id, k."offset") o,
+        queen.cancel_job_v2(p_hook, p_force => true, p_tenant_id => o.tenant_id)
+    WHERE p_hook IS NOT NULL;
+    INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
+    SELECT DISTINCT child.partition_id, child."offset", child.name, child.item, true FROM queen.job_checks child
+    WHERE child.partition_id = k.partition_id AND child."offset" = k."offset" AND (child.item > 0) IS TRUE
+      AND queen._is_canceled(child.watched_id, '__QUEUE_MODE__', child.watched_offset);
+    INSERT INTO queen.job_checks (partition_id, "offset") VALUES (k.partition_id, k."offset");
+END $$;
