@@ -14,8 +14,8 @@ ARCH    :=
 IN      := .
 MODULES  = $(dir $(shell git ls-files '*go.mod'))
 SPECTRAL := @stoplight/spectral-cli@6.17.1
-STAGES  := ci site test-matrix test-race test-long test-cluster test-kafka-all test-browser-all test-sink \
-	test-dist test-deploy test-instructions
+STAGES  := ci site test-matrix test-race test-long test-compat-earlier test-cluster test-kafka-all \
+	test-browser-all test-sink test-dist test-deploy test-instructions
 MINUTES := 45
 ONLY    :=
 
@@ -29,7 +29,7 @@ explore: export TMPDIR := $(shell .tools/test/scratch)
 tes%: export TMPDIR := $(shell .tools/test/scratch)
 # The compiler, the linker and the tests otherwise spend much of their time on garbage collection.
 test test-slow test-long test-race test-matrix: export GOGC ?= 400
-lint-go verify image test-compat: export GOGC ?= 200
+lint-go verify image test-compat test-compat-earlier: export GOGC ?= 200
 # A new backend of PostgreSQL otherwise spends a tenth of its time on page faults.
 test test-slow test-long test-race test-matrix: export GLIBC_TUNABLES ?= glibc.malloc.hugetlb=1:glibc.malloc.top_pad=4194304:glibc.malloc.mmap_threshold=16777216
 
@@ -94,7 +94,8 @@ explore: postgresql build extension ## Try new seeds, full sizes, soaks and furt
 
 ## Further stages of CI
 
-test-compat: extension ## Check that the data of every release, and the programs of the latest, still work
+test-compat: postgresql build extension ## Check that the data and the programs of the latest release still work
+	.tools/test/compat -skip '^TestEarlier'
 test-browser: ## Open every page of the web console in Chromium
 test-kafka: ## Test the Kafka listener with kcat
 test-packages: ## Install the three clients into empty projects and run their examples
@@ -115,6 +116,9 @@ test-race: postgresql ## Test the server, maintenance and the Go client with the
 test-long: postgresql ## Run the long tests: Django, Wagtail, deployments and short soaks
 	@REGENT_TEST_LONG=1 $(RUNNER) -tiers long -p 1 $(IN)
 
+test-compat-earlier: postgresql build extension ## Check that the data of every earlier release still opens
+	.tools/test/compat -run '^TestEarlier'
+
 test-cluster: ## Cause each kind of fault in a Patroni cluster under load, and account for every message
 test-kafka-all: ## Test Kafka clients and tools, and compare responses with Apache Kafka's
 test-browser-all: ## Run all tests of the web console in Chromium
@@ -122,7 +126,7 @@ test-sink: ## Test the archive against a real S3 server and DuckDB
 test-dist: ## Check make install, this platform's archive, and the wheels and npm packages
 test-deploy: image ## Run the image, and check the files in docs/deploy and the manual's recipes for migration tools
 test-instructions: ## Check that a push, a claim and a completion cost no more than recorded; RECORD=1 records new counts
-test-compat test-kafka test-browser test-cluster test-sink test-packages test-dist test-deploy test-instructions: postgresql build
+test-kafka test-browser test-cluster test-sink test-packages test-dist test-deploy test-instructions: postgresql build
 	.tools/test/$(@:test-%=%)
 test-kafka-all test-browser-all: postgresql build
 	REGENT_TEST_LONG=1 .tools/test/$(word 2,$(subst -, ,$@))

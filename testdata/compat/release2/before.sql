@@ -11,7 +11,15 @@ SELECT count(*) FROM queen.pop_v1('reminders', 2, 'mailer', p_auto_ack => true);
 
 -- One timer became a dead letter, because its queue was encrypted after it had been scheduled.
 SELECT count(*) FROM queen.schedule_v1('sealed', '"plaintext"', '2020-01-01');
-SELECT queen.configure_queue_v1('sealed', '{"encryptionEnabled": true}');
+CREATE FUNCTION pg_temp.encrypt_despite_timers(p_queue text) RETURNS void LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM queen.configure_queue_v1(p_queue, '{"encryptionEnabled": true}');
+EXCEPTION WHEN SQLSTATE 'QN400' THEN -- from release 9 on
+    PERFORM queen.configure_queue_v1(p_queue, '{}');
+    UPDATE queen.queues SET encryption_enabled = true WHERE name = p_queue;
+END
+$$;
+SELECT pg_temp.encrypt_despite_timers('sealed');
 SELECT count(*) FROM queen.log_fire_timers_step_v1(p_max_attempts => 1);
 
 INSERT INTO timers

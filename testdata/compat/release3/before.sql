@@ -8,7 +8,7 @@ SELECT count(*) FROM queen.schedule_v2('letters', '4', '2020-01-01', p_headers =
 SELECT count(*) FROM queen.schedule_v2('letters', '5', now() + interval '1 day', 'pending',
     p_headers => '{"timer": "pending"}');
 SELECT count(*) FROM queen.schedule_v2('undeliverable', '6', '2020-01-01', p_headers => '{"timer": "failed"}');
-SELECT queen.configure_queue_v1('undeliverable', '{"encryptionEnabled": true}');
+SELECT pg_temp.encrypt_despite_timers('undeliverable');
 SELECT count(*) FROM queen.log_fire_timers_step_v1(p_max_attempts => 1);
 SELECT count(*) FROM queen.pop_v2('letters', 1, 'clerk') m,
     LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'clerk', 'dlq', 'unreadable');

@@ -78,7 +78,11 @@ DECLARE
 BEGIN
     SELECT * INTO STRICT r FROM queen.pop_v1('rare');
     PERFORM queen.ack_lease_v1(r.lease_id);
-    PERFORM queen.log_retention_step_v1(r.partition_id, 'infinity') FROM generate_series(1, 2);
+    IF to_regproc('queen.log_retention_step_v1') IS NOT NULL THEN -- up to release 8
+        PERFORM queen.log_retention_step_v1(r.partition_id, 'infinity') FROM generate_series(1, 2);
+    ELSE
+        PERFORM queen._retention_step(r.partition_id, 'infinity') FROM generate_series(1, 2);
+    END IF;
     PERFORM queen.log_cleanup_partitions_step_v1(p_now => now() + interval '90 days');
     ASSERT json_array_length(queen.get_queue_v1('rare') -> 'partitions') = 0;
 END

@@ -2,8 +2,7 @@
 
 DO $$
 DECLARE
-    v_want jsonb := '{"identified": "task", "undefined": "task", "shared": "task", "shared without a worker": "task", "not shared": "log",
-        "only configured": "undecided"}';
+    v_want jsonb := '{"identified": "task", "undefined": "task", "not shared": "log", "only configured": "undecided"}';
     v_queue text;
 BEGIN
     ASSERT (SELECT jsonb_object_agg(name, kind) FROM queen.queues WHERE v_want ? name) = v_want, 'the kinds of queues';
@@ -12,7 +11,8 @@ BEGIN
         ASSERT false, 'a task cannot take the name of a log';
     EXCEPTION WHEN SQLSTATE 'QN409' THEN
     END;
-    FOREACH v_queue IN ARRAY '{shared,shared without a worker}'::text[] LOOP
+    FOR v_queue IN SELECT unnest('{shared,shared without a worker}'::text[]) FROM stored_by WHERE release = 8 LOOP
+        ASSERT (SELECT kind FROM queen.queues WHERE name = v_queue) = 'task', 'the kind of ' || v_queue;
         PERFORM queen.define_job_queue_v1(v_queue, '{"jobs": {"unique": true}}');
         PERFORM queen.push_v1(v_queue, '2', 'p') FROM generate_series(1, 2);
         PERFORM queen.enqueue_v2(v_queue, '3', '{"partition": "p"}');
@@ -54,7 +54,8 @@ BEGIN
         ASSERT (SELECT e.duplicate AND (j.partition_id, j."offset") = (r.partition_id, r."offset")
             FROM queen.enqueue_v2('identified', '0', r.options) e, LATERAL queen.get_job_v2(e.reference) j), 'a repeated id';
     END LOOP;
-    ASSERT pg_temp.run_jobs('identified') = array_fill('1'::text, '{12}'), 'each id has one job';
+    ASSERT pg_temp.run_jobs('identified') = array_fill('1'::text, ARRAY[(SELECT CASE release WHEN 8 THEN 12 ELSE 3 END FROM stored_by)]),
+        'each id has one job';
 
     PERFORM queen.define_job_queue_v1('undefined', '{"jobs": {}}');
     ASSERT (SELECT NOT ordered FROM queen.queues WHERE name = 'undefined'), 'the first worker takes over the queue';

@@ -76,11 +76,15 @@ SELECT pg_sleep(0.01);
 INSERT INTO repeated SELECT 2, reference FROM queen.enqueue_v2('repeated', '2', '{"partition": "p"}');
 SELECT count(*) FROM queen.pop_v1('repeated') m, LATERAL queen.ack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id);
 
--- Another program reads each of these logs. A worker has defined a task on the first, and a producer on the second.
+CREATE TEMP TABLE stored_by AS SELECT max(release) AS release FROM queen.schema_functions;
+
+-- Another program reads each of these logs. A worker has defined a task on the first, and a producer on the second, which only
+-- release 8 allows.
 SELECT count(*) FROM unnest('{shared,shared without a worker,not shared}'::text[]) q, LATERAL queen.push_v1(q, '1', 'p');
 SELECT count(*) FROM unnest('{shared,shared without a worker,not shared}'::text[]) q,
     LATERAL queen.pop_v1(q, 1, 'audit', p_subscription_mode => 'all', p_auto_ack => true);
-SELECT queen.define_job_queue_v1('shared', '{"jobs": {"unique": true}}'), queen.ensure_job_queue_v1('shared without a worker', '{"jobs": {}}');
+SELECT queen.define_job_queue_v1('shared', '{"jobs": {"unique": true}}'), queen.ensure_job_queue_v1('shared without a worker', '{"jobs": {}}')
+FROM stored_by WHERE release = 8;
 SELECT queen.configure_queue_v1('only configured', '{"retryLimit": 7}');
 
 -- The jobs 1, 2 and 3 of the task held have their unique keys. They are running, waiting and delayed.
@@ -102,15 +106,20 @@ CREATE TEMP TABLE delayed (reference text);
 
 -- Leaves work that maintenance would soon do, and so is called when the last server has stopped: a cancellation that the statistics
 -- lack, a seek to the second job of repeated that runs in steps, as among many partitions, and a due timer whose job has a signal.
-CREATE PROCEDURE pg_temp.interrupt_maintenance() LANGUAGE sql AS $$
-    SELECT queen.log_refresh_all_stats_v1(p_wait => true);
-    SELECT count(*) FROM queen.enqueue_v2('ended', '1', '{"delayMs": 86400000}') j, LATERAL queen.cancel_job_v1(j.reference);
-    SELECT queen._begin_reset(p.queue_id, '__QUEUE_MODE__', s.created_at, NULL, p_keeps_started => true)
-    FROM repeated r, LATERAL queen.get_job_v2(r.reference) j, queen.log_partitions p, queen.log_segments s
-    WHERE r.i = 2 AND p.id = j.partition_id AND s.partition_id = p.id AND s.base_offset = j."offset";
-    UPDATE queen.group_resets SET continued_at = now() - interval '1 minute';
+-- Only release 8 can seek in a task.
+CREATE PROCEDURE pg_temp.interrupt8() LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM queen.log_refresh_all_stats_v1(p_wait => true);
+    PERFORM FROM queen.enqueue_v2('ended', '1', '{"delayMs": 86400000}') j, LATERAL queen.cancel_job_v1(j.reference);
+    IF (SELECT release FROM stored_by) = 8 THEN
+        PERFORM queen._begin_reset(p.queue_id, '__QUEUE_MODE__', s.created_at, NULL, p_keeps_started => true)
+        FROM repeated r, LATERAL queen.get_job_v2(r.reference) j, queen.log_partitions p, queen.log_segments s
+        WHERE r.i = 2 AND p.id = j.partition_id AND s.partition_id = p.id AND s.base_offset = j."offset";
+        UPDATE queen.group_resets SET continued_at = now() - interval '1 minute';
+    END IF;
     INSERT INTO delayed SELECT reference FROM queen.enqueue_v2('delayed', '1', '{"delayMs": 1}');
-    SELECT queen.signal_job_v1(reference, 'approved', '"early"') FROM delayed;
+    PERFORM queen.signal_job_v1(reference, 'approved', '"early"') FROM delayed;
+END
 $$;
 
 CREATE FUNCTION pg_temp.snapshot8() RETURNS SETOF text LANGUAGE sql AS $$

@@ -153,6 +153,17 @@ insure ran 5 times with 5 keys
 book ran 5 times with 4 keys
 ship ran 4 times with 4 keys
 `,
+	// Each line has the steps of a trip and of its hook. Only a step that is retried repeats its key.
+	"sagas": `undoing: hotel flight undo-flight undo-hotel with 4 keys
+refused: hotel flight undo-flight undo-hotel with 4 keys
+enqueued: hotel flight undo-flight undo-hotel with 4 keys
+unchecked: hotel flight undo-flight undo-hotel with 4 keys
+running: hotel flight undo-flight undo-hotel with 4 keys
+dead: hotel flight undo-hotel hotel flight with 5 keys
+rewound: hotel flight undo-hotel hotel flight with 5 keys
+retrying: hotel flight flight undo-hotel with 3 keys
+child: hotel flight undo-flight undo-hotel with 4 keys
+`,
 }
 
 var queues atomic.Int64
@@ -162,10 +173,6 @@ func newQueueName() string { return fmt.Sprintf("queue-%d", queues.Add(1)) }
 // runProgram runs a program against the installation, and checks what it does.
 func (in *installation) runProgram(p program) {
 	if want, isScript := scripts[p.kind()]; isScript {
-		if in.query(`SELECT max(release)::text FROM queen.schema_functions`)[0] == "8" {
-			// It also takes a job for the duplicate of one that has been canceled, but is still running.
-			want = strings.Replace(withSharedChild(want), "canceling false", "canceling true", 1)
-		}
 		require.Equal(in.t, want, in.runScript(p, current, newQueueName()))
 	} else {
 		in.startWorker(p).finish()

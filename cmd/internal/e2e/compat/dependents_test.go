@@ -127,8 +127,8 @@ func (in *installation) dependOnShape(o sqlObject) (check func()) {
 }
 
 // set_schedule_v1 gained a parameter in release 7. Release 8 left a forwarder for the objects that depended on it.
-func TestDependentOfAnEarlierSignatureStopsTheUpgrade(t *testing.T) {
-	t.Parallel()
+func TestEarlierSignatureWithADependentStopsTheUpgrade(t *testing.T) {
+	useEarlierReleases(t)
 	const remind = `CREATE FUNCTION remind(name text) RETURNS SETOF queen.schedule_row
 		BEGIN ATOMIC SELECT * FROM queen.set_schedule_v1('reminders', name, '@yearly', '1'); END`
 	const refusal = `function public\.remind\(text\) depends on function %s.*recreate them`

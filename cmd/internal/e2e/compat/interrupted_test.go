@@ -105,9 +105,9 @@ func TestPlainUpgradeUnderLoad(t *testing.T) {
 	in.run(current, "", "verify")
 }
 
-func TestPlainUpgradeOfEarlierReleases(t *testing.T) {
-	t.Parallel()
-	forEach(t, releases[:len(releases)-1], func(t *testing.T, released *tree) {
+func TestEarlierReleasesUpgradeByScript(t *testing.T) {
+	useEarlierReleases(t)
+	forEach(t, earlier, func(t *testing.T, released *tree) {
 		in := install(t, released)
 		in.upgradeByScript(released)
 		in.run(current, "", "verify")

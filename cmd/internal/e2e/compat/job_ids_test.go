@@ -84,8 +84,8 @@ func newIDs(prefix string) []string {
 }
 
 // In release 7, the id of a job selected its partition. An upgrade must forget none of these ids.
-func TestAnIDGivesOneJobAcrossTheUpgrade(t *testing.T) {
-	t.Parallel()
+func TestEarlierIDsGiveOneJobAcrossTheUpgrade(t *testing.T) {
+	useEarlierReleases(t)
 	released := releases[7-1]
 	in := install(t, released)
 	stop := in.serve(released)

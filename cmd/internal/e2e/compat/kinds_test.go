@@ -7,8 +7,8 @@ import (
 )
 
 // Release 8 has let a task run on another program's log. The upgrade and the doctor name it until the operator has chosen.
-func TestTasksThatShareALogAreNamed(t *testing.T) {
-	t.Parallel()
+func TestEarlierTasksThatShareALogAreNamed(t *testing.T) {
+	useEarlierReleases(t)
 	released := releases[8-1]
 	in := install(t, released)
 	in.exec(`SELECT queen.push_v1(q, '1', 'p') FROM unnest('{adopted,detached,log}'::text[]) q;

@@ -25,7 +25,7 @@ var releases = []*tree{
 	{name: "ef3e335c", release: 9},
 }
 
-var latest = releases[len(releases)-1]
+var latest, earlier = releases[len(releases)-1], releases[:len(releases)-1]
 
 // current is the working tree.
 var current = &tree{name: "current", release: migrate.Release}
@@ -38,7 +38,11 @@ func TestMain(m *testing.M) {
 		fmt.Println("skipped: run make test-compat")
 		return
 	}
-	if err := buildTrees(); err != nil {
+	var err error
+	if current.dir, err = filepath.Abs("../../../.."); err == nil {
+		err = buildReleases(latest)
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
@@ -71,17 +75,24 @@ func (r *tree) programsDir() string {
 	return successor.path(fmt.Sprint("testdata/compat/release", r.release))
 }
 
-// buildTrees builds the releases. The Makefile builds the current binary and extension.
-func buildTrees() (err error) {
-	if current.dir, err = filepath.Abs("../../../.."); err != nil {
-		return err
-	}
-	for _, r := range releases {
+// buildReleases builds the trees of some releases. The Makefile builds the current binary and extension.
+func buildReleases(trees ...*tree) (err error) {
+	for _, r := range trees {
 		if r.dir, err = runTool("build/released", r.name); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+var buildEarlier = sync.OnceValue(func() error { return buildReleases(earlier...) })
+
+// useEarlierReleases begins each test that needs a release before the latest, and makes it parallel. The name of such a test
+// starts with TestEarlier, by which "make test-compat" leaves it to "make test-compat-earlier".
+func useEarlierReleases(t *testing.T) {
+	require.True(t, strings.HasPrefix(t.Name(), "TestEarlier"), "CI builds only the latest release")
+	require.NoError(t, buildEarlier())
+	t.Parallel()
 }
 
 // installing serializes the tools that install packages, because they share directories.

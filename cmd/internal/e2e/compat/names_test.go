@@ -77,15 +77,14 @@ func search(t *testing.T, dir, extension, pattern string) (found []string) {
 	return found
 }
 
+// The latest release has the migrations of all earlier ones, and has passed this test.
 func TestReleasedMigrationsAreUnchanged(t *testing.T) {
-	forEach(t, releases, func(t *testing.T, released *tree) {
-		entries, err := os.ReadDir(released.path("sql/migrations"))
-		require.NoError(t, err)
-		for _, e := range entries {
-			name := "sql/migrations/" + e.Name()
-			require.Equal(t, readFile(t, released.path(name)), readFile(t, current.path(name)), name)
-		}
-	})
+	entries, err := os.ReadDir(latest.path("sql/migrations"))
+	require.NoError(t, err)
+	for _, e := range entries {
+		name := "sql/migrations/" + e.Name()
+		require.Equal(t, readFile(t, latest.path(name)), readFile(t, current.path(name)), name)
+	}
 }
 
 // The test is not parallel, because it creates roles, which all databases share.

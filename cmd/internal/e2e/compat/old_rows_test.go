@@ -110,8 +110,8 @@ func (in *installation) requireMigrated(ids int) {
 	in.run(current, "", "verify", "--dsn", in.dsn)
 }
 
-func TestOldRowsAreMigrated(t *testing.T) {
-	t.Parallel()
+func TestEarlierRowsAreMigrated(t *testing.T) {
+	useEarlierReleases(t)
 	test := func(t *testing.T, in *installation, upgrade upgrader) {
 		in.storeOldRows()
 		require.NoError(t, upgrade(current))
@@ -128,8 +128,8 @@ func TestOldRowsAreMigrated(t *testing.T) {
 }
 
 // The upgrade stores the start of each cursor as release 8 has estimated it, also if it is interrupted before it has recorded that.
-func TestCursorsKeepTheirEstimatedStart(t *testing.T) {
-	t.Parallel()
+func TestEarlierCursorsKeepTheirEstimatedStart(t *testing.T) {
+	useEarlierReleases(t)
 	in := install(t, releases[3])
 	push := func() { in.exec(`SELECT queen.push_v1('events', '1', 'p') FROM generate_series(1, 3)`) }
 	pop := func(batch int, groups ...string) {
@@ -157,8 +157,8 @@ func TestCursorsKeepTheirEstimatedStart(t *testing.T) {
 }
 
 // A restore creates the extension in the version of the installed files, so the rows of a dump pass through no migration.
-func TestOldRowsInADumpOfTheExtension(t *testing.T) {
-	t.Parallel()
+func TestEarlierRowsInADumpOfTheExtension(t *testing.T) {
+	useEarlierReleases(t)
 	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
 	in := newInstallation(t, server.DSN)
 	dump := func() string {
@@ -202,8 +202,8 @@ func (in *installation) beginCopy(upgrade upgrader) {
 	in.requireOldRows(100)
 }
 
-func TestUpgradeFinishesACopyOfHashes(t *testing.T) {
-	t.Parallel()
+func TestEarlierCopyOfHashesIsFinished(t *testing.T) {
+	useEarlierReleases(t)
 	forEachWay(t, releases[3], func(t *testing.T, in *installation, upgrade upgrader) {
 		in.beginCopy(upgrade)
 		early := in.session(t)
@@ -225,42 +225,9 @@ func TestUpgradeFinishesACopyOfHashes(t *testing.T) {
 	})
 }
 
-// The functions of release 8 keep working while the migration waits, after it is interrupted, and after it has ended.
-func TestOldRowsAreMigratedBesideRelease8(t *testing.T) {
-	t.Parallel()
-	in := install(t, releases[3])
-	in.beginCopy(in.migrateUp)
-	in.exec(`CREATE VIEW obstacle AS SELECT queen._has_uncopied_hashes()`)
-
-	// The copy must neither pass over a row that is being deleted, nor block pushes while it waits for it.
-	purge := in.session(t)
-	purge.exec(`BEGIN; DELETE FROM queen.log_txns WHERE base_offset = 90`)
-	upgraded := make(chan error, 1)
-	go func() { upgraded <- in.migrateUp(current) }()
-	const waiting = `FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`
-	in.awaitRow("the migration to wait", `SELECT `+waiting)
-	in.pushRandomIDs(100, 200)
-	in.exec(`SELECT pg_terminate_backend(pid) ` + waiting)
-	require.Error(t, <-upgraded)
-	purge.exec(`ROLLBACK`)
-	in.requireOldRows(200)
-
-	require.ErrorContains(t, in.migrateUp(current), "view public.obstacle")
-	stop := in.serve(releases[7])
-	in.exec(`CALL queen.run_maintenance_v1()`)
-	in.pushRandomIDs(200, 300)
-	in.requireMigrated(300)
-	stop()
-	require.NotContains(t, readFile(t, in.logPath()), "ERROR")
-
-	in.exec(`DROP VIEW obstacle`)
-	require.NoError(t, in.migrateUp(current))
-	in.requireMigrated(300)
-}
-
 // Release 8 recorded an unfinished upgrade in a table of its own, and the installed release could go on storing rows.
-func TestUpgradeTakesOverFromRelease8(t *testing.T) {
-	t.Parallel()
+func TestEarlierUnfinishedUpgradeIsTakenOver(t *testing.T) {
+	useEarlierReleases(t)
 	for name, failsIf := range map[string]string{
 		"before migration 16":  `to_regclass('queen.log_partitions_scan_idx') IS NOT NULL AND tg_tag = 'ALTER TABLE'`,
 		"after the migrations": `to_regproc('queen._hash_matches') IS NOT NULL`,
@@ -286,13 +253,13 @@ func TestUpgradeTakesOverFromRelease8(t *testing.T) {
 	}
 }
 
-func TestUpgradeRefusesARunningServerBeforeRelease8(t *testing.T) {
-	t.Parallel()
-	forEach(t, []*tree{releases[0], releases[6]}, func(t *testing.T, released *tree) {
+func TestEarlierServerThatIsRunningStopsTheUpgrade(t *testing.T) {
+	useEarlierReleases(t)
+	forEach(t, []*tree{earlier[0], earlier[len(earlier)-1]}, func(t *testing.T, released *tree) {
 		in := install(t, released)
 		stop := in.serve(released)
 		in.awaitRow("the server to listen", `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'regent listen'`)
-		require.Regexp(t, `exit status 1: .*servers before 0\.8\.0 cannot run`, in.migrateUp(current))
+		require.Regexp(t, fmt.Sprintf(`exit status 1: .*servers before 0\.%d\.0 cannot run`, latest.release), in.migrateUp(current))
 		require.Contains(t, in.run(released, "", "migrate", "status"), `"current"`)
 		stop()
 		require.NoError(t, in.migrateUp(current))

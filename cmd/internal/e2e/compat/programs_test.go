@@ -30,7 +30,7 @@ func (s source) startsServer() bool { return s.kind() == "helpers" || s.kind() =
 
 // storesJobs reports whether the program can stop halfway, and leave its jobs to another run.
 func (s source) storesJobs() bool {
-	return slices.Contains([]string{"tasks", "task_options", "arguments", "task_rules", "calls", "steps"}, s.kind())
+	return slices.Contains([]string{"tasks", "task_options", "arguments", "task_rules", "calls", "steps", "sagas"}, s.kind())
 }
 
 // program is a fixture that has been built with the client of one tree.

@@ -51,7 +51,7 @@ func TestReleasedServerSurvivesMigration(t *testing.T) {
 	running.finishAfterUpgrade()
 	// A maintenance step that was running while the functions were replaced may have failed, and has now logged that.
 	migrated := len(readFile(t, in.logPath()))
-	require.Equal(t, withSharedChild(scripts["steps"]), in.runScript(steps, latest, "halfway", halfway...))
+	require.Equal(t, scripts["steps"], in.runScript(steps, latest, "halfway", halfway...))
 	work("after")
 	in.requireEveryTick()
 	throughServer := slices.DeleteFunc(slices.Clone(jobKinds), func(k jobKind) bool { return !k.overHTTP })

@@ -27,35 +27,41 @@ failure __main__.convert ['intro.mov']
 	"with_steps.py":     "returned; Hello, Zoë; Hello, Ben\ncalled Ben\n",
 }
 
-// Applications keep the references and result ids of the jobs that they have stored with a release. They then move to the
-// current client, whose Django app upgrades the schema, and finish those jobs. Tasks exist from release 5 on.
 func TestTasksSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	forEach(t, releases[4:], func(t *testing.T, released *tree) {
-		in := install(t, released)
-		stop := in.serve(released)
-		stored := in.storeTasks(released, released)
-		form := in.storedForm()
-		stop()
-		if released.release >= 8 {
-			in.leaveChecks()
+	testReleasedWorkersFinishCurrentJobs(t, testTasksSurviveUpgrade(t, latest))
+}
+
+// Tasks exist from release 5 on.
+func TestEarlierTasksSurviveUpgrade(t *testing.T) {
+	useEarlierReleases(t)
+	forEach(t, earlier[4:], func(t *testing.T, released *tree) { testTasksSurviveUpgrade(t, released) })
+}
+
+// Applications keep the references and result ids of the jobs that they have stored with a release. They then move to the
+// current client, whose Django app upgrades the schema, and finish those jobs. It returns the storedForm of the release.
+func testTasksSurviveUpgrade(t *testing.T, released *tree) (form []string) {
+	in := install(t, released)
+	stop := in.serve(released)
+	stored := in.storeTasks(released, released)
+	form = in.storedForm()
+	stop()
+	if released.release >= 8 {
+		in.leaveChecks(released)
+	}
+	in.finishTasks(djangoPrograms(t, latest, current), stored)
+	stop = in.serve(current)
+	programs := taskPrograms(t, latest, current)
+	if released.release == 8 {
+		for i := range programs {
+			programs[i].output = withSharedChild(programs[i].output)
 		}
-		in.finishTasks(djangoPrograms(t, latest, current), stored)
-		stop = in.serve(current)
-		programs := taskPrograms(t, latest, current)
-		if released.release == 8 {
-			for i := range programs {
-				programs[i].output = withSharedChild(programs[i].output)
-			}
-		}
-		in.finishTasks(programs, stored)
-		require.Empty(t, stored, "no program has finished these jobs")
-		in.run(current, "", "verify")
-		stop()
-		if released == latest {
-			testReleasedWorkersFinishCurrentJobs(t, form)
-		}
-	})
+	}
+	in.finishTasks(programs, stored)
+	require.Empty(t, stored, "no program has finished these jobs")
+	in.run(current, "", "verify")
+	stop()
+	return form
 }
 
 // While the clients are replaced, released workers receive the jobs of current producers. The current client must therefore
@@ -90,7 +96,8 @@ func taskPrograms(t *testing.T, written, client *tree) (programs []taskProgram) 
 			if p.storesJobs() {
 				programs = append(programs, taskProgram{p, client, l.name + "-" + p.kind(), scripts[p.kind()], false})
 			}
-			if p.kind() == "steps" {
+			// The server does the encryption, so one language suffices for the longer program.
+			if p.kind() == "steps" || p.kind() == "sagas" && l.name == golang.name {
 				programs = append(programs, taskProgram{p, client, l.name + "-encrypted", scripts[p.kind()], true})
 			}
 		}
@@ -119,7 +126,7 @@ func (in *installation) storeTasks(written, client *tree) storedTasks {
 	stored := storedTasks{}
 	for _, p := range slices.Concat(djangoPrograms(in.t, written, client), taskPrograms(in.t, written, client)) {
 		if p.encrypted {
-			in.encryptSteps(p.queue)
+			in.encryptTasks(p)
 		}
 		stored[p.key()] = strings.Fields(in.runScript(p.program, client, p.queue, "store"))
 		require.NotEmpty(in.t, stored[p.key()], p.name)

@@ -16,30 +16,30 @@ import (
 
 func TestUpgradeByMigration(t *testing.T) {
 	t.Parallel()
-	forEach(t, releases, func(t *testing.T, released *tree) {
-		in := install(t, released)
-		testUpgrade(t, in, released, jobKinds, func() { in.run(current, "", "migrate", "up") })
-	})
+	testUpgradeByMigration(t, latest)
 }
 
+func TestEarlierReleasesUpgradeByMigration(t *testing.T) {
+	useEarlierReleases(t)
+	forEach(t, earlier, testUpgradeByMigration)
+}
+
+func testUpgradeByMigration(t *testing.T, released *tree) {
+	in := install(t, released)
+	testUpgrade(t, in, released, jobKinds, func() { in.run(current, "", "migrate", "up") })
+}
+
+// The update script has the migrations of TestUpgradeByMigration, so a part of its data suffices.
 func TestUpgradeByExtension(t *testing.T) {
 	t.Parallel()
-	forEach(t, releases, func(t *testing.T, released *tree) {
-		server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
-		in := newInstallation(t, server.DSN)
-		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
-		in.exec(`CREATE EXTENSION regent`)
-		in.logIn(released)
-		update := func() {
-			require.NoError(t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
-			require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
-			in.exec(`ALTER EXTENSION regent UPDATE`)
-		}
-		// The update script has the migrations of TestUpgradeByMigration, so a part of its data suffices.
-		if released == latest {
-			testUpgrade(t, in, released, jobKinds[:2], update)
-			return
-		}
+	in, update := installExtension(t, latest)
+	testUpgrade(t, in, latest, jobKinds[:2], update)
+}
+
+func TestEarlierReleasesUpgradeByExtension(t *testing.T) {
+	useEarlierReleases(t)
+	forEach(t, earlier, func(t *testing.T, released *tree) {
+		in, update := installExtension(t, released)
 		in.storeFixtures(released)
 		stop := in.serve(released)
 		in.pushEncrypted()
@@ -47,6 +47,20 @@ func TestUpgradeByExtension(t *testing.T) {
 		in.requireUnchanged(released, update)
 		in.runFixtures(released, "after.sql")
 	})
+}
+
+// installExtension installs a release as an extension, and returns a function that updates it to the current version.
+func installExtension(t *testing.T, released *tree) (in *installation, update func()) {
+	server := overlay.Start(t, dbtest.NewEmpty(t).Conn(t))
+	in = newInstallation(t, server.DSN)
+	require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(released.path("bin/extension"))))
+	in.exec(`CREATE EXTENSION regent`)
+	in.logIn(released)
+	return in, func() {
+		require.NoError(t, os.Remove(filepath.Join(server.ExtensionDir, "regent.control")))
+		require.NoError(t, os.CopyFS(server.ExtensionDir, os.DirFS(current.path("bin/extension"))))
+		in.exec(`ALTER EXTENSION regent UPDATE`)
+	}
 }
 
 // testUpgrade stores every kind of data with a release, upgrades, and uses the data with the current version.
@@ -129,6 +143,9 @@ func testUpgrade(t *testing.T, in *installation, released *tree, kinds []jobKind
 	if released.release >= 8 {
 		in.resumeDelayedJobs()
 	}
+	if released.release >= 9 {
+		in.resumeSteps()
+	}
 	jobs.finish()
 	if released.release >= 2 {
 		stop()
@@ -161,8 +178,8 @@ func (in *installation) pushEncrypted() {
 
 // requireUnchanged requires that an upgrade leaves the data of storeFixtures as it is.
 func (in *installation) requireUnchanged(released *tree, upgrade func()) {
-	if released.release >= 8 {
-		in.exec(`CALL pg_temp.interrupt_maintenance()`)
+	for release := 8; release <= released.release; release++ {
+		in.exec(fmt.Sprintf(`CALL pg_temp.interrupt%d()`, release))
 	}
 	if released.release >= 7 {
 		in.exec(readFile(in.t, released.fixture("format.sql")))
@@ -267,6 +284,14 @@ func (in *installation) resumeDelayedJobs() {
 	require.Equal(in.t, []string{"{1}"}, in.query(`SELECT pg_temp.run_jobs('debounced')::text`))
 	in.awaitRow("the delayed job", `SELECT FROM delayed d, LATERAL queen.get_job_v2(d.reference) j WHERE j.state = 'pending'`)
 	require.Equal(in.t, []string{`"early"`}, in.query(`SELECT (queen.get_journal_v1(reference) #> '{entries,0,value}')::text FROM delayed`))
+}
+
+// resumeSteps continues the jobs of before.sql that depend on checks and timers.
+func (in *installation) resumeSteps() {
+	in.exec(`CALL pg_temp.resume9()`)
+	parent := in.query(`SELECT (pg_temp.job('sealed parent')).reference`)[0]
+	in.awaitRow("the encryption of a child's output", `SELECT FROM queen.job_children WHERE encrypted AND output::text NOT LIKE '%secret%'`)
+	require.Contains(in.t, in.request("GET", "/jobs/"+parent+"/children?name=parts", ""), `"output":"secret"`)
 }
 
 const otherTenant = "b0000000-0000-4000-8000-000000000001"
