@@ -61,10 +61,11 @@ var childScenarios = []stepScenario{
 	}},
 	{"a generator that swallows a suspension has not ended", func(c *stepCase) {
 		first, second := c.newJob("plain", value(1)), c.newJob("plain", value(2))
-		j := c.run(spawnFrom("plain", "parts", item(first.name), sleep("nap").caught(), ask("rest", func(n int) []op {
-			return []op{item(second.name)}[:min(n-1, 1)]
+		j := c.newJob("flow")
+		j.replace(spawnFrom("plain", "parts", item(first.name), sleep("nap").caught(), ask("rest", func(int) []op {
+			return []op{item(second.name)}[:min(j.runCount()-1, 1)]
 		})), resultsOf("parts"))
-		require.JSONEq(c, `[1, 2]`, string(j.ends("completed").Output))
+		require.JSONEq(c, `[1, 2]`, string(j.enqueue().ends("completed").Output))
 	}},
 	{"a slow generator sends its items after a second", func(c *stepCase) {
 		gate, open := c.gate("gate")

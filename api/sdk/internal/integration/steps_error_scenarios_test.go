@@ -43,8 +43,9 @@ var stepErrorScenarios = []stepScenario{
 		require.Equal(c, "invoice ship", j.effects())
 	}},
 	{"an error in a step fails the attempt whatever the function does", func(c *stepCase) {
-		j := c.run(plainStep("a", failTimes("inside", 1), value(1)).caught(), plainStep("b").caught(), onRun("after", 1, dead("another error")))
-		j.completes(`(a) inside a:Suspended b:Suspended after | (a) inside a=1 (b) b after`)
+		j := c.newJob("flow")
+		j.replace(plainStep("a", failTimes("inside", 1), value(1)).caught(), plainStep("b").caught(), j.inFirstRun("after", dead("another error")))
+		j.enqueue().completes(`(a) inside a:Suspended b:Suspended after | (a) inside a=1 (b) b after`)
 	}},
 	{"the job's last error is that of its step", func(c *stepCase) {
 		for _, step := range []op{plainStep("a"), plainStep("a").withRetryLimit(5)} {

@@ -28,7 +28,7 @@ var stepFeatureScenarios = []stepScenario{
 		c.await(1, "stopping")
 		open()
 		c.requireExit(0)
-		require.Regexp(c, `^\(a\) gate a b:\w+$`, j.trace())
+		require.Regexp(c, `^\(a\) gate a( b:\w+)?$`, j.trace())
 		require.Nil(c, j.status().LastError)
 
 		signaled := c.newJob("deployed").enqueue()

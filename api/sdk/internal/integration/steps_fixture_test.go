@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -293,8 +294,27 @@ func (j *scriptedJob) ends(state string) (job wire.Job) {
 func (j *scriptedJob) completes(trace string) {
 	j.c.Helper()
 	j.ends("completed")
+	if j.c.haltsRuns() {
+		trace = afterSuspension.ReplaceAllString(trace, " |")
+	}
 	require.Equal(j.c, trace, j.trace())
 }
+
+// inFirstRun makes a call if the job's first run comes here.
+func (j *scriptedJob) inFirstRun(name string, call op) op {
+	return ask(name, func(int) []op {
+		if j.runCount() > 1 {
+			return nil
+		}
+		return []op{call}
+	})
+}
+
+// afterSuspension matches the rest of a run that has caught a suspension.
+var afterSuspension = regexp.MustCompile(` ?\S+:Suspended[^|]*\|`)
+
+// haltsRuns reports whether a run that ends at a call never continues, so that its function catches nothing.
+func (c *stepCase) haltsRuns() bool { return c.language.name == "TypeScript" }
 
 // fails waits for a dead letter whose error matches a pattern.
 func (j *scriptedJob) fails(pattern string) {

@@ -90,8 +90,9 @@ var stepScenarios = []stepScenario{
 		j.completes(`nap:Suspended a:Suspended child:Suspended | nap (a) a=1 child`)
 	}},
 	{"a function cannot replace a suspension with an error", func(c *stepCase) {
-		j := c.run(waitForSignal("go").caught(), failTimes("after", 1))
-		require.Nil(c, j.waitsFor("go").LastError)
+		j := c.newJob("flow")
+		j.replace(waitForSignal("go").caught(), j.inFirstRun("after", fail("another error")))
+		require.Nil(c, j.enqueue().waitsFor("go").LastError)
 		j.signal("go", nil)
 		j.completes(`go:Suspended after | go after`)
 	}},
@@ -105,7 +106,11 @@ var stepScenarios = []stepScenario{
 			}
 		}), plainStep("a").caught(), plainStep("b").caught())
 		j.enqueue().ends("completed")
-		require.Regexp(c, `^start \(a\) a:\w+ b:\w+ \| start \(a\) a \(b\) b$`, j.trace())
+		caught := ` a:\w+ b:\w+`
+		if c.haltsRuns() {
+			caught = ""
+		}
+		require.Regexp(c, `^start \(a\)`+caught+` \| start \(a\) a \(b\) b$`, j.trace())
 	}},
 	{"each request is safe to repeat after a lost response", func(c *stepCase) {
 		j, child := c.newJob("flow"), c.newJob("plain", value(2))

@@ -2,6 +2,7 @@ package integration
 
 import (
 	"net/http"
+	"path"
 	"strings"
 
 	"github.com/stretchr/testify/require"
@@ -29,12 +30,14 @@ var signalScenarios = []stepScenario{
 		j.completes(`(a) gate a go=1`)
 	}},
 	{"a signal reaches a job between its wait and its postponement", func(c *stepCase) {
-		gate, open := c.gate("gate")
-		j := c.run(waitForSignal("go").caught(), gate)
-		j.reaches("gate")
-		j.signal("go", 1)
-		open()
-		j.completes(`go:Suspended gate | go=1 gate`)
+		j := c.newJob("flow")
+		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			server.ServeHTTP(w, r) // the response is sent when this function returns
+			if j.runCount() == 1 && path.Base(r.URL.Path) == "await" {
+				j.signal("go", 1)
+			}
+		}), waitForSignal("go"))
+		j.enqueue().completes(`start | start go=1`)
 	}},
 	{"a signal reaches a delayed job", func(c *stepCase) {
 		j := c.newJob("flow", waitForSignal("go"))

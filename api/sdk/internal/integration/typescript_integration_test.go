@@ -181,7 +181,7 @@ func TestTypeScriptIntegration(t *testing.T) {
 
 	t.Run("Steps", func(t *testing.T) {
 		p := newNodeProject(t)
-		for _, program := range []string{"steps.test", "children.test", "step-transactions.test"} {
+		for _, program := range []string{"steps.test", "children.test", "endings.test", "step-transactions.test"} {
 			p.run(program)
 		}
 	})

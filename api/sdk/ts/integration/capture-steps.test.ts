@@ -1,7 +1,10 @@
 // Steps, waits and children in unit tests. These need no server.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ChildFailed, ChildTimeout, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepMessage } from 'regent-client';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  ChildFailed, ChildTimeout, Regent, SignalTimeout, StepFailed, Transaction, type Cancellation, type Failure, type StepContext, type StepMessage,
+} from 'regent-client';
 import { capture, message } from 'regent-client/testing';
 import { states, toArray } from './support.js';
 
@@ -33,6 +36,24 @@ await test('outside a job a step simply runs, and other calls point to capture',
   await assert.rejects(given.step('a', () => Promise.reject(new RangeError('no'))), { name: 'StepFailed', step: 'a', errorType: 'RangeError' });
   given.step = () => Promise.resolve('mocked' as never);
   assert.deepEqual(await task(0, given), ['mocked', 'mocked']);
+});
+
+await test('outside a job a step has its timeout', async () => {
+  const hang = ({ signal }: StepContext) => sleep(HOUR_MS, undefined, { signal });
+  await assert.rejects(message(1).step('a', hang, { timeoutMs: 1 }), { name: 'StepFailed', errorType: 'HandlerTimeout' });
+  assert.deepEqual([message(1).jobCanceled, message(1, { jobCanceled: true }).jobCanceled], [false, true]);
+});
+
+await test("a child that an enqueue has returned as a duplicate outlasts its parent's cancellation", async () => {
+  const regent = client();
+  const child = regent.task('child', { steps: true, unique: true }, (_: number, m) => m.waitForSignal('go'));
+  const task = regent.task('parent', STEPS, async (_: void, m) => (await child.spawnMany(m, 'a', [1, 2])).wait());
+  using jobs = capture(regent);
+  const job = await task.enqueue();
+  await jobs.run();
+  assert.ok((await child.enqueue(1)).duplicate);
+  await job.cancel();
+  assert.deepEqual((await job.children('a')).map(({ state }) => state), ['unfinished', 'canceled']);
 });
 
 await test('a saga retries, undoes, can be rewound, and cleans up after a cancellation', async () => {

@@ -28,6 +28,8 @@ const pool = new pg.Pool({ connectionString });
 await pool.query('CREATE TABLE IF NOT EXISTS step_effects (job text)');
 const role = `steps_${randomUUID().slice(0, 8)}`;
 await pool.query(`CREATE ROLE ${role}`);
+const schema = `customer_${randomUUID().slice(0, 8)}`;
+await pool.query(`CREATE SCHEMA ${schema} CREATE TABLE step_effects (job text)`);
 const insert = ({ transactionId }: StepMessage) => `INSERT INTO step_effects VALUES ('${transactionId}')`;
 const effects = async (id: string) => (await pool.query('SELECT FROM step_effects WHERE job = $1', [id])).rowCount;
 
@@ -111,6 +113,25 @@ await describe('steps in transactions', { concurrency: 3, timeout: 300_000 }, ()
         assert.match(await deadLetter(map), /^the result of step "a" cannot be stored: result holds a Map/);
       });
       assert.deepEqual(await Promise.all(ids.map(effects)), [1, 1, 1, 1, 1, 0, 0]);
+    });
+  }
+
+  for (const [name, step] of Object.entries(steps)) {
+    void test(`a step of ${name} has the settings of its function, or else fails`, async () => {
+      const regent = client();
+      const task = regent.task(randomUUID(), { steps: true, retryLimit: 0 }, (statement: string, m) => step(m, async (execute) => {
+        await execute(statement);
+        await execute(insert(m));
+      }));
+      const ids = [randomUUID(), randomUUID()];
+      const statements = [`SET LOCAL search_path = ${schema}`, 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ'];
+      await working(regent, async () => {
+        const [inSchema, isolated] = await task.enqueueMany(ids.map((id, i) => task.prepare(statements[i], { id })));
+        await inSchema.wait();
+        assert.match(await deadLetter(isolated), /ISOLATION LEVEL/);
+      });
+      assert.deepEqual(await Promise.all(ids.map(effects)), [0, 0]);
+      assert.equal((await pool.query(`SELECT FROM ${schema}.step_effects WHERE job = $1`, [ids[0]])).rowCount, 1);
     });
   }
 

@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import {
-  api, DeadLetter, JobCanceled, Postpone, Regent, RetryAfter, SignalTimeout, StepFailed, Suspended, Transaction,
+  api, DeadLetter, Postpone, Regent, RetryAfter, SignalTimeout, StepFailed, Transaction,
   type Cancellation, type Failure, type RegentOptions, type StepMessage, type TaskJob, type TaskMessage, type TaskOptions,
 } from 'regent-client';
 import { z } from 'zod';
@@ -165,8 +165,8 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     const task = regent.task(randomUUID(), STEPS, async (_: void, { step, waitForSignal }) => {
       try {
         return await waitForSignal('go');
-      } catch (error) {
-        seen.push(error instanceof Suspended);
+      } catch {
+        seen.push('caught');
         return 'swallowed';
       } finally {
         await step('clean', () => seen.push('clean')).catch(() => {});
@@ -178,7 +178,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       await job.sendSignal('go', 'right');
       assert.equal(await job.wait(), 'right');
     });
-    assert.deepEqual([seen, caught.map((error) => error instanceof Postpone), logged], [[true, 'clean'], [true], []]);
+    assert.deepEqual([seen, caught.map((error) => error instanceof Postpone), logged], [['clean'], [true], []]);
   });
 
   void test('the function cannot take another path before a step has failed for good', async () => {
@@ -188,13 +188,13 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       try {
         await m.step('card', () => Promise.reject(new RangeError('declined')));
       } catch (error) {
-        seen.push(error instanceof StepFailed ? [error.step, error.errorType, error.error, error.cause] : error instanceof Suspended);
+        seen.push(error instanceof StepFailed ? [error.step, error.errorType, error.error, error.cause] : error);
         await m.step('invoice', () => (seen.push(`invoice ${m.lastAttempt ?? false}`), m.attempt === 1 ? fail('once') : null));
       }
     });
     await working(regent, async () => (await task.enqueue()).wait());
     const failure = ['card', 'RangeError', 'RangeError: declined', undefined];
-    assert.deepEqual(seen, [true, 'middleware RangeError: declined', failure, 'invoice false', 'middleware Error: once', failure, 'invoice true']);
+    assert.deepEqual(seen, ['middleware RangeError: declined', failure, 'invoice false', 'middleware Error: once', failure, 'invoice true']);
   });
 
   void test("a step has its own retries, and retryOn, DeadLetter, RetryAfter and Postpone apply to it", async () => {
@@ -392,8 +392,10 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
         await sleep(20);
         await failing.catch(() => {});
         const helper = (async () => { await message.sleep('nap', 1e6); })();
+        const aborted = (async () => { await sleep(200, undefined, { signal: message.signal }); })();
         await sleep(20);
         await helper;
+        await aborted;
       });
       const jobs = capture(regent);
       await task.enqueue();
@@ -420,6 +422,7 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
       [/name must have .* unlike ''/, ({ step }) => step('', () => 1)],
       [/name must have 1 to 255/, ({ step }) => step('x'.repeat(256), () => 1)],
       [/name must have 1 to 255/, (m) => m.waitForSignal('a\0')],
+      [/timeoutMs must be at least 0/, ({ step }) => step('a', () => 1, { timeoutMs: -1 })],
       [/run must be a function/, ({ step }) => step('a', 1 as never)],
       [/retries is not an option of a step/, ({ step }) => step('a', () => 1, { retries: 1 } as never)],
       [/transaction must be/, ({ step }) => step('a', () => 1, { transaction: undefined as never })],
@@ -503,10 +506,10 @@ await describe('steps', { concurrency: 4, timeout: 300_000 }, () => {
     const seen: unknown[] = [];
     const task = regent.task(randomUUID(), STEPS, async (_: void, { step, reference }): Promise<void> => {
       seen.push(await step('a', async () => (await task.job(reference).cancel()).state));
-      await step('b', () => seen.push('b')).catch((error: unknown) => seen.push(error instanceof JobCanceled));
+      await step('b', () => seen.push('b')).catch((error: unknown) => seen.push(error));
     });
     assert.deepEqual(await working(regent, async () => until(await task.enqueue(), 'canceled')), []);
-    assert.deepEqual(seen, ['canceling', true]);
+    assert.deepEqual(seen, ['canceling']);
   });
 
   void test('no step starts after the timeout of the attempt', async () => {

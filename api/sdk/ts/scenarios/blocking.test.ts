@@ -87,7 +87,8 @@ await test('only the handler that blocks beyond its timeout fails', async () => 
   const failed: unknown[] = [];
   const blocked = latch();
   const started: number[] = [];
-  await drain<number>(regent, queue, ({ value }) => {
+  await drain<number>(regent, queue, ({ value, signal }) => {
+    signal.throwIfAborted(); // a handler that has never read it cannot time out
     if (started.push(value) === 1) return blocked.opened.then(() => sleep(1));
     if (started.length === 2) return;
     block(1600);

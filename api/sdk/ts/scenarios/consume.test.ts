@@ -69,7 +69,7 @@ await test('times beyond the range of a timer do not expire at once', async () =
       stop.abort();
       await sleep(20, undefined, { signal });
     });
-    await drain(regent, await queueOf([1]), () => sleep(20), { ...options, timeoutMs: 1 });
+    await drain(regent, await queueOf([1]), ({ signal }) => sleep(20_000, undefined, { signal }), { ...options, timeoutMs: 1 });
     assert.deepEqual(errors.map(String), ['HandlerTimeout: the handler timed out after 1 ms']);
   }
 });

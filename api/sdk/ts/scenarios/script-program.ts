@@ -1,7 +1,7 @@
 // The application of steps_program_test.go.
 import type { Pool, PoolClient } from 'pg';
 import {
-  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, SignalTimeout, StepFailed, Suspended,
+  ChildFailed, ChildTimeout, DeadLetter, Postpone, Regent, RegentError, SignalTimeout, StepFailed,
   type Cancellation, type Failure, type HandlerMiddleware, type Priority, type PushMiddleware, type StepMessage, type Task, type TaskChild, type TaskChildren,
   type TaskSpawner,
 } from '../src/index.js';
@@ -52,7 +52,7 @@ async function tell({ config, job }: Run, event: object): Promise<Call[]> {
 
 function kindOf(error: unknown): string {
   if (error instanceof ChildFailed) return `ChildFailed(${error.completed} completed, ${error.failed} failed)`;
-  const kind = [StepFailed, Suspended, SignalTimeout, ChildTimeout].find((type) => error instanceof type);
+  const kind = [StepFailed, SignalTimeout, ChildTimeout].find((type) => error instanceof type);
   return kind?.name ?? (error instanceof RegentError ? String(error.status) : 'error');
 }
 

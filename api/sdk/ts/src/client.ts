@@ -8,7 +8,7 @@ import { consoleListener, consoleRoute } from './embedding/console.js';
 import { ChildTransport, type Dsn, type StartOptions } from './embedding/embed.js';
 import { createClient, createConfig, type Client } from './gen/client/index.js';
 import type { Job, PushResult, TransactionResult } from './gen/types.gen.js';
-import { callJob, type JobOptions } from './operations/jobs.js';
+import { callJob, cancelAction, type CancelOptions, type JobOptions } from './operations/jobs.js';
 import { KV } from './operations/kv.js';
 import { outputRequest, sendOutput, type OutputOptions } from './operations/output.js';
 import { Schedules } from './operations/periodic.js';
@@ -191,8 +191,8 @@ export class Regent {
   }
 
   /** Is job(reference).cancel(), which is preferred, with the server's response as its result. */
-  async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
-    return callJob(this.caller, 'cancel', reference, options);
+  async cancelJob(reference: string | undefined, options: JobOptions & CancelOptions = {}): Promise<Job> {
+    return callJob(this.caller, cancelAction(options), reference, options);
   }
 
   /** Is job(reference).retry(), which is preferred, with the server's response as its result. */

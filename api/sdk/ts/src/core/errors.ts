@@ -86,15 +86,20 @@ function responseError(response: Response, error: unknown): RegentError {
   // A mock lacks the header, and a proxy may remove it. Too large a request must shrink, whoever says so.
   const isRegents = response.headers.has('Regent-Release') || body.retryable !== undefined || String(body.code).startsWith('QN');
   if (!isRegents && response.status < 500 && ![408, 413, 429].includes(response.status)) proxyRefusals.add(failure);
-  if (response.status === 409 && body.invalid === 'kind') logRefusals.add(failure);
+  if (body.invalid) invalidFields.set(failure, body.invalid);
   return failure;
 }
 
-const logRefusals = new WeakSet<RegentError>();
+const invalidFields = new WeakMap<RegentError, string>();
+
+/** Reports whether a request was refused with a status because of one of its fields. */
+export function isRefusalOf(error: unknown, status: number, field: string): boolean {
+  return error instanceof RegentError && error.status === status && invalidFields.get(error) === field;
+}
 
 /** Reports whether a definition was refused because its queue is a log. */
 export function isLog(error: unknown): boolean {
-  return error instanceof RegentError && logRefusals.has(error);
+  return isRefusalOf(error, 409, 'kind');
 }
 
 const proxyRefusals = new WeakSet<RegentError>();

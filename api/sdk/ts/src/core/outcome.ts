@@ -23,7 +23,10 @@ export class Postpone extends Error {
   }
 }
 
-/** The error of a handler that has run for longer than timeoutMs, and the reason of its signal. */
+/** The outcome of a suspended run of a job with steps. It counts even after a timeout, because a new run continues from the journal. */
+export class RunPostponed extends Postpone {}
+
+/** The error of a handler or a step that has run for longer than its timeoutMs, and the reason of its signal. */
 export class HandlerTimeout extends Error {
   override name = 'HandlerTimeout';
 }

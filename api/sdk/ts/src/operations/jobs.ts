@@ -12,6 +12,21 @@ export interface JobOptions {
   group?: string;
 }
 
+/** The options of a cancellation. */
+export interface CancelOptions {
+  /** Interrupts whatever still runs of the job, its descendants and its hook onCancel, and skips their hooks. */
+  force?: boolean;
+}
+
+/** look is status, except that it never runs a captured job. force is cancel with that option. */
+export type JobAction = 'status' | 'look' | 'cancel' | 'force' | 'retry';
+
+/** Returns the action of a cancellation. */
+export function cancelAction({ force = false }: CancelOptions): 'cancel' | 'force' {
+  if (typeof force !== 'boolean') throw new TypeError('force must be a boolean');
+  return force ? 'force' : 'cancel';
+}
+
 /** A result with the reference of its job. */
 export type WithReference<T> = T & { reference: string };
 
@@ -42,21 +57,23 @@ export function queueOf(text: string): string | undefined {
 }
 
 /** Calls one of the routes that return a job. All are safe to repeat. */
-export async function callJob(caller: Caller, action: 'status' | 'look' | 'cancel' | 'retry', text: string | undefined, { group }: JobOptions): Promise<Job> {
+export async function callJob(caller: Caller, action: JobAction, text: string | undefined, { group }: JobOptions): Promise<Job> {
   const request = { path: { reference: requireReference(text) }, query: { consumerGroup: group || undefined } };
   if (action === 'cancel') return caller.read((client) => cancelJob({ client, ...request }));
+  if (action === 'force') return caller.read((client) => cancelJob({ client, ...request, query: { ...request.query, force: true } }));
   if (action === 'retry') return caller.read((client) => retryJob({ client, ...request }));
   return caller.read((client) => getJob({ client, ...request }));
 }
 
 /** Returns the query that calls a function for a job. The output is text, so that none differs from the JSON null. */
-export function jobStatement(name: 'get_job_v1' | 'cancel_job_v1', text: string | undefined, { group }: JobOptions) {
+export function jobStatement(action: 'status' | 'cancel' | 'force', text: string | undefined, { group }: JobOptions) {
+  const call = { status: 'get_job_v1(i.reference', cancel: 'cancel_job_v1(i.reference', force: 'cancel_job_v2(i.reference, p_force => true' }[action];
   return {
     text: `SELECT i.reference, j.state, j.queue, j.partition, j.transaction_id AS "transactionId", j.partition_id AS "partitionId",
         j."offset", j.consumer_group AS "consumerGroup", j.attempts, j.last_error AS "lastError", j.worker,
         to_char(j.run_at AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') AS "runAt", j.limited,
         j.dead_letter_id AS "deadLetterId", j.output::text
-      FROM json_to_record($1::text::json) AS i (reference text, consumers text), queen.${name}(i.reference, i.consumers) AS j`,
+      FROM json_to_record($1::text::json) AS i (reference text, consumers text), queen.${call}, p_group => i.consumers) AS j`,
     argument: JSON.stringify({ reference: requireReference(text), consumers: group || undefined }),
   };
 }

@@ -1,9 +1,9 @@
 // What any program can do with the journal of a job: read it, and send a signal.
 import { inspect } from 'node:util';
 import type { Caller } from '../core/caller.js';
-import { requireMember } from '../core/errors.js';
-import { getJournal, signalJob } from '../gen/sdk.gen.js';
-import type { JournalEntry } from '../gen/types.gen.js';
+import { isRefusalOf, requireMember } from '../core/errors.js';
+import { getJournal, listChildren, signalJob } from '../gen/sdk.gen.js';
+import type { Child, JournalEntry } from '../gen/types.gen.js';
 
 const ENTRY_NAME = /^[^\p{Cc}\p{Surrogate}]{1,255}$/u;
 
@@ -24,6 +24,23 @@ export async function readJournal(caller: Caller, reference: string): Promise<Jo
     after = page.next;
   } while (after);
   return entries;
+}
+
+/** Returns the children of all pages, or none if the job has not reached the spawn. */
+export async function readChildren(caller: Caller, reference: string, name: string): Promise<Child[]> {
+  const children: Child[] = [];
+  let after: string | undefined;
+  try {
+    do {
+      const page = await caller.read((client) => listChildren({ client, path: { reference }, query: { name, after } }));
+      children.push(...requireMember(page.children));
+      after = page.next;
+    } while (after);
+  } catch (error) {
+    if (isRefusalOf(error, 404, 'name')) return [];
+    throw error;
+  }
+  return children;
 }
 
 /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */

@@ -5,7 +5,7 @@ import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
-import { jobStatement, reference, type JobOptions, type WithReference } from '../operations/jobs.js';
+import { cancelAction, jobStatement, reference, type CancelOptions, type JobOptions, type WithReference } from '../operations/jobs.js';
 import { outputRequest, reservesOutput, type OutputOptions } from '../operations/output.js';
 import { deliverAt, type TimerOptions } from '../operations/timers.js';
 import { CAPTURED_LEASE, flushProgress, noteOwnAck, requireOwnAckAllowed } from '../worker/own-ack.js';
@@ -111,15 +111,17 @@ export class DatabaseTransaction {
    * Is a StepRecorder. The database, and not the guard of the other methods, tells whether the step's function has ended the transaction.
    * @internal
    */
-  async beginStep(lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string): Promise<(value: string) => Promise<boolean>> {
+  async beginStep(
+    lease: Pick<Message<unknown>, 'partitionId' | 'offset' | 'leaseId' | 'consumerGroup'>, name: string, call: number,
+  ): Promise<(value: string) => Promise<boolean>> {
     const step = [lease.partitionId, String(lease.offset), lease.leaseId, name];
     const parameters = '$1::text::uuid, $2::text::bigint, $3::text, $4::text';
     const role = await this.guarded<string>(`SELECT to_json(queen.begin_step_v1(${parameters}, $5::text))::text AS result`, [...step, lease.consumerGroup]);
     return async (value) => {
       // The function may have set a role that cannot use Regent's schema. Deferred triggers must run with that role again.
       const ownRole = await this.value(`SELECT (ARRAY[pg_catalog.current_setting('role'), pg_catalog.set_config('role', $1::text, true)])[1] AS result`, role);
-      const finish = () => this.value(`SELECT (ARRAY[queen.finish_step_v1(${parameters}, $5::text::json, $6::text)::text,
-        pg_catalog.set_config('role', $7::text, true)])[1] AS result`, ...step, value, lease.consumerGroup, ownRole ?? role);
+      const finish = () => this.value(`SELECT (ARRAY[queen.finish_step_v2(${parameters}, $5::text::json, $6::text::integer, $7::text)::text,
+        pg_catalog.set_config('role', $8::text, true)])[1] AS result`, ...step, value, String(call), lease.consumerGroup, ownRole ?? role);
       return 'true' === await (value === 'null' ? finish() : this.unlessEncrypted('step', lease.partitionId, finish));
     };
   }
@@ -140,12 +142,12 @@ export class DatabaseTransaction {
 
   /** Is Regent.jobStatus inside the transaction, whose pushes it sees. An encrypted output is returned as stored. It has no progress or expiry. */
   async jobStatus(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
-    return this.job(jobStatement('get_job_v1', reference, options));
+    return this.job(jobStatement('status', reference, options));
   }
 
   /** Is Regent.cancelJob inside the transaction, which must be READ COMMITTED. */
-  async cancelJob(reference: string | undefined, options: JobOptions = {}): Promise<Job> {
-    return this.job(jobStatement('cancel_job_v1', reference, options));
+  async cancelJob(reference: string | undefined, options: JobOptions & CancelOptions = {}): Promise<Job> {
+    return this.job(jobStatement(cancelAction(options), reference, options));
   }
 
   private async job(statement: Statement): Promise<Job> {

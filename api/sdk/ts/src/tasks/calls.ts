@@ -1,4 +1,3 @@
-import { JobCanceled } from '../core/outcome.js';
 import type { SchemaOptions } from '../core/schema.js';
 import type { Delivered } from '../core/types.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
@@ -41,7 +40,8 @@ export function taskCalls<T, R>(handler: StepHandler<T, R>, options: SchemaOptio
         await own.set(value);
       };
       const delivery = new StepDelivery(options.steps ? stepJob(worker, span) : undefined);
-      const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, worker.queue, setProgress))), options);
+      const job = { queue: worker.queue, setProgress, isCanceled: () => span.lease.hasCanceled(span.start, span.end) };
+      const calls = singleCalls<T>(async (message) => void (output = await delivery.call(handler, toTaskMessage(message, job))), options);
       const ownOutput: OwnOutput = { message: span.lease.messages[span.start] };
       ownOutputs.set(span.lease.id, ownOutput);
       try {
@@ -72,10 +72,9 @@ function stepJob(worker: WorkerBase, span: Span): StepJob {
     mayRetry: (error) => mayRetry(worker.retryOn, error, (failure) => worker.log('retryOn failed', {}, failure)),
     restartAttempts: (lastAttempt) => void ([span.attempt, message.lastAttempt] = [1, lastAttempt]),
     log: (text, step, error) => worker.log(text, { job: message.transactionId, step }, error),
-    cancel() {
-      (lease.canceled ??= [])[start] = true;
-      if (lease.completed === start) lease.controller?.abort(new JobCanceled());
-    },
+    isCanceled: () => lease.hasCanceled(start, start + 1),
+    noteCanceled: () => void ((lease.canceled ??= [])[start] = true),
+    abort: (reason) => void (lease.completed === start && lease.controller?.abort(reason)),
   };
 }
 

@@ -2,16 +2,16 @@ import type { Caller, Checks } from '../core/caller.js';
 import { requireMember } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
-import type { EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import { callJob } from '../operations/jobs.js';
-import { readJournal, sendSignal } from '../operations/journal.js';
+import type { Child, EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import { callJob, type JobAction } from '../operations/jobs.js';
+import { readChildren, readJournal, sendSignal } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { pushMessages } from '../operations/shared-push.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 import { DatabaseTransaction } from '../sql/within.js';
 import { QueueCreator } from './definition.js';
 import { groupedId, jobId } from './job-id.js';
-import type { EncodedJob, JobAction, JobStore, StoredJob } from './job-store.js';
+import type { EncodedJob, JobStore, StoredJob } from './job-store.js';
 
 /** How long wait expects the commit of a job's transaction. No other session can tell an open one from a rollback. */
 const COMMIT_MS = 10_000;
@@ -73,6 +73,10 @@ export class DatabaseStore implements JobStore {
 
   journal(reference: string): Promise<JournalEntry[]> {
     return readJournal(this.caller, reference);
+  }
+
+  children(reference: string, name: string): Promise<Child[]> {
+    return readChildren(this.caller, reference, name);
   }
 
   redrive(reference: string, body: RedriveJobRequest): Promise<RedriveJobResponse> {

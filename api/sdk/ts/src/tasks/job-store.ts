@@ -1,5 +1,6 @@
 import type { MessageHeaders, Priority } from '../core/types.js';
-import type { Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import type { Child, Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import type { JobAction } from '../operations/jobs.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 
 /** The options of Task.enqueue. */
@@ -41,9 +42,6 @@ export interface StoredJob {
   unseenForMs: number;
 }
 
-/** look is status, except that it never runs a captured job. */
-export type JobAction = 'status' | 'look' | 'cancel' | 'retry';
-
 /** Where the jobs of one task go: to the database, or to a test's capture. */
 export interface JobStore {
   /** Stores all jobs or none. They all have the same option within. isSingle means that they are not from enqueueMany. */
@@ -55,5 +53,6 @@ export interface JobStore {
   /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
   signal(reference: string, name: string, text: string, within?: TransactionHandle): Promise<boolean>;
   journal(reference: string): Promise<JournalEntry[]>;
+  children(reference: string, name: string): Promise<Child[]>;
   redrive(reference: string, request: RedriveJobRequest): Promise<RedriveJobResponse>;
 }

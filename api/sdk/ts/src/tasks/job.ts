@@ -1,13 +1,15 @@
 import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
-import type { Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import { cancelAction, type CancelOptions, type JobAction } from '../operations/jobs.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';
-import type { EnqueueOptions, JobAction, JobStore } from './job-store.js';
+import { observedSignals } from '../worker/timeout.js';
+import type { EnqueueOptions, JobStore } from './job-store.js';
 import { requireKnown } from './options.js';
-import { encodeEntryValue } from './values.js';
+import { encodeEntryValue, type Recorded } from './values.js';
 
 const FIRST_POLL_MS = 20;
 const FIRST_WATCH_MS = 100;
@@ -45,6 +47,13 @@ export interface JobStatus<R> {
   /** The state is canceled because that time has passed. */
   expired?: boolean;
 }
+
+/** What has become of a child so far. Only a completed one has an output. */
+export type ChildOutcome<R> = Omit<Child, 'state' | 'output'> & {
+  /** unknown means that it was deleted before it ended. */
+  state: 'unfinished' | 'completed' | 'dead_letter' | 'canceled' | 'unknown';
+  output?: Recorded<R>;
+};
 
 /** A status from TaskJob.watch. */
 export type WatchedStatus<R> = JobStatus<R>;
@@ -118,9 +127,14 @@ export class TaskJob<R> {
     return this.call('status');
   }
 
-  /** After the state canceled, the handler is not called again. canceling means that it is running, and its signal is aborted. */
-  cancel(): Promise<JobStatus<R>> {
-    return this.call('cancel');
+  /**
+   * After the state canceled, the handler is not called again. canceling means that it is running, and its signal is aborted. If the task
+   * or an ancestor's has onCancel, the signal is left alone, and the job is canceling until its handler, its children and its hook have
+   * ended. With that hook, a dead letter can be canceled too.
+   */
+  async cancel(options: CancelOptions = {}): Promise<JobStatus<R>> {
+    requireKnown('cancel', options, ['force']);
+    return this.call(cancelAction(options));
   }
 
   /** Ends the back-off after a failed attempt. */
@@ -146,9 +160,14 @@ export class TaskJob<R> {
     return { duplicate: await this.#store.signal(this.reference, entryName(name), encodeEntryValue(value, 'value'), options.within) };
   }
 
-  /** Returns the job's steps, waits, signals and spawns, in the order in which they were created. */
+  /** Returns the job's steps, waits, signals and spawns, in the order in which its function has called them. */
   journal(): Promise<JournalEntry[]> {
     return this.#store.journal(this.reference);
+  }
+
+  /** Returns the current outcome of each child of a spawn, whose handler returns C. There are none if the job has not reached that spawn. */
+  async children<C = unknown>(name: string): Promise<ChildOutcome<C>[]> {
+    return (await this.#store.children(this.reference, entryName(name))) as ChildOutcome<C>[];
   }
 
   /**
@@ -178,7 +197,7 @@ export class TaskJob<R> {
           if (error instanceof JobFailed || error instanceof NoOutput || !transient(error)) throw error;
           if (!ended.aborted) latest = `its status cannot be read: ${errorText(error)}`;
         }
-        handlerSignal?.()?.throwIfAborted();
+        interrupt(handlerSignal?.());
         if (!loan) {
           loan = currentLoan.getStore();
           loan?.beginWait();
@@ -241,4 +260,11 @@ export class TaskJob<R> {
       ...(expiresAt && { expiresAt: new Date(expiresAt) }), ...(expired && { expired }),
     };
   }
+}
+
+/** Throws if the signal of the handler that waits is aborted. */
+function interrupt(signal: AbortSignal | undefined): void {
+  if (!signal?.aborted) return;
+  observedSignals.add(signal);
+  signal.throwIfAborted();
 }

@@ -40,22 +40,23 @@ export interface ChildTask {
 /** Some children of a spawn. position is the number that this run has sent before. */
 export interface Chunk {
   name: string;
+  call: number;
   position: number;
   last: boolean;
   jobs: EncodedJob[];
 }
 
 /** Begins a step in a transaction. The function that it returns records the step's value, and reports whether the job is canceled. */
-export type StepRecorder = (name: string) => Promise<(text: string) => Promise<boolean>>;
+export type StepRecorder = (name: string, call: number) => Promise<(text: string) => Promise<boolean>>;
 
-/** The journal of a running job, in the database or in a test's capture. Values are passed as JSON text. */
+/** The journal of a running job, in the database or in a test's capture. Values are passed as JSON text, and call orders the entries. */
 export interface Journal {
   /** Returns the entries that have ended, or only that of one step. */
   open(step?: string): Promise<OpenJournalResponse>;
-  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse>;
+  record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse>;
   /** Returns the part of the journal that works in the application's transaction. A capture lacks it. */
   within?(transaction: unknown): StepRecorder;
-  wait(key: EntryKey, limit: WaitLimit): Promise<AwaitResponse>;
+  wait(key: EntryKey, call: number, limit: WaitLimit): Promise<AwaitResponse>;
   /** Marks a failure, so that a redrive forgets it. */
   reopen(key: EntryKey): Promise<unknown>;
   spawn(task: ChildTask, chunk: Chunk): Promise<SpawnResponse>;
@@ -78,18 +79,18 @@ export class DatabaseJournal implements Journal {
     return this.send((client) => openJournal({ client, body: { ...this.lease, step } }));
   }
 
-  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse> {
-    const body = { ...this.lease, name, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
+  record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse> {
+    const body = { ...this.lease, name, call, ...('text' in result ? { value: JSON.parse(result.text) as unknown } : result) };
     return this.send((client) => recordResult({ client, body }));
   }
 
   within(handle: unknown): StepRecorder {
     const transaction = new DatabaseTransaction(this.caller, handle as TransactionHandle);
-    return (name) => transaction.beginStep(this.lease, name);
+    return (name, call) => transaction.beginStep(this.lease, name, call);
   }
 
-  wait(key: EntryKey, limit: WaitLimit): Promise<AwaitResponse> {
-    const body = { ...this.lease, ...key, ...limit } as AwaitRequest;
+  wait(key: EntryKey, call: number, limit: WaitLimit): Promise<AwaitResponse> {
+    const body = { ...this.lease, ...key, call, ...limit } as AwaitRequest;
     return this.send((client) => awaitEntry({ client, body }));
   }
 

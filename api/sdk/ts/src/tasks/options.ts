@@ -119,7 +119,10 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown> & { onCancel?
     rateLimit: rate('rateLimit', options.rateLimit),
     partitionConcurrency: whole('partitionConcurrency', options.partitionConcurrency, 1, 1000),
     partitionRate: rate('partitionRate', options.partitionRate),
-    jobs: { unique: unique === true || undefined, needsUniqueKey: typeof unique === 'function' || undefined, needsPartition: key && true, priority, expiresMs },
+    jobs: {
+      unique: unique === true || undefined, needsUniqueKey: typeof unique === 'function' || undefined, needsPartition: key && true, priority, expiresMs,
+      onCancel: options.onCancel ? true : undefined,
+    },
   };
   // To a queue, the first delay is a lower bound even above the maximum.
   if ((definition.retryBackoffMaxMs ?? Infinity) < (definition.retryBackoffMs ?? DEFAULT_BACKOFF_MS)) definition.retryBackoffMs = definition.retryBackoffMaxMs;

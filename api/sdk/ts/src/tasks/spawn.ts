@@ -1,13 +1,15 @@
 import { messageOf } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
-import type { Child } from '../gen/types.gen.js';
+import type { ChildPage, JournalEntry } from '../gen/types.gen.js';
 import type { Enqueuer } from './enqueue.js';
 import { CHUNK, COMMON_OPTIONS, encodeItem, JOB_OPTIONS, requireIterable, sizeOf, type PreparedJob, type PrepareOptions } from './enqueue-many.js';
+import type { ChildOutcome } from './job.js';
 import type { EncodedJob } from './job-store.js';
 import { requireKnown } from './options.js';
 import { ChildFailed, ChildTimeout } from './step-errors.js';
 import type { StepRun } from './step-run.js';
-import { inRun, waitLimit, type Recorded, type StepMessage, type StepWaitOptions } from './steps.js';
+import { inRun, waitLimit, type StepMessage, type StepWaitOptions } from './steps.js';
+import type { Recorded } from './values.js';
 
 /** A chunk is also sent when an item arrives this long after the last one, so that children start during a slow crawl. */
 const LINGER_MS = 1000;
@@ -43,13 +45,6 @@ export interface TaskChild<R> extends Omit<TaskChildren<R>, 'results'> {
   result(this: void, options?: StepWaitOptions): Promise<Recorded<R>>;
 }
 
-/** What has become of a child so far. Only a completed one has an output. */
-export type ChildOutcome<R> = Omit<Child, 'state' | 'output'> & {
-  /** unknown means that it was deleted before it ended. */
-  state: 'unfinished' | 'completed' | 'dead_letter' | 'canceled' | 'unknown';
-  output?: Recorded<R>;
-};
-
 type Items = Iterable<unknown> | AsyncIterable<unknown>;
 /** task is that of the first child that has failed. */
 type Counts = { completed: number; failed: number; task?: string };
@@ -57,7 +52,7 @@ type Counts = { completed: number; failed: number; task?: string };
 /** Returns the methods with which jobs spawn children of a task. */
 export function spawner<T, R, Input>(enqueuer: Enqueuer<T, R>): TaskSpawner<R, Input> {
   async function spawn(run: StepRun, name: string, items: Items, options: PrepareOptions): Promise<Children<R>> {
-    await run.spawn(name, () => sendItems(run, enqueuer, name, items, options));
+    await run.spawn(name, (call) => sendItems(run, enqueuer, { name, call }, items, options));
     return new Children(run, name);
   }
   return {
@@ -81,31 +76,39 @@ export function spawner<T, R, Input>(enqueuer: Enqueuer<T, R>): TaskSpawner<R, I
 }
 
 /** Sends the items in chunks, and reads no further item while a chunk is under way. */
-async function sendItems<T, R>(run: StepRun, enqueuer: Enqueuer<T, R>, name: string, items: Items, options: PrepareOptions): Promise<void> {
+async function sendItems<T, R>(run: StepRun, enqueuer: Enqueuer<T, R>, spawn: { name: string; call: number }, items: Items, options: PrepareOptions): Promise<void> {
   let chunk: EncodedJob[] = [];
   let [position, bytes, sentAt] = [0, 0, performance.now()];
+  let sending: Promise<void> | undefined;
 
   async function send(last: boolean): Promise<void> {
     const messages = chunk.map(({ members }) => ({ ...members, queue: enqueuer.queue }));
     await throughMiddleware(enqueuer.caller, messages, () => {
       const jobs = chunk.map((job, i) => ({ ...job, members: { ...job.members, headers: messages[i].headers } }));
-      return run.request((journal) => journal.spawn(enqueuer, { name, position, last, jobs }));
+      return run.request((journal) => journal.spawn(enqueuer, { ...spawn, position, last, jobs }));
     });
     [position, chunk, bytes, sentAt] = [position + chunk.length, [], 0, performance.now()];
   }
 
-  try {
+  async function read(): Promise<void> {
     for await (const item of items) {
       run.throwIfStopped();
       const job = await encodeItem(enqueuer, item, options).catch((cause: unknown) =>
-        run.misuse(`spawn ${JSON.stringify(name)}: items[${position + chunk.length}]: ${messageOf(cause)}`));
+        run.misuse(`spawn ${JSON.stringify(spawn.name)}: items[${position + chunk.length}]: ${messageOf(cause)}`));
       const size = sizeOf(job);
-      if (chunk.length > 0 && bytes + size > CHUNK.bytes) await send(false);
+      run.throwIfStopped();
+      if (chunk.length > 0 && bytes + size > CHUNK.bytes) await (sending = send(false));
+      run.throwIfStopped();
       bytes += size;
-      if (chunk.push(job) === CHUNK.jobs || (!Array.isArray(items) && performance.now() - sentAt > LINGER_MS)) await send(false);
+      if (chunk.push(job) === CHUNK.jobs || (!Array.isArray(items) && performance.now() - sentAt > LINGER_MS)) await (sending = send(false));
     }
-    run.throwIfStopped(); // a generator that has caught a suspension has not reached its end
+  }
+
+  try {
+    await Promise.race([read(), run.halted]); // a generator that has halted in a call never yields again
+    run.throwIfStopped();
   } catch (error) {
+    await sending;
     if (run.isSuspended && chunk.length > 0) await send(false);
     throw error;
   }
@@ -123,15 +126,16 @@ class Children<R> {
   }
 
   results(options?: StepWaitOptions): Promise<Recorded<R>[]> {
-    return this.waitThen(options, () => this.outputs());
+    return this.waitThen(options, ({ outputs }) => (outputs as Recorded<R>[] | undefined) ?? this.outputs());
   }
 
-  private async waitThen<V>(options: StepWaitOptions | undefined, read: () => V | Promise<V>): Promise<V> {
+  private async waitThen<V>(options: StepWaitOptions | undefined, read: (entry: JournalEntry) => V | Promise<V>): Promise<V> {
     const { run, name } = this;
-    return run.wait('child_wait', name, run.checked('wait', () => waitLimit(options)), ({ state, value, error }) => {
+    return run.wait('child_wait', name, run.checked('wait', () => waitLimit(options)), (entry) => {
+      const { state, value, error } = entry;
       if (state === 'timed_out') throw new ChildTimeout(`the children of ${JSON.stringify(name)} have not ended in time`);
       const { completed, failed, task } = value as Counts;
-      if (failed === 0) return read();
+      if (failed === 0) return read(entry);
       const first = task ? `; the first, of task ${JSON.stringify(task)}${error ? `: ${error}` : ''}` : '';
       throw new ChildFailed(`${failed} of ${completed + failed} children of ${JSON.stringify(name)} failed${first}`, completed, failed);
     });
@@ -140,7 +144,7 @@ class Children<R> {
   private async outputs(): Promise<Recorded<R>[]> {
     const outputs: Recorded<R>[] = [];
     let lost: ChildOutcome<R> | undefined;
-    for await (const child of this.outcomes()) {
+    for await (const child of this.list((page) => page)) {
       if (child.outputLost || child.state !== 'completed') lost ??= child;
       outputs.push((child.output ?? null) as Recorded<R>);
     }
@@ -148,10 +152,14 @@ class Children<R> {
     throw new ChildFailed(`the output of child ${lost.index} of ${JSON.stringify(this.name)} is lost${lost.error ? `: ${lost.error}` : ''}`, outputs.length, 0);
   }
 
-  async *outcomes(): AsyncGenerator<ChildOutcome<R>, void, undefined> {
+  outcomes(): AsyncIterable<ChildOutcome<R>> {
+    return this.list((page) => this.run.unlessHalted(page));
+  }
+
+  private async *list(receive: (page: Promise<ChildPage>) => Promise<ChildPage>): AsyncGenerator<ChildOutcome<R>, void, undefined> {
     let after: string | undefined;
     do {
-      const page = await this.run.request((journal) => journal.children(this.name, after));
+      const page = await receive(this.run.request((journal) => journal.children(this.name, after)));
       yield* page.children as ChildOutcome<R>[];
       after = page.next;
     } while (after);

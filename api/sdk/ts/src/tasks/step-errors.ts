@@ -1,8 +1,8 @@
 import { errorText, errorType } from '../core/errors.js';
 
 /**
- * Leaves the function of a job that has to wait, or whose step will be retried. The run ends even if the function catches it,
- * and every further step, wait or spawn of this run throws it again.
+ * The reason of a message's signal when its run has ended at a wait, for the retry of a step, or because it cannot go on. The
+ * function does not receive it from its calls, which never settle then.
  */
 export class Suspended extends Error {
   override name = 'Suspended';

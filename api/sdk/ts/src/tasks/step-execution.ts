@@ -1,11 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { DeadLetter } from '../core/errors.js';
-import { Postpone } from '../core/outcome.js';
+import { HandlerTimeout, Postpone } from '../core/outcome.js';
 import { sleep } from '../core/retry.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 import { databaseMessage, isConflict, type Transactor } from '../sql/transactions.js';
 import type { StepRetry } from '../worker/lease.js';
+import { currentSignal } from '../worker/scope.js';
 import type { Journal } from './journal.js';
 import { describeError, Suspended } from './step-errors.js';
 import { encodeEntryValue } from './values.js';
@@ -26,14 +27,19 @@ export interface StepJob {
   /** Tells the worker that the job's attempts count from 1 again. */
   restartAttempts(lastAttempt: boolean): void;
   log(text: string, step: string, error: unknown): void;
-  /** Tells the worker that the job has been canceled, which aborts the signal of its message. */
-  cancel(): void;
+  isCanceled(): boolean;
+  /** Tells the worker that the job has been canceled. That interrupts nothing. */
+  noteCanceled(): void;
+  /** Aborts the signal of the message. */
+  abort(reason: Error): void;
 }
 
-/** Why a run cannot complete its job. error is what its calls throw. */
+/** Why a run cannot complete its job. error is what its calls throw internally. */
 export type Stop = { error: unknown } & (
   | { source: 'function' }
-  | { source: 'run' } // it has been misused, or has lost its journal or its job
+  | { source: 'misuse' }
+  | { source: 'loss' } // of its journal or its lease
+  | { source: 'interruption' } // a cancellation, a timeout or the end of the grace period
   | { source: 'wait'; resumeAt: number }
   | { source: 'step'; cause: unknown; retry?: StepRetry }
 );
@@ -41,7 +47,7 @@ export type Stop = { error: unknown } & (
 /** What a step needs of its StepRun. */
 interface Run {
   readonly message?: { attempt: number; lastAttempt?: boolean };
-  readonly signal?: AbortSignal;
+  readonly signal: AbortSignal;
   readonly journalId: string;
   checked<V>(what: string, check: () => V): V;
   request<R>(send: (journal: Journal) => Promise<R>): Promise<R>;
@@ -57,14 +63,15 @@ export interface Step {
   name: string;
   transactor?: Transactor;
   retryLimit?: number;
-  call(key: string, transaction?: unknown): unknown;
+  timeoutMs: number;
+  call(context: { key: string; signal: AbortSignal; lastAttempt: boolean }, transaction?: unknown): unknown;
 }
 
 /** How a step has ended. cause is its error, if it has failed in this run. */
 export type StepResult = Pick<JournalEntry, 'state' | 'value' | 'error' | 'errorType'> & { cause?: unknown };
 
 /** The call of a step's function. Its asynchronous context can outlast it, for example in a timer. */
-export const currentStep = new AsyncLocalStorage<{ run: Run; name: string; hasEnded: boolean; misuse?: DeadLetter }>();
+export const currentStep = new AsyncLocalStorage<{ run: Run; name: string; hasEnded: boolean; lastAttempt?: boolean; misuse?: DeadLetter }>();
 
 /** Executes a step that the journal lacks, and records its result or its error. */
 export class StepExecution {
@@ -74,6 +81,8 @@ export class StepExecution {
     private readonly run: Run,
     private readonly job: StepJob,
     private readonly step: Step,
+    /** Its number among the calls of the function, and how often it has had an error. */
+    private readonly place: { call: number; errors?: number },
   ) {
     this.what = `step ${JSON.stringify(step.name)}`;
   }
@@ -82,18 +91,23 @@ export class StepExecution {
   async result(): Promise<StepResult> {
     const { transactor } = this.step;
     try {
-      return transactor ? await this.inTransaction(transactor) : await this.record(await this.call());
+      const result = await withStepTimeout(this.step, this.run.signal, async (signal) => (transactor ? this.inTransaction(transactor, signal) : this.call(signal)));
+      return typeof result === 'string' ? await this.record(result) : result;
     } catch (error) {
       return this.recordError(error);
     }
   }
 
   /** Calls the step's function, and returns its result as JSON. */
-  private async call(transaction?: unknown): Promise<string> {
+  private async call(signal: AbortSignal, transaction?: unknown): Promise<string> {
     const { run, step } = this;
-    const scope: ReturnType<typeof currentStep.getStore> = { run, name: step.name, hasEnded: false };
+    const lastAttempt = step.retryLimit === undefined ? undefined : (this.place.errors ?? 0) >= step.retryLimit;
+    const context = { key: stepKey(run.journalId, step.name), signal, lastAttempt: lastAttempt ?? run.message!.lastAttempt ?? false };
+    const scope: ReturnType<typeof currentStep.getStore> = { run, name: step.name, hasEnded: false, lastAttempt };
+    const outer = currentSignal.getStore();
     try {
-      const value = await currentStep.run(scope, async () => await step.call(stepKey(run.journalId, step.name), transaction));
+      const call = async () => await step.call(context, transaction);
+      const value = await currentStep.run(scope, () => currentSignal.run(() => (scope.hasEnded ? outer?.() : signal), call));
       if (scope.misuse) throw scope.misuse; // a result that depends on a refused call must not be recorded
       return run.checked(`the result of ${this.what} cannot be stored`, () => encodeEntryValue(value, 'result'));
     } finally {
@@ -102,27 +116,30 @@ export class StepExecution {
   }
 
   private async record(text: string): Promise<StepResult> {
-    const { earlier, lastAttempt } = await this.run.request((journal) => journal.record(this.step.name, { text }));
+    const { earlier, lastAttempt } = await this.run.request((journal) => journal.record(this.step.name, this.place.call, { text }));
     this.run.restartAttempts(lastAttempt);
     return earlier ?? completed(text);
   }
 
-  private async recordError(cause: unknown): Promise<StepResult> {
+  private async recordError(error: unknown): Promise<StepResult> {
     const { run, job, what, step: { name, retryLimit } } = this;
+    run.throwIfBroken(error);
+    const cause = hasTimedOut(run.signal) ? (run.signal.reason as Error) : error;
     const stop = { source: 'step', error: new Suspended(`${what} has ended this attempt`), cause } as const;
-    run.throwIfBroken(cause);
     if (cause instanceof Postpone) run.suspend(`${what} has postponed the job`, cause.delayMs);
     if (cause instanceof DeadLetter && job.isStopping()) run.suspend('the worker is stopping', 0);
     const mayRetry = !(cause instanceof DeadLetter) && (await job.mayRetry(cause));
     const mayBeFinal = !mayRetry || retryLimit !== undefined || run.message!.lastAttempt;
-    if (run.signal?.aborted || job.isLeaseLost() || (mayBeFinal ? await job.isAboutToStop(cause) : job.isStopping())) run.stop(stop);
-    const response = await run.request((journal) => journal.record(name, { ...describeError(cause), mayRetry, retryLimit }));
+    const isInterrupted = run.signal.aborted && !hasTimedOut(run.signal);
+    if (isInterrupted || job.isLeaseLost() || (mayBeFinal ? await job.isAboutToStop(cause) : job.isStopping())) run.stop(stop);
+    const response = await run.request((journal) => journal.record(name, this.place.call, { ...describeError(cause), mayRetry, retryLimit }));
     if (response.retry) run.stop({ ...stop, retry: { afterMs: response.retryAfterMs } });
     run.restartAttempts(response.lastAttempt);
     return response.earlier ?? { ...response.failure!, cause };
   }
 
-  private async inTransaction(transactor: Transactor): Promise<StepResult> {
+  /** Returns the result as JSON if the journal cannot record that in the transaction. */
+  private async inTransaction(transactor: Transactor, signal: AbortSignal): Promise<StepResult | string> {
     const { run, job, what, step: { name } } = this;
     let text: string | undefined;
     /** The error of one of Regent's own statements. */
@@ -133,13 +150,13 @@ export class StepExecution {
     const callback = async (transaction: unknown) => {
       text = ownError = undefined; // the application's method may repeat the callback too
       const begin = run.checked(`the transaction of ${what}`, () => job.journal.within?.(transaction));
-      const finish = await begin?.(name).catch(noteOwn);
-      const result = await this.call(transaction);
-      if (await finish?.(result).catch(noteOwn)) job.cancel();
+      const finish = await begin?.(name, this.place.call).catch(noteOwn);
+      const result = await this.call(signal, transaction);
+      if (await finish?.(result).catch(noteOwn)) job.noteCanceled();
       text = result;
     };
     try {
-      await repeatingConflicts(() => transactor.run(callback), run.signal);
+      await repeatingConflicts(() => transactor.run(callback), signal);
     } catch (error) {
       run.throwIfBroken(error);
       // Another run may have been first, or the error may have come after the commit.
@@ -148,10 +165,10 @@ export class StepExecution {
       if (entry) return entry;
       const refusal = databaseMessage(ownError, ['QN400', 'QN413']);
       if (refusal) run.misuse(refusal);
-      if (databaseMessage(ownError, ['QN409', '55P03'])) run.stop({ source: 'run', error });
+      if (databaseMessage(ownError, ['QN409', '55P03'])) run.stop({ source: 'loss', error });
       throw error;
     }
-    if (text !== undefined && !job.journal.within) return this.record(text);
+    if (text !== undefined && !job.journal.within) return text;
     // The application's method may have made only a savepoint, which no other session can see.
     const result = text === undefined || transactor.isCustom || run.message!.attempt > 1 ? await this.find() : completed(text);
     return result ?? run.misuse(`${what} has not committed with its result; its function must not commit or roll back, `
@@ -166,7 +183,30 @@ export class StepExecution {
   }
 }
 
-async function repeatingConflicts(transact: () => PromiseLike<unknown>, signal?: AbortSignal): Promise<unknown> {
+/** Calls execute with a signal that follows outer and the step's timeout. After that time, the timeout replaces any error. */
+export async function withStepTimeout<R>({ name, timeoutMs }: Step, outer: AbortSignal, execute: (signal: AbortSignal) => Promise<R>): Promise<R> {
+  if (timeoutMs === Infinity) return execute(outer);
+  const [own, ended] = [new AbortController(), new AbortController()];
+  let timeout: HandlerTimeout | undefined;
+  if (outer.aborted) own.abort(outer.reason);
+  outer.addEventListener('abort', () => own.abort(outer.reason), { signal: ended.signal });
+  void sleep(timeoutMs, ended.signal).then((elapsed) => {
+    if (elapsed && !own.signal.aborted) own.abort((timeout = new HandlerTimeout(`step ${JSON.stringify(name)} timed out after ${timeoutMs} ms`)));
+  });
+  try {
+    return await execute(own.signal);
+  } catch (error) {
+    throw timeout ?? error;
+  } finally {
+    ended.abort();
+  }
+}
+
+export function hasTimedOut(signal: AbortSignal): boolean {
+  return signal.reason instanceof HandlerTimeout;
+}
+
+async function repeatingConflicts(transact: () => PromiseLike<unknown>, signal: AbortSignal): Promise<unknown> {
   for (let repeats = 0; ; repeats++) {
     try {
       return await transact();

@@ -1,22 +1,27 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Watched } from '../core/chain.js';
 import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf } from '../core/errors.js';
-import { Postpone } from '../core/outcome.js';
+import { JobCanceled, Postpone, RunPostponed } from '../core/outcome.js';
 import { hasStatus } from '../core/retry.js';
 import type { Delivered } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import type { JournalEntry } from '../gen/types.gen.js';
 import { entryName } from '../operations/journal.js';
+import { signalOf } from '../worker/calls.js';
 import type { StepRetry } from '../worker/lease.js';
 import { forbidOwnAck } from '../worker/own-ack.js';
+import { observedSignals } from '../worker/timeout.js';
 import { CallsInProgress, isWait, type Call } from './calls-in-progress.js';
 import { isUndecryptable, type EntryKey, type Journal, type WaitLimit } from './journal.js';
+import { keyOf, Replay, type Place } from './replay.js';
 import { StepFailed, Suspended } from './step-errors.js';
-import { currentStep, StepExecution, type Step, type StepJob, type StepResult, type Stop } from './step-execution.js';
+import { currentStep, hasTimedOut, StepExecution, type Step, type StepJob, type StepResult, type Stop } from './step-execution.js';
 import { expectRejections } from './stray-rejections.js';
 
 /** How long a job waits for a server that can decrypt its journal. */
 const UNDECRYPTABLE_MS = 10_000;
+
+type PlacedCall = Call & { place: Promise<Place> };
 
 /** A recorded failure that the function has received. */
 interface Failure {
@@ -31,26 +36,32 @@ interface Failure {
  * One call of a job's function, from its top. It answers steps, waits and spawns from the journal, or else executes and records them.
  *
  * A run stops when it has to wait, is misused, loses its journal or its job, or when a step or the function throws. From then on no
- * step starts, every call throws the same error, and the job does not complete, whatever the function catches. Steps that are
- * already running are still recorded.
+ * step starts, and the job does not complete. Steps that are already running are still recorded. After misuse, every call throws
+ * the same error. Any other stop halts the run: none of its calls settles, so that the function cannot take the stop for an outcome.
  */
 export class StepRun {
   message?: Delivered<unknown>;
   /** The signal of the message. It is kept here, because the worker forgets it when it abandons a handler. */
-  signal?: AbortSignal;
+  signal!: AbortSignal;
   /** It is set before the first step. */
   journalId = '';
   private stopped?: Stop;
+  private isHalted = false;
+  private readonly halting = Promise.withResolvers<void>();
   /** While it is settling, the function has ended, but calls that it has made are still running. */
   private phase: 'calling' | 'settling' | 'ended' = 'calling';
-  /** The entries that had ended at the first call, by keyOf. */
-  private opening?: Promise<Map<string, JournalEntry>>;
+  /** The journal as it was at the first call. */
+  private opening?: Promise<Replay>;
   /** How often each kind and name has been used. */
   private readonly uses = new Map<string, number>();
   /** The promises that the function has received, and those that it has derived from them. */
   private readonly promises: Watched<unknown>[] = [];
+  /** The calls behind those promises, until they have ended. Unlike the promises, they also settle in a halted run. */
+  private readonly running = new Set<Promise<unknown>>();
   private readonly calls = new CallsInProgress();
   private hasExecutedStep = false;
+  /** The steps that are executing, or still were at the job's timeout. */
+  private stepsAtTimeout = 0;
   private unfinishedSpawns = 0;
   /** By their errors. */
   private readonly failures = new Map<unknown, Failure>();
@@ -66,18 +77,46 @@ export class StepRun {
     return this.stopped?.source === 'wait';
   }
 
+  /** Resolves when the run has halted. */
+  get halted(): Promise<void> {
+    return this.halting.promise;
+  }
+
+  /** The outcome of a run that has ended suspended. */
+  get postponement(): unknown {
+    return this.phase === 'ended' && this.isSuspended ? this.verdict?.error : undefined;
+  }
+
   /** What must become of the job even if middleware catches the error. */
   get verdict(): { error: unknown; retry?: StepRetry } | undefined {
     const { stopped } = this;
-    if (stopped?.source === 'wait') return { error: new Postpone(Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
+    if (stopped?.source === 'wait') return { error: new RunPostponed(Math.max(Math.ceil(stopped.resumeAt - performance.now()), 0)) };
     if (stopped?.source === 'step') return { error: stopped.cause, retry: stopped.retry };
-    return stopped?.source === 'run' ? stopped : undefined;
+    return stopped?.source === 'function' ? undefined : stopped;
   }
 
-  /** Calls the job's function, and waits for the calls that it has left running. It throws Postpone if the job has to wait. */
+  /** Calls the job's function, and waits until that has ended or halted, and no call is running. It throws Postpone if the job has to wait. */
   async execute<R>(message: Delivered<unknown>, handle: () => R | Promise<R>): Promise<R> {
-    [this.message, this.signal] = [message, message.signal];
+    [this.message, this.signal] = [message, signalOf(message)];
     const allowAck = forbidOwnAck(message, () => this.misuse('a task with steps cannot acknowledge its own job; use a step with the option transaction'));
+    const result = await Promise.race([this.callFunction(handle), this.halted]);
+    while (this.running.size > 0) await Promise.allSettled(this.running);
+    this.phase = 'ended';
+    allowAck();
+    // A connection that a step has opened refers to this run, and must not keep the halted function alive through its promises.
+    for (const { unhandled } of this.promises.splice(0)) if (unhandled) this.fail(unhandled.error);
+    // The function may have skipped work, or have thrown because of the timeout, but a new run can go on from the recorded steps.
+    const isCutShort = this.stopped ? this.stopped.source === 'function' : observedSignals.has(this.signal);
+    if (isCutShort && this.hasStepAtTimeout) this.stopped = handBack();
+    if (!this.stopped) return result as R;
+    // The server counts the items of a spawn for each lease, so middleware must not call the function again.
+    if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped = { ...this.stopped, source: 'loss' };
+    if (this.isHalted && this.verdict) this.abort();
+    throw await this.finalError((this.verdict ?? this.stopped).error);
+  }
+
+  /** Resolves when the function and all promises of its calls have settled. */
+  private async callFunction<R>(handle: () => R | Promise<R>): Promise<R | undefined> {
     let result: R | undefined;
     try {
       result = await handle();
@@ -85,31 +124,55 @@ export class StepRun {
     } catch (error) {
       this.fail(error);
     }
-    this.phase = 'settling';
+    if (this.phase === 'calling') this.phase = 'settling';
     for (let settled = 0; settled < this.promises.length; ) {
       while (settled < this.promises.length) await this.promises[settled++].settled;
       await nextTurn(); // a helper that has received a result may make its next call
     }
-    this.phase = 'ended';
-    allowAck();
-    for (const { unhandled } of this.promises) if (unhandled) this.fail(unhandled.error);
-    if (!this.stopped) return result as R;
-    // The server counts the items of a spawn for each lease, so middleware must not call the function again.
-    if (this.stopped.source === 'function' && this.unfinishedSpawns > 0) this.stopped = { ...this.stopped, source: 'run' };
-    const { error } = this.verdict ?? this.stopped;
-    if (error instanceof Postpone || error instanceof LeaseLost || this.verdict?.retry) throw error;
+    return result;
+  }
+
+  /** Ends what the function does outside steps. The running steps must have ended, because they may use the same signal. */
+  private abort(): void {
+    const reason = new Suspended('this run of the job has ended');
+    expectRejections(reason);
+    this.job!.abort(reason);
+  }
+
+  /** Marks the failures that a redrive must forget, and returns the error with which the attempt ends. */
+  private async finalError(error: unknown): Promise<unknown> {
+    if (error instanceof Postpone || error instanceof LeaseLost || error instanceof JobCanceled || this.verdict?.retry) return error;
     const failure = this.failures.get(error);
     for (const each of this.latestFailures) if (each === failure || !each.isSuperseded) await this.request((journal) => journal.reopen(each.key));
-    if (!failure) throw error;
+    if (!failure) return error;
     // A retry would only repeat a recorded failure.
     if (failure.cause !== undefined) (error as Error).cause = failure.cause;
     const hint = this.latestFailures.includes(failure) ? '' : ' (later steps have run, so a redrive needs fromStep)';
-    throw new DeadLetter(errorText(error) + hint, { cause: error });
+    return new DeadLetter(errorText(error) + hint, { cause: error });
   }
 
   /** Returns the promise that the function receives for a call. If nothing awaits its error, that fails the attempt instead of the process. */
   track<R>(call: Promise<R>): Promise<R> {
-    return new Watched(call, this.promises);
+    const forget = () => this.running.delete(call);
+    this.running.add(call);
+    void call.then(forget, forget);
+    return new Watched(this.unlessHalted(call), this.promises);
+  }
+
+  /** Returns a promise with the outcome of another, which never settles if the run has halted by then. Inside a step it does, or the step could not end. */
+  unlessHalted<R>(outcome: Promise<R>): Promise<R> {
+    // Each such promise is new, because a shared one would keep all halted runs from being collected.
+    return this.stepScope ? outcome : outcome.finally(() => (this.isHalted ? new Promise(() => {}) : undefined));
+  }
+
+  /** The running step of this run, if any, whose function is the caller. */
+  private get stepScope(): ReturnType<typeof currentStep.getStore> {
+    const scope = currentStep.getStore();
+    return scope?.run === this && !scope.hasEnded ? scope : undefined;
+  }
+
+  private get hasStepAtTimeout(): boolean {
+    return this.stepsAtTimeout > 0 && hasTimedOut(this.signal);
   }
 
   /** Returns the result of check, and treats its error as misuse. */
@@ -124,13 +187,16 @@ export class StepRun {
   /** Throws if the run has stopped, or must stop now. */
   throwIfStopped(): void {
     if (this.stopped) throw this.stopped.error;
-    if (this.signal?.aborted) this.stop({ source: 'run', error: this.signal.reason });
-    if (this.job?.isLeaseLost()) this.stop({ source: 'run', error: new LeaseLost('lease lost before the next step') });
+    if (!this.job) return;
+    if (this.hasStepAtTimeout) this.stop(handBack());
+    if (this.signal.aborted) this.stop({ source: 'interruption', error: this.signal.reason });
+    if (this.job.isCanceled()) this.stop({ source: 'interruption', error: new JobCanceled() });
+    if (this.job.isLeaseLost()) this.stop({ source: 'loss', error: new LeaseLost('lease lost before the next step') });
   }
 
   /** Throws if an error is not the step's own, or if the run can no longer record it. */
   throwIfBroken(error: unknown): void {
-    if (this.reasons.has(error) || this.stopped?.source === 'run') throw this.stopped!.error;
+    if (this.reasons.has(error) || this.stopped?.source === 'misuse' || this.stopped?.source === 'loss') throw this.stopped!.error;
   }
 
   /** Follows the end of a step. */
@@ -143,21 +209,25 @@ export class StepRun {
   async request<R>(send: (journal: Journal) => Promise<R>): Promise<R> {
     try {
       const response = await send(this.job!.journal);
-      if ((response as { canceled?: boolean } | undefined)?.canceled) this.job!.cancel();
+      if ((response as { canceled?: boolean } | undefined)?.canceled) this.job!.noteCanceled();
       return response;
     } catch (cause) {
       if (isUndecryptable(cause)) return this.suspend(cause.message, UNDECRYPTABLE_MS);
       if (hasStatus(cause, 400, 413) && !isProxyRefusal(cause)) return this.misuse(messageOf(cause));
-      return this.stop({ source: 'run', error: hasStatus(cause, 409) ? new LeaseLost(messageOf(cause), { cause }) : cause });
+      return this.stop({ source: 'loss', error: hasStatus(cause, 409) ? new LeaseLost(messageOf(cause), { cause }) : cause });
     }
   }
 
   /** Resolves to the value of a step, which it executes unless it is recorded. */
   async step(step: Step): Promise<unknown> {
     const call = this.enter('step', step.name);
-    const result: StepResult = await this.calls.runStep(call, async () => (await this.recorded(call.key)) ?? this.executeStep(step));
+    const result: StepResult = await this.calls.runStep(call, async () => {
+      const { entry, ...place } = await this.placed(call);
+      return entry ?? this.executeStep(step, place);
+    });
     if (result.state !== 'failed') return result.value ?? null;
     await this.calls.stepsEnded(); // after Promise.all, a saga would not undo a step that is still running
+    if (hasTimedOut(this.signal)) this.throwIfStopped(); // a new run has the time to undo
     return this.raise(new StepFailed(step.name, result.error ?? '', result.errorType), call.key, result.cause);
   }
 
@@ -166,7 +236,10 @@ export class StepRun {
     const call = this.enter(kind, name);
     const earlier = this.latestFailures.filter(({ key }) => isWait(key));
     try {
-      return await this.calls.runWait(call, async () => resultOf((await this.recorded(call.key)) ?? (await this.beginWait(call.key, limit))));
+      return await this.calls.runWait(call, async () => {
+        const place = await this.placed(call);
+        return resultOf(place.entry ?? (await this.beginWait(call.key, place.call, limit)));
+      });
     } catch (error) {
       this.throwIfStopped();
       for (const failure of earlier) failure.isSuperseded = true;
@@ -174,26 +247,29 @@ export class StepRun {
     }
   }
 
-  /** Calls send unless an earlier run has sent all items of the spawn. */
-  spawn(name: string, send: () => Promise<void>): Promise<void> {
+  /** Calls send with the number of the call, unless an earlier run has sent all items of the spawn. */
+  spawn(name: string, send: (call: number) => Promise<void>): Promise<void> {
     const call = this.enter('spawn', name);
     return this.calls.runSpawn(call, async () => {
-      if ((await this.recorded(call.key))?.state === 'completed') return;
+      const place = await this.placed(call);
+      if (place.entry?.state === 'completed') return;
       this.unfinishedSpawns++;
-      await send();
+      await send(place.call);
       this.unfinishedSpawns--;
     });
   }
 
   /** Begins a call if it is allowed. Nothing may be awaited before, so that a refusal does not depend on timing. */
-  private enter(kind: EntryKey['kind'], name: string): Call {
+  private enter(kind: EntryKey['kind'], name: string): PlacedCall {
     if (!this.job) this.misuse('steps, sleeps, signals and child jobs need a task with steps: true');
     const quoted = JSON.stringify(this.checked(kind, () => entryName(name)));
-    const outer = currentStep.getStore();
-    if (outer?.run === this && !outer.hasEnded) this.misuse(`step ${JSON.stringify(outer.name)} cannot contain another step, a wait or a spawn`);
+    const outer = this.stepScope;
+    if (outer) this.misuse(`step ${JSON.stringify(outer.name)} cannot contain another step, a wait or a spawn`);
     if (this.phase === 'ended' && !this.stopped) {
       warnOnce(`${kind} ${quoted} was called after the function of its job had returned, and has no effect; await it`);
-      this.stop({ source: 'function', error: new Error('the function of the job has returned') });
+      const error = new Error('the function of the job has returned');
+      expectRejections(error);
+      throw error;
     }
     this.throwIfStopped();
     const key = { kind, name, number: this.uses.get(keyOf({ kind, name })) ?? 0 };
@@ -201,36 +277,60 @@ export class StepRun {
     this.uses.set(keyOf({ kind, name }), key.number + 1);
     if (!isWait(key)) this.latestFailures = [];
     else if (this.phase === 'settling') this.refuseUnawaited(key);
-    return this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
+    const call = this.calls.begin(key, (other) => this.misuse(`${describe(key)} cannot begin while ${describe(other.key)} is in progress, because `
       + 'a wait must be alone: finish one before the other begins, as in await step(...) and then await waitForSignal(...)'));
+    // The callbacks of one promise run in the order in which they were added, so the calls take their numbers in that order.
+    const place = (this.opening ??= this.open()).then((replay) => replay.next(key));
+    place.catch(() => {}); // a wait may have to queue before it asks
+    return Object.assign(call, { place });
   }
 
   private refuseUnawaited(wait: EntryKey): never {
     return this.misuse(`the function has returned without the result of ${describe(wait)}: await it before returning`);
   }
 
-  private async recorded(key: EntryKey): Promise<JournalEntry | undefined> {
-    this.opening ??= this.request((journal) => journal.open()).then(({ journalId, entries }) => {
-      this.journalId = journalId;
-      return new Map(entries.map((entry) => [keyOf(entry), entry]));
-    });
-    const entries = await this.opening;
-    this.throwIfStopped();
-    return entries.get(keyOf(key));
+  private async open(): Promise<Replay> {
+    const response = await this.request((journal) => journal.open());
+    if (response.postponeMs) this.suspend('the children that a rewind has forgotten have not ended', response.postponeMs);
+    this.journalId = response.journalId;
+    return new Replay(response);
   }
 
-  private async beginWait(key: EntryKey, limit: WaitLimit): Promise<JournalEntry> {
+  private async placed(call: PlacedCall): Promise<Place> {
+    const place = await call.place;
     this.throwIfStopped();
-    const { entry, postponeMs = 0 } = await this.request((journal) => journal.wait(key, limit));
+    return place;
+  }
+
+  private async beginWait(key: EntryKey, call: number, limit: WaitLimit): Promise<JournalEntry> {
+    this.throwIfStopped();
+    const { entry, postponeMs = 0 } = await this.request((journal) => journal.wait(key, call, limit));
     this.throwIfStopped();
     return entry.state === 'waiting' ? this.suspend(`the job waits for ${JSON.stringify(key.name)}`, postponeMs) : entry;
   }
 
-  private executeStep(step: Step): Promise<StepResult> {
+  private async executeStep(step: Step, place: Place): Promise<StepResult> {
     this.throwIfStopped();
     if (this.hasExecutedStep && this.job!.isStopping()) this.suspend('the worker is stopping', 0);
     this.hasExecutedStep = true;
-    return new StepExecution(this, this.job!, step).result();
+    if (step.retryLimit !== undefined) this.scopeLastAttempt();
+    this.stepsAtTimeout++;
+    try {
+      return await new StepExecution(this, this.job!, step, place).result();
+    } finally {
+      if (!hasTimedOut(this.signal)) this.stepsAtTimeout--;
+    }
+  }
+
+  /** Makes lastAttempt of the message follow the retryLimit of the step that reads it. */
+  private scopeLastAttempt(): void {
+    let ofJob = this.message!.lastAttempt;
+    Object.defineProperty(this.message, 'lastAttempt', {
+      configurable: true,
+      enumerable: true,
+      get: () => this.stepScope?.lastAttempt ?? ofJob,
+      set: (value?: boolean) => void (ofJob = value),
+    });
   }
 
   /** Passes a recorded failure to the function. */
@@ -252,26 +352,35 @@ export class StepRun {
     const error = new DeadLetter(text);
     const scope = currentStep.getStore();
     if (scope?.run === this) scope.misuse = error;
-    return this.stop({ source: 'run', error });
+    expectRejections(error);
+    return this.stop({ source: 'misuse', error });
   }
 
-  /** The first reason counts, except that an error takes precedence over a wait. */
+  /** The first reason counts, except that an error takes precedence over a wait, and a step's timeout over the function's error. */
   stop(stop: Stop): never {
-    if (!this.stopped || this.stopped.source === 'wait') this.stopped = stop;
+    const yields = this.isSuspended || (this.stopped?.source === 'function' && stop.source === 'step' && this.hasStepAtTimeout);
+    if (!this.stopped || yields) this.stopped = stop;
     this.reasons.add(stop.error);
-    expectRejections(stop.error);
+    this.halt();
     throw stop.error;
   }
 
   /** Stops the run with an error of the function, unless it has already stopped. */
   private fail(error: unknown): void {
     this.stopped ??= { source: 'function', error };
-    if (this.promises.length > 0) expectRejections(error);
+    this.halt();
+  }
+
+  private halt(): void {
+    if (this.stopped?.source === 'misuse') return;
+    this.isHalted = true;
+    this.halting.resolve();
   }
 }
 
-function keyOf({ kind, name, number = 0 }: { kind: string; name: string; number?: number }): string {
-  return `${kind} ${number} ${name}`;
+/** Returns the stop of a run whose steps have outlasted the job's timeout. It uses no attempt, unless one of them has an error that is not final. */
+function handBack(): Stop {
+  return { source: 'wait', error: new Suspended('the run has timed out'), resumeAt: performance.now() };
 }
 
 function describe({ kind, name }: EntryKey): string {

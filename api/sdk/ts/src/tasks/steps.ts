@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { toNumber } from '../core/numbers.js';
-import { Postpone } from '../core/outcome.js';
+import { HandlerTimeout, Postpone } from '../core/outcome.js';
 import { refusal } from '../core/schema.js';
 import { entryName } from '../operations/journal.js';
 import { timeText } from '../operations/timers.js';
@@ -10,23 +10,29 @@ import type { WaitLimit } from './journal.js';
 import type { TaskMessage } from './message.js';
 import { MAX_INTEGER, requireKnown, whole } from './options.js';
 import { describeError, SignalTimeout, StepFailed } from './step-errors.js';
-import type { Step, StepJob } from './step-execution.js';
+import { withStepTimeout, type Step, type StepJob } from './step-execution.js';
 import { StepRun } from './step-run.js';
-import { encodeEntryValue, type Json } from './values.js';
-
-/** What a value of type R is after it has been stored in a journal: its JSON form, with null for undefined. */
-export type Recorded<R> = R extends void ? null : Json<R>;
+import { encodeEntryValue, type Recorded } from './values.js';
 
 /** What the function of a step receives. */
 export interface StepContext {
   /** A UUID that is unique to the job and the step, and survives retries and redrives. Use it as an idempotency key. */
   readonly key: string;
+  /** Aborted with the signal of the message, and after the step's own timeoutMs. */
+  readonly signal: AbortSignal;
+  /** Whether an error would be final, by the step's own retryLimit or else the task's. */
+  readonly lastAttempt: boolean;
 }
 
 /** The options of a step. */
 export interface StepOptions {
   /** The retries of this step, in place of the task's retryLimit. With 0, its first error is final. */
   retryLimit?: number;
+  /**
+   * Aborts the signal of the step's context after this time. If the step then throws, its error is a HandlerTimeout, and is retried
+   * like any other. A late result is recorded. By default, or with 0, there is no limit.
+   */
+  timeoutMs?: number;
 }
 
 /** The options of a wait for a signal or for children. */
@@ -39,11 +45,14 @@ export interface StepWaitOptions {
  * The calls that a job records in its journal. After a retry or a wait, its function runs again from the top, and they return
  * their stored results. A name identifies a call within its job. A call inside a step, a wait beside another call, or a repeated
  * name of a step or sleep makes a dead letter. The order in which concurrent steps end is not recorded, so do not use Promise.race on them.
+ *
+ * When a run ends at a call, because of a wait, a retry, a cancellation, a timeout or a lost lease, that call never settles. No catch or
+ * finally around it runs, so take connections, locks and limiters inside steps.
  */
 export interface Steps {
   /**
    * Calls run unless the job has recorded its result, which has up to 1 MiB of JSON. Steps may run concurrently, and each runs
-   * at least once. Its error fails the attempt, whatever the function catches, and a retry repeats the step. It throws StepFailed once the
+   * at least once. Its error ends the run and fails the attempt, and a retry repeats the step. It throws StepFailed once the
    * step has failed for good: when its retries are used up, retryOn rejects the error, or that is a DeadLetter.
    */
   step<R>(this: void, name: string, run: (context: StepContext) => R | PromiseLike<R>, options?: StepOptions & { transaction?: never }): Promise<Recorded<R>>;
@@ -66,7 +75,7 @@ export type StepHandler<T, R> = (payload: T, message: StepMessage<T>) => R | Pro
 /** The key is global, because a bundler can give a parent and its child task separate copies of this module. */
 const DELIVERY = Symbol.for('regent-client.steps');
 
-type Holder = { [DELIVERY]?: StepDelivery };
+type Holder = { [DELIVERY]?: StepDelivery; signal?: AbortSignal };
 
 /** Calls the handler for one delivery of a job. Middleware can call it again, unless its run has a verdict. */
 export class StepDelivery {
@@ -94,7 +103,8 @@ export class StepDelivery {
 
   /** Returns the error that counts if the call and its middleware have failed. Without a job, no run has surrounded the handler. */
   errorAfter(error: unknown): unknown {
-    return (!this.job && this.latest?.verdict?.error) || error;
+    if (this.job) return (error instanceof HandlerTimeout && this.latest?.postponement) || error; // an abandoned run can end after all
+    return this.latest?.verdict?.error || error;
   }
 
   /** Throws if the call and its middleware have succeeded, but the job must not complete. */
@@ -126,18 +136,19 @@ function sleepLimit(until: number | Date | string): WaitLimit {
 function toStep(name: string, run: (...parameters: unknown[]) => unknown, options: StepOptions & { transaction?: unknown } = {}): Step {
   entryName(name);
   if (typeof run !== 'function') throw new TypeError('run must be a function');
-  requireKnown('a step', options, ['transaction', 'retryLimit']);
+  requireKnown('a step', options, ['transaction', 'retryLimit', 'timeoutMs']);
   const retryLimit = whole('retryLimit', options.retryLimit, 0, MAX_INTEGER);
-  if (!('transaction' in options)) return { name, retryLimit, call: (key) => run({ key }) };
-  return { name, retryLimit, transactor: toTransactor(options.transaction), call: (key, transaction) => run(transaction, { key }) };
+  const timeoutMs = toNumber('timeoutMs', options.timeoutMs ?? 0, { least: 0 }) || Infinity;
+  if (!('transaction' in options)) return { name, retryLimit, timeoutMs, call: (context) => run(context) };
+  return { name, retryLimit, timeoutMs, transactor: toTransactor(options.transaction), call: (context, transaction) => run(transaction, context) };
 }
 
-async function stepOutsideJob(...parameters: Parameters<typeof toStep>): Promise<unknown> {
+async function stepOutsideJob(outer: AbortSignal, ...parameters: Parameters<typeof toStep>): Promise<unknown> {
   const step = toStep(...parameters);
   let text = 'null';
   let mistake: unknown;
-  const call = async (transaction?: unknown) => {
-    const value = await step.call(randomUUID(), transaction);
+  const call = async (signal: AbortSignal, transaction?: unknown) => {
+    const value = await step.call({ key: randomUUID(), signal, lastAttempt: true }, transaction);
     try {
       text = encodeEntryValue(value, 'result');
     } catch (error) {
@@ -145,9 +156,10 @@ async function stepOutsideJob(...parameters: Parameters<typeof toStep>): Promise
     }
   };
   try {
-    await (step.transactor ? step.transactor.run(call) : call());
+    await withStepTimeout(step, outer, async (signal) => (step.transactor ? step.transactor.run((transaction) => call(signal, transaction)) : call(signal)));
   } catch (cause) {
-    if (cause instanceof Postpone || mistake) throw cause;
+    if (mistake) throw mistake as Error;
+    if (cause instanceof Postpone) throw cause;
     const { error, errorType } = describeError(cause);
     throw Object.assign(new StepFailed(step.name, error, errorType), { cause });
   }
@@ -156,7 +168,7 @@ async function stepOutsideJob(...parameters: Parameters<typeof toStep>): Promise
 
 const METHODS = {
   step(this: Holder, ...parameters: Parameters<typeof toStep>): Promise<unknown> {
-    if (!this[DELIVERY]) return stepOutsideJob(...parameters);
+    if (!this[DELIVERY]) return stepOutsideJob(this.signal ?? new AbortController().signal, ...parameters);
     return inRun(this, 'step', async (run) => run.step(run.checked('step', () => toStep(...parameters))));
   },
   sleep(this: Holder, name: string, until: number | Date | string): Promise<void> {

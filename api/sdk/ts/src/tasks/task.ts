@@ -59,7 +59,7 @@ export type JsonTask<T, R, Input = T> = ((payload: T, message?: Delivered<T>) =>
 
 /** A job with steps that has been canceled; see StepTaskOptions.onCancel. */
 export interface Cancellation<T> extends Omit<Failure<T>, 'error' | 'deadLetterId'> {
-  /** Its journal shows the steps that have run. */
+  /** Its journal shows the steps that have run, and its method children what has become of those. */
   job: TaskJob<unknown>;
 }
 
@@ -68,8 +68,9 @@ export type StepTaskOptions<T, Input = T> = Omit<TaskOptions<T, Input>, 'steps' 
   steps: boolean;
   onFailure?: (failure: Failure<T>, message: StepMessage) => unknown;
   /**
-   * Runs at least once for each canceled job that has a journal, after its handler has stopped. It can read that journal, to
-   * release what the steps have reserved. It is the handler of a task whose name is this one's followed by .on_cancel.
+   * Runs at least once for each canceled job that has ever started, to release what it has reserved. The cancellation interrupts
+   * neither the job nor its descendants: the hook runs when they have ended, and the job stays canceling until the hook has
+   * completed. It is the handler of a task whose name is this one's followed by .on_cancel.
    */
   onCancel?: (cancellation: Cancellation<T>, message: StepMessage) => unknown;
 };
@@ -89,8 +90,6 @@ export interface TaskRegistration extends Registration {
 
 /** The key is global, because a bundler can give a task and its worker separate copies of this module. */
 const REGISTRATION = Symbol.for('regent-client.task');
-
-const ignore = async () => {};
 
 /** Checks a definition and returns its task. */
 export function defineTask<T, R, Input>(
@@ -123,7 +122,7 @@ export function defineTask<T, R, Input>(
   // Only its source tells a handler whose parameter has a default from one that has no parameter.
   const hasDefault = parameters === 0 && !/^[^(]*\(\s*\)/.test(String(handler));
   const enqueuer = new Enqueuer<T, R>(caller, queue, settings, { schema, parameters, hasDefault });
-  const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), queue, ignore)) => handler(payload, asStepMessage(asTaskMessage(given, queue)));
+  const call = async (payload: T, given: Delivered<T> = toTaskMessage(message(payload), { queue })) => handler(payload, asStepMessage(asTaskMessage(given, queue)));
   return Object.assign(Object.defineProperties(call, { name: { value: queue }, [REGISTRATION]: { value: registration } }), {
     enqueue: async (payload: Input, options?: EnqueueOptions) => enqueuer.enqueue(unprepared(payload), options),
     enqueueMany: (jobs: Iterable<unknown> | AsyncIterable<unknown>, options?: EnqueueManyOptions) => enqueueMany(enqueuer, jobs, options),
@@ -146,7 +145,7 @@ function unprepared(payload: unknown): unknown {
 
 /** A direct call can pass on the message of a plain handler, whose progress is ignored. */
 function asTaskMessage<T>(given: Delivered<T>, queue: string): TaskMessage<T> {
-  return Object.isExtensible(given) && !('setProgress' in given) ? toTaskMessage(given, queue, ignore) : (given as TaskMessage<T>);
+  return Object.isExtensible(given) && !('setProgress' in given) ? toTaskMessage(given, { queue }) : (given as TaskMessage<T>);
 }
 
 function asStepMessage<T>(given: TaskMessage<T>): StepMessage<T> {

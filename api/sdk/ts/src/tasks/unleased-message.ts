@@ -11,12 +11,13 @@ import { withSteps, type StepMessage } from './steps.js';
  */
 export function message<T>(value: T, given: Partial<Omit<Delivered<T>, 'value'>> | Partial<Omit<TaskMessage<T>, 'value'>> = {}): StepMessage<T> {
   const fields: Partial<Omit<TaskMessage<T>, 'value'>> = given;
-  const { attempt = fields.deliveryAttempt ?? 1, signal = new AbortController().signal, reference, setProgress = async () => {}, ...others } = fields;
+  const { attempt = fields.deliveryAttempt ?? 1, signal = new AbortController().signal, reference, setProgress, jobCanceled = false, ...others } = fields;
   const defaults = {
     id: randomUUID(), transactionId: randomUUID(), partition: 'Default', partitionId: randomUUID(), offset: 0,
     consumerGroup: QUEUE_MODE, leaseId: randomUUID(), deliveryAttempt: attempt,
     createdAt: new Date().toISOString().replace('Z', '000Z'), producerSub: null, traceId: null,
   };
-  const built = withSteps(toTaskMessage(toMessage({ ...defaults, ...others, data: value }, attempt, { signal }) as Delivered<T>, 'test', setProgress));
+  const job = { queue: 'test', setProgress, isCanceled: () => jobCanceled };
+  const built = withSteps(toTaskMessage(toMessage({ ...defaults, ...others, data: value }, attempt, { signal }) as Delivered<T>, job));
   return reference === undefined ? built : Object.defineProperty(built, 'reference', { value: reference });
 }

@@ -20,6 +20,9 @@ export type Json<T> =
   : T extends readonly (infer E)[] ? (number extends T['length'] ? Json<E>[] : { [K in keyof T]: Json<T[K]> })
   : { [K in keyof T as 0 extends 1 & T[K] ? K : T[K] extends Method ? never : K]: Json<T[K]> };
 
+/** What a value of type R is after it has been stored in a journal: its JSON form, with null for undefined. */
+export type Recorded<R> = R extends void ? null : Json<R>;
+
 /** What enqueue takes if the handler takes T without a schema. No value fits a part that would arrive as something else. */
 export type Sendable<T> =
   unknown extends T ? T

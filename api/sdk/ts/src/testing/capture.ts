@@ -32,7 +32,7 @@ export function capture(regent: Regent): Capture {
 
 /**
  * The result of capture. The handles of its jobs work as usual, except that wait runs its job, and retries it without delay. It also
- * runs the job's children, and skips the time of its sleeps and timeouts.
+ * runs the job's children and its hook onCancel, and skips the time of its sleeps and timeouts.
  */
 export class Capture implements Iterable<CapturedJob>, Disposable {
   readonly #jobs: MemoryJob[] = [];

@@ -49,8 +49,8 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   private id = randomUUID();
   private readonly entries = new Map<string, JournalEntry>();
   private readonly spawns = new Map<string, Spawn<J>>();
-  /** The number of errors of each step that is being retried. */
-  private readonly errors = new Map<string, number>();
+  /** The steps that have had an error and will run again, by name. */
+  private readonly retrying = new Map<string, JournalEntry>();
   /** The failures that a redrive forgets. */
   private marked: JournalEntry[] = [];
   private bytes = 0;
@@ -71,11 +71,6 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return this.awaiting?.kind === 'child_wait' ? this.spawns.get(this.awaiting.name)!.children : [];
   }
 
-  /** Whether the job has a step, wait or spawn. */
-  get hasBegun(): boolean {
-    return [...this.entries.values()].some(({ kind }) => kind !== 'signal');
-  }
-
   /** Whether the signal or the children for which the job waits have arrived. */
   get isReady(): boolean {
     return this.awaiting !== undefined && this.resultOf(this.awaiting) !== undefined;
@@ -86,27 +81,27 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     this.parent.removeExpiry();
     const ended = [...this.entries.values()].filter(({ kind, state }) => kind !== 'signal' && state !== 'waiting' && state !== 'started');
     const entries = ended.filter(({ kind, name }) => step === undefined || (kind === 'step' && name === step));
-    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries) });
+    return Promise.resolve({ journalId: this.id, entries: structuredClone(entries), retrying: structuredClone([...this.retrying.values()]) });
   }
 
-  record(name: string, result: { text: string } | StepError): Promise<RecordResultResponse> {
+  record(name: string, call: number, result: { text: string } | StepError): Promise<RecordResultResponse> {
     let failure: JournalEntry | undefined;
     if ('text' in result) {
-      this.add({ kind: 'step', name, state: 'completed' }, result.text);
+      this.add({ kind: 'step', name, call, state: 'completed' }, result.text);
     } else {
       const { error, errorType, mayRetry, retryLimit } = result;
-      const retries = this.errors.get(name) ?? 0;
-      this.errors.set(name, retries + 1);
+      const retries = this.retrying.get(name)?.errors ?? 0;
+      this.retrying.set(name, { kind: 'step', name, number: 0, call, state: 'retrying', errors: retries + 1, createdAt: new Date().toISOString() });
       if (mayRetry && retryLimit === undefined && !this.parent.isLastAttempt()) return Promise.resolve({ retry: true });
       if (mayRetry && retries < (retryLimit ?? 0)) return Promise.resolve({ retry: true, retryAfterMs: 0 });
-      failure = this.add({ kind: 'step', name, state: 'failed', error, errorType });
+      failure = this.add({ kind: 'step', name, call, state: 'failed', error, errorType });
     }
-    this.errors.delete(name);
+    this.retrying.delete(name);
     this.parent.restartAttempts();
     return Promise.resolve({ failure, lastAttempt: this.parent.isLastAttempt() });
   }
 
-  async wait(key: EntryKey, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
+  async wait(key: EntryKey, call: number, { timeoutMs, until }: WaitLimit): Promise<AwaitResponse> {
     await nextTurn(); // as in a worker, it outlasts a function that does not await it
     if (key.kind === 'child_wait' && this.spawns.get(key.name)!.task === this.parent.orderedTask()) {
       throw refuse(400, 'a job cannot wait for children of its own ordered task');
@@ -115,7 +110,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
       throw refuse(400, `the wait ${JSON.stringify(key.name)} must end before the year 2200`);
     }
     const earlier = this.find(key.kind, key.name, key.number);
-    const entry = earlier ?? this.add({ ...key, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
+    const entry = earlier ?? this.add({ ...key, call, state: 'waiting', until: timeoutMs === undefined ? until : new Date(Date.now() + timeoutMs).toISOString() });
     const leftMs = entry === this.skipped ? 0 : entry.until ? Date.parse(entry.until) - Date.now() : Infinity;
     const result = this.resultOf(entry) ?? (leftMs <= 0 ? { state: key.kind === 'sleep' ? 'completed' : 'timed_out' } : undefined);
     if (result) Object.assign(entry, result, { endedAt: new Date().toISOString() });
@@ -129,8 +124,8 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return Promise.resolve((entry.state !== 'completed' || (entry.value as { failed: number }).failed > 0) && this.marked.push(entry));
   }
 
-  async spawn(task: ChildTask, { name, position, last, jobs }: Chunk): Promise<SpawnResponse> {
-    const entry = this.find('spawn', name) ?? this.add({ kind: 'spawn', name, state: 'started' });
+  async spawn(task: ChildTask, { name, call, position, last, jobs }: Chunk): Promise<SpawnResponse> {
+    const entry = this.find('spawn', name) ?? this.add({ kind: 'spawn', name, call, state: 'started' });
     const spawn: Spawn<J> = this.spawns.get(name) ?? { id: randomUUID(), task: task.queue, children: [], stored: new Map(), sent: new Map() };
     this.spawns.set(name, spawn);
     if (position === 0) spawn.sent.clear();
@@ -169,10 +164,16 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   /** Returns the entries that a redrive keeps, and those that it forgets. */
   divide(fromStep?: string): RedriveJobResponse {
-    const entries = [...this.entries.values()];
-    const from = fromStep === undefined ? Infinity : entries.findIndex(({ kind, name }) => kind !== 'signal' && name === fromStep);
-    if (from < 0) throw refuse(400, `the job has no step, wait or spawn ${JSON.stringify(fromStep)}`);
-    const forgotten = entries.filter((entry, i) => i >= from || this.marked.includes(entry) || (entry.kind === 'signal' && entry.name === fromStep));
+    const [entries, written] = [this.ordered(), [...this.entries.values()]];
+    const isChosen = ({ kind, name }: JournalEntry) => kind !== 'signal' && name === fromStep;
+    const first = entries.find(isChosen);
+    if (fromStep !== undefined && !first) throw refuse(400, `the job has no step, wait or spawn ${JSON.stringify(fromStep)}`);
+    // A signal is no call, so it counts by its arrival, and its wait cannot outlast it.
+    const from = first ? written.findIndex(isChosen) : Infinity;
+    const signals = new Set(written.filter(({ kind, name }, i) => kind === 'signal' && (i > from || name === fromStep)).map(({ name }) => name));
+    const forgotten = entries.filter((entry) => this.marked.includes(entry)
+      || (entry.kind !== 'signal' && entry.call! >= (first?.call ?? Infinity))
+      || (entry.kind.startsWith('signal') && entry.state === 'completed' && signals.has(entry.name)));
     return { kept: entries.filter((entry) => !forgotten.includes(entry)), forgotten };
   }
 
@@ -189,7 +190,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
       // A forgotten call may be in its generator.
       if (forgotten.some((entry) => entry.kind !== 'signal' && beforeEnd?.has(entry))) Object.assign(this.find('spawn', name)!, { state: 'started', endedAt: undefined });
     }
-    this.errors.clear();
+    this.retrying.clear();
     if (fromStep !== undefined) this.id = randomUUID();
     return { dropped, awaited: childrenOf('child_wait') };
   }
@@ -212,8 +213,18 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   /** Returns all entries, with the counts of children. */
   list(): JournalEntry[] {
-    return structuredClone([...this.entries.values()]).map((entry) =>
+    return structuredClone(this.ordered()).map((entry) =>
       entry.kind === 'spawn' ? { ...entry, children: { task: this.spawns.get(entry.name)!.task, ...this.counts(entry.name) } } : entry);
+  }
+
+  /** Returns the entries in the order of the calls. A signal follows those that existed at its arrival. */
+  private ordered(): JournalEntry[] {
+    let highest = 0;
+    const places = new Map([...this.entries.values()].map((entry) => {
+      highest = Math.max(highest, entry.call ?? 0);
+      return [entry, entry.call ?? highest];
+    }));
+    return [...places.keys()].sort((a, b) => places.get(a)! - places.get(b)!);
   }
 
   /** Returns how a wait ends before its time. */

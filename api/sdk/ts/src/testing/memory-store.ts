@@ -3,11 +3,11 @@ import type { Caller } from '../core/caller.js';
 import { chainHandler } from '../core/chain.js';
 import { DeadLetter, errorText } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
-import { JobCanceled, Postpone, RetryAfter } from '../core/outcome.js';
+import { Postpone, RetryAfter } from '../core/outcome.js';
 import { warnOnce } from '../core/warnings.js';
-import type { Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import { reference } from '../operations/jobs.js';
-import type { EncodedJob, JobAction, JobStore, StoredJob } from '../tasks/job-store.js';
+import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
+import { reference, type JobAction } from '../operations/jobs.js';
+import type { EncodedJob, JobStore, StoredJob } from '../tasks/job-store.js';
 import type { ChildTask } from '../tasks/journal.js';
 import { toTaskMessage } from '../tasks/message.js';
 import { DEFAULT_BACKOFF_MS, DEFAULT_RETRY_LIMIT } from '../tasks/options.js';
@@ -20,6 +20,7 @@ import type { StepRetry } from '../worker/lease.js';
 import { CAPTURED_LEASE } from '../worker/own-ack.js';
 import { applicationHeaders, mayRetry } from '../worker/task-failure.js';
 import { withTimeout } from '../worker/timeout.js';
+import { MemoryCancellation, unfinishedAmong } from './memory-cancellation.js';
 import { MemoryJournal, refuse } from './memory-journal.js';
 
 const RANKS: Record<string, number> = { high: -1, low: 1 };
@@ -60,6 +61,15 @@ export class MemoryJob {
   /** The decision on the error of a step that has ended the current attempt. */
   stepRetry?: StepRetry;
   parent?: MemoryJob;
+  /** It is a child, and an enqueue has returned it as a duplicate, so it outlasts its parent's cancellation. */
+  isShared = false;
+  /** The children of the spawns that rewinds have forgotten. They must end before it runs again. */
+  forgotten: MemoryJob[] = [];
+  /** It has been delivered, also before a redrive. */
+  hasStarted = false;
+  /** The job whose hook onCancel this job runs. */
+  canceledJob?: MemoryJob;
+  readonly cancellation: MemoryCancellation<MemoryJob> = new MemoryCancellation<MemoryJob>(this);
   /** The job from which this one took its unique key. It holds the key too, and must end first. */
   predecessor?: MemoryJob;
   /** Aborts the signal of the current attempt. */
@@ -125,7 +135,29 @@ export class MemoryJob {
   }
 
   get holdsKey(): boolean {
-    return this.isScheduled ? this.expiresAt > this.dueAt : this.isWaiting || this.controller !== undefined;
+    return this.isScheduled ? this.expiresAt > this.dueAt : this.isWaiting || this.controller !== undefined || this.isCanceling;
+  }
+
+  get isCanceling(): boolean {
+    return this.status.state === 'canceling';
+  }
+
+  get hasEnded(): boolean {
+    return ['completed', 'dead_letter', 'canceled'].includes(this.stateAt(Date.now()));
+  }
+
+  /** The children that are canceled with it. */
+  get dependents(): MemoryJob[] {
+    return [...this.journal.spawned, ...this.forgotten].filter((child) => !child.isShared);
+  }
+
+  get hasCancelHook(): boolean {
+    return this.store.hasCancelHook;
+  }
+
+  addCancelHook(): MemoryJob | undefined {
+    const hook = this.store.addHook('onCancel', this);
+    return hook && Object.assign(hook, { canceledJob: this });
   }
 
   /** The nearest predecessor that still has the key. */
@@ -144,18 +176,27 @@ export class MemoryJob {
     const { status } = this;
     if (['scheduled', 'pending', 'retrying'].includes(status.state) && this.expiresAt <= time) {
       if (typeof status.lastError === 'string') this.store.makeDeadLetter(this, status.lastError);
-      else this.end({ state: 'canceled', expired: true, lastError: 'the job expired before it started' });
+      else this.expire();
     } else if (['scheduled', 'retrying'].includes(status.state) && (this.dueAt <= time || this.journal.isReady)) {
       status.state = 'pending';
     }
     return status.state;
   }
 
+  private expire(): void {
+    this.expiresAt = Infinity;
+    Object.assign(this.status, { expired: true, lastError: 'the job expired before it started' });
+    this.cancellation.request();
+  }
+
   /** Makes a dead letter a new pending job, after the failed children of the waits that it forgets. */
   redrive(fromStep?: string): void {
     const { awaited, dropped } = this.journal.forget(fromStep);
-    for (const child of dropped) child.store.change('cancel', child);
-    for (const child of awaited) if (child.status.state === 'dead_letter' || child.status.expired) child.store.change('redrive', child);
+    const own = dropped.filter((child) => !child.isShared);
+    for (const child of own) child.cancellation.request();
+    this.forgotten = [...this.forgotten, ...own];
+    this.cancellation.reset();
+    for (const child of awaited) if (child.status.state === 'dead_letter' || (child.status.expired && child.hasEnded)) child.store.change('redrive', child);
     this.failures = 0;
     this.enqueuedAt = this.placedAt = this.dueAt = Date.now();
     [this.status, this.sequence, this.expiresAt] = [{ state: 'pending', attempts: 0 }, sequence++, Infinity];
@@ -165,7 +206,7 @@ export class MemoryJob {
     this.wasTimer = this.status.state === 'scheduled' && !this.isDue;
     Object.assign(this.status, status, { finishedAt: new Date().toISOString() });
     this.journal.awaiting = undefined;
-    if (status.state === 'canceled' && this.journal.hasBegun) this.store.addHook('onCancel', this);
+    for (let job = this.parent ?? this.canceledJob; job; job = job.parent ?? job.canceledJob) job.cancellation.advance();
   }
 }
 
@@ -189,6 +230,10 @@ export class MemoryStore implements JobStore {
 
   get isOrdered(): boolean {
     return this.registration.calls.task?.ordered ?? false;
+  }
+
+  get hasCancelHook(): boolean {
+    return this.registration.hooks.onCancel !== undefined;
   }
 
   async store(jobs: EncodedJob[]): Promise<StoredJob[]> {
@@ -220,6 +265,10 @@ export class MemoryStore implements JobStore {
     return (await this.known(reference)).journal.list();
   }
 
+  async children(reference: string, name: string): Promise<Child[]> {
+    return (await (await this.known(reference)).journal.children(name)).children;
+  }
+
   async redrive(reference: string, { fromStep, dryRun }: RedriveJobRequest): Promise<RedriveJobResponse> {
     const job = await this.known(reference);
     if (job.status.state !== 'dead_letter') throw refuse(409, `the job is ${job.status.state}, and only a dead letter can be redriven`);
@@ -235,7 +284,7 @@ export class MemoryStore implements JobStore {
     const priority = partition === undefined ? parent.encoded.members.headers?.['regent-priority'] : undefined;
     const members = { ...encoded.members, headers: { ...(priority && { 'regent-priority': priority }), ...headers, 'regent-parent': parent.reference } };
     const key = uniqueKeyOf(encoded);
-    for (let ancestor: MemoryJob | undefined = parent; ancestor; ancestor = ancestor.parent) {
+    for (let ancestor: MemoryJob | undefined = parent; ancestor; ancestor = ancestor.parent ?? ancestor.canceledJob) {
       if (key && ancestor.store === store && ancestor.holdsKey && uniqueKeyOf(ancestor.encoded) === key) {
         throw refuse(400, 'a child would never run, because an unfinished ancestor has its key');
       }
@@ -256,14 +305,9 @@ export class MemoryStore implements JobStore {
   /** Cancels, retries or redrives a job, and reports whether that applies to it. */
   change(action: JobAction | 'redrive', job: MemoryJob, fromStep?: string): boolean {
     const [state, key] = [job.stateAt(Date.now()), uniqueKeyOf(job.encoded)];
-    if (action === 'cancel' && state !== 'completed') for (const child of job.journal.spawned) child.store.change(action, child);
+    if (action === 'cancel' || action === 'force') return job.cancellation.request(action === 'force');
     if (action === 'retry' && state === 'retrying' && !job.journal.awaiting) {
       job.dueAt = Date.now();
-    } else if (action === 'cancel' && job.isWaiting) {
-      job.end({ state: 'canceled' });
-    } else if (action === 'cancel' && job.controller) {
-      job.status.state = 'canceling';
-      job.controller.abort(new JobCanceled());
     } else if (action === 'redrive' && !this.holder(key, job)) {
       job.redrive(fromStep);
       if (key) this.byUniqueKey.set(key, job);
@@ -282,7 +326,7 @@ export class MemoryStore implements JobStore {
     const { status } = job;
     const others = this.registration.options.conflation ? this.sameKey(job) : [];
     const later = others.filter((other) => other.sequence > job.sequence);
-    if (job.earlierHolder || later.some((other) => other.isInLine)) return false;
+    if (job.earlierHolder || this.blockers(job).length > 0 || later.some((other) => other.isInLine)) return false;
     const finished = later.filter((other) => job.isDebounced && ['completed', 'dead_letter'].includes(other.status.state)).at(-1);
     if (finished) {
       job.end(finished.status);
@@ -291,20 +335,21 @@ export class MemoryStore implements JobStore {
     // A delayed job that was due after this request runs after it, unless it is debounced.
     const replaced = others.filter((other) => other.isInLine && (other.isDebounced || byPlace(other, job) < 0));
     const controller = (job.controller = new AbortController());
-    job.journal.awaiting = undefined;
+    [job.journal.awaiting, job.hasStarted] = [undefined, true];
     Object.assign(status, { state: 'running', attempts: (status.attempts ?? 0) + 1, startedAt: new Date().toISOString() });
     try {
       job.end({ state: 'completed', ...storable(await this.handle(job, controller)) });
       return true;
     } catch (error) {
       job.isPostponed = error instanceof Postpone;
-      if (!job.isPostponed) job.journal.awaiting = undefined;
-      if (status.state === 'canceling') job.end({ state: 'canceled' });
-      else if (!(error instanceof Postpone)) await this.fail(job, error);
+      if (!job.isPostponed || job.isCanceling) job.journal.awaiting = undefined;
+      if (job.isCanceling) return false;
+      if (!(error instanceof Postpone)) await this.fail(job, error);
       else [status.state, status.attempts, job.dueAt] = ['retrying', status.attempts! - 1, Date.now() + error.delayMs];
       return false;
     } finally {
       job.controller = undefined;
+      job.cancellation.advance();
       if (['completed', 'dead_letter'].includes(status.state)) for (const each of replaced) each.end(status);
     }
   }
@@ -312,9 +357,16 @@ export class MemoryStore implements JobStore {
   /** Reports whether another job of its key must end first, or will run instead. */
   isHeldBack(job: MemoryJob): boolean {
     const { options } = this.registration;
-    if (job.earlierHolder) return true;
+    if (job.earlierHolder || this.blockers(job).length > 0) return true;
     if (!this.isOrdered) return false;
     return this.waitingWith(job).some((other) => (options.conflation ? other.sequence > job.sequence : other.status.startedAt && byPlace(other, job) < 0));
+  }
+
+  /** Returns the jobs whose cancellation must end before a job can run. */
+  private blockers(job: MemoryJob): MemoryJob[] {
+    const earlier = this.isOrdered ? this.sameKey(job).filter((other) => other.isCanceling && byPlace(other, job) < 0) : [];
+    const holder = job.earlierHolder;
+    return [...earlier, ...(holder?.isCanceling ? [holder] : []), ...unfinishedAmong(job.forgotten)];
   }
 
   /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. A child waits for that key instead. */
@@ -331,8 +383,11 @@ export class MemoryStore implements JobStore {
     const replaced = namesakes.find((other) => other.isScheduled);
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const holder = this.holder(key, wanted);
-    const mayFollow = holder?.controller && (holder.status.state === 'canceling' || wanted.isDebounced || this.registration.options.conflation);
-    if (holder && !mayFollow && !isChild) return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
+    const mayFollow = holder?.isCanceling || (holder?.controller && (wanted.isDebounced || this.registration.options.conflation));
+    if (holder && !mayFollow && !isChild) {
+      holder.isShared = true;
+      return { reference: holder.reference, duplicate: true, unseenForMs: 0 };
+    }
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
     if (replaced) job.journal.takeSignals(replaced.journal);
@@ -374,11 +429,13 @@ export class MemoryStore implements JobStore {
 
   /**
    * Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. It also runs the children for
-   * which the job waits, and skips its sleeps. A wait times out only at the next call, so that a concurrent signal can arrive first.
+   * which the job waits, and the hooks of cancellations, and skips its sleeps.
+   * A wait times out only at the next call, so that a concurrent signal can arrive first.
    */
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
     for (let resumptions = 0; resumptions < MAX_RESUMPTIONS && !waiting.aborted; resumptions++) {
-      const children = job.journal.awaitedChildren.filter((child) => child.isWaiting && child.canSkipAhead);
+      for (const other of [...job.cancellation.awaited, ...this.blockers(job)]) await other.store.finish(other, waiting);
+      const children = job.journal.awaitedChildren.filter((child) => child.isCanceling || (child.isWaiting && child.canSkipAhead));
       if (job.parent && job.earlierHolder) await this.finish(job.earlierHolder, waiting);
       for (const child of children) await child.store.finish(child, waiting);
       if (job.isBlocked && (resumptions > 0 || children.some((child) => child.isWaiting && child.canSkipAhead))) return;
@@ -409,9 +466,10 @@ export class MemoryStore implements JobStore {
       return Promise.resolve();
     };
     // The handler gets a payload of its own, which it may change.
-    const delivered = toTaskMessage(message(await this.decode(encoded), { ...fields, leaseId: CAPTURED_LEASE, signal: controller.signal }), queue, setProgress);
+    const unleased = message(await this.decode(encoded), { ...fields, leaseId: CAPTURED_LEASE, signal: controller.signal });
+    const delivered = toTaskMessage(unleased, { queue, setProgress, isCanceled: () => job.isCanceling });
     let output: unknown;
-    const stepDelivery = new StepDelivery(steps ? this.stepJob(job) : undefined);
+    const stepDelivery = new StepDelivery(steps ? this.stepJob(job, controller) : undefined);
     const call = async () => void (output = await stepDelivery.call(handler, delivered));
     const timed = Number(timeoutMs) > 0 ? () => withTimeout(Number(timeoutMs), controller, call) : call;
     job.stepRetry = undefined;
@@ -426,10 +484,11 @@ export class MemoryStore implements JobStore {
     return output;
   }
 
-  /** The journal restarts the attempts, and a cancellation has already aborted the signal. */
-  private stepJob({ journal }: MemoryJob): StepJob {
+  /** The journal restarts the attempts, and the job knows of its cancellation. */
+  private stepJob(job: MemoryJob, controller: AbortController): StepJob {
     return {
-      journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {}, cancel() {},
+      journal: job.journal, isStopping: () => false, isAboutToStop: () => Promise.resolve(false), isLeaseLost: () => false, restartAttempts() {},
+      isCanceled: () => job.isCanceling, noteCanceled() {}, abort: (reason) => controller.abort(reason),
       mayRetry: (error) => mayRetry(this.registration.calls.retryOn, error, console.warn), log: console.warn,
     };
   }

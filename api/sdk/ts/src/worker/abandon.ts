@@ -6,6 +6,7 @@ import type { WorkerBase } from './base.js';
 import type { Dispatcher } from './dispatch.js';
 import type { Span } from './lease.js';
 import type { Renewer } from './renew.js';
+import { observedSignals } from './timeout.js';
 
 /**
  * Thrown by consume if it ends while abandoned handlers are still running. Nothing can stop them, and their messages
@@ -50,6 +51,7 @@ export class Abandoner {
       ? new JobCanceled('the handler went on after the job was canceled, and was abandoned')
       : new HandlerTimeout(`the handler timed out after ${timeoutMs} ms, and was abandoned`);
     controller.abort(hang); // the call may still be in its middleware, to which the timeout does not apply
+    observedSignals.add(signal); // middleware must not see a success after this failure
     await this.abandon(span, call, hang);
     throw hang;
   }

@@ -8,7 +8,7 @@ import type { Abandoner } from './abandon.js';
 import type { WorkerBase } from './base.js';
 import { requireFunction, type BatchHandler, type ConsumeHandler } from './consumer.js';
 import type { Span } from './lease.js';
-import { withTimeout } from './timeout.js';
+import { observedSignals, withTimeout } from './timeout.js';
 
 /** What a call needs of its worker. */
 export interface CallingWorker extends WorkerBase {
@@ -98,12 +98,19 @@ const SOURCE = Symbol('signal source');
 const LAZY_SIGNAL: PropertyDescriptor & ThisType<{ [SOURCE]: SignalSource }> = {
   configurable: true,
   get() {
-    return this[SOURCE].signal;
+    const { signal } = this[SOURCE];
+    observedSignals.add(signal);
+    return signal;
   },
   set(signal: AbortSignal) {
     this[SOURCE] = { signal };
   },
 };
+
+/** Returns the signal of a message. Unlike the property, this does not count as the handler's reading it. */
+export function signalOf(message: Delivered<unknown>): AbortSignal {
+  return (message as { [SOURCE]?: SignalSource })[SOURCE]?.signal ?? message.signal;
+}
 
 export function toMessage({ data, ...fields }: PoppedMessage, attempt: number, source: SignalSource): Delivered<unknown> {
   const message = Object.assign(fields, { value: data, attempt });

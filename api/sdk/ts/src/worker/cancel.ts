@@ -31,17 +31,20 @@ export async function watchCancellations(worker: WorkerBase, dispatcher: Dispatc
   }
 }
 
-/** Marks the canceled messages of some leases, and cancels the calls that have one. */
+/** Marks the canceled messages of some leases, and interrupts the calls that have one whose cancellation is not deferred. */
 async function readCancellations({ client, options, batches }: WorkerBase, leases: Lease[], finished: AbortSignal): Promise<void> {
   const ranges = leases.map(({ partition, messages }) => ({
     partitionId: partition, firstOffset: messages[0].offset ?? 0, lastOffset: messages[messages.length - 1].offset ?? 0,
   }));
   const body = { consumerGroup: options.group || undefined, ranges };
   const response = checkJSON(await bounded({ timeoutMs: TIMEOUT_MS, signal: finished }, (signal) => listCancellations({ client, body, signal })));
-  const canceled = new Set(response?.canceled.map((m) => `${m.partitionId} ${m.offset}`));
+  const canceled = new Map(response?.canceled.map((m) => [`${m.partitionId} ${m.offset}`, m]));
   if (canceled.size === 0) return;
   for (const lease of leases) {
-    lease.canceled = lease.messages.map((m) => canceled.has(`${m.partitionId} ${m.offset}`));
-    if (lease.hasCanceled(lease.completed, lease.completed + lease.callSize(batches))) lease.controller?.abort(new JobCanceled());
+    const found = lease.messages.map((m) => canceled.get(`${m.partitionId} ${m.offset}`));
+    // The journal may have reported a cancellation that is newer than this response.
+    lease.canceled = found.map((each, i) => each !== undefined || lease.hasCanceled(i, i + 1));
+    const current = found.slice(lease.completed, lease.completed + lease.callSize(batches));
+    if (current.some((each) => each && !each.deferred)) lease.controller?.abort(new JobCanceled());
   }
 }

@@ -2,7 +2,7 @@ import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { enqueuedId, reference } from '../operations/jobs.js';
 import type { Span } from './lease.js';
 
-/** In a task's handler, has a function that returns the signal of the call until that has ended. */
+/** In a task's handler, has a function that returns the signal of the call, or of its step, until that has ended. */
 export const currentSignal = new AsyncLocalStorage<() => AbortSignal | undefined>();
 
 interface SentryScope {

@@ -1,4 +1,4 @@
-import { HandlerTimeout } from '../core/outcome.js';
+import { HandlerTimeout, RunPostponed } from '../core/outcome.js';
 import { after } from '../core/retry.js';
 
 /** A handler that takes longer than this to return its promise has blocked the event loop. */
@@ -7,7 +7,13 @@ const BLOCK_MS = 10;
 /** The total time of those blocks. It does not count against the timeouts of the other handlers, which could not run. */
 let blockedMs = 0;
 
-/** Aborts the controller after limitMs. It still waits for the handler, so that the partition stays in order. */
+/** The signals through which a handler may have learned of its timeout, and so have skipped work. */
+export const observedSignals = new WeakSet<AbortSignal>();
+
+/**
+ * Aborts the controller after limitMs. It still waits for the handler, so that the partition stays in order. A handler that returns
+ * late has succeeded unless its signal is among observedSignals.
+ */
 export async function withTimeout(limitMs: number, controller: AbortController, handle: () => Promise<void> | void): Promise<void> {
   const { signal } = controller;
   if (signal.reason instanceof HandlerTimeout) throw signal.reason; // middleware has repeated or delayed the call
@@ -28,9 +34,9 @@ export async function withTimeout(limitMs: number, controller: AbortController, 
   try {
     await call;
   } catch (error) {
-    if (!expired()) throw error;
+    throw expired() && !(error instanceof RunPostponed) ? timeout() : error;
   } finally {
     cancel();
   }
-  if (expired()) throw timeout();
+  if (expired() && observedSignals.has(signal)) throw timeout();
 }
