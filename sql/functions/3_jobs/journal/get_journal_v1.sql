@@ -17,7 +17,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     -- A page ends with a call and a position.
     v_call integer := queen._page_start(split_part(p_after, '.', 1), p_limit);
-    v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*\.?', ''), p_limit);
+    v_position integer := queen._page_start(regexp_replace(p_after COLLATE "C", '^[0-9]*[.]?', ''), p_limit);
     r_place queen.job_journal := queen._signal_place(v_tenant, queen._job_status(v_tenant, p_reference, NULL));
     e queen.job_journal;
     v_entries json[] := '{}';
