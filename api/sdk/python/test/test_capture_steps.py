@@ -170,41 +170,6 @@ class Captured(unittest.TestCase):
 
     def undo(self, cancellation: Cancellation[str]) -> None:
         self.ran.append(f"free {cancellation.payload}")
-        if cancellation.payload == "broken":
-            raise DeadLetter("the hook has failed")
-
-    def booking(self, name: str, **options: Any) -> Any:
-        def body(text: str) -> None:
-            step("reserve", lambda: self.note(f"reserve {text}"))
-            if text == "dead":
-                raise DeadLetter(text)
-            wait_for_signal("paid")
-
-        return self.task(body, name, on_cancel=self.undo, **options)
-
-    def test_a_canceled_job_keeps_its_key_until_its_hook_has_run(self) -> None:
-        options: list[dict[str, Any]] = [{"unique": True}, {"order_by": str}]
-        for i, each in enumerate(options):
-            self.ran, job = [], (task := self.booking(f"task {i}", **each)).enqueue("a")
-            self.jobs.run()
-            self.assertEqual(job.cancel().state, "canceling")
-            second = task.enqueue("a")
-            second.send_signal("paid")
-            second.wait()
-            self.assertEqual((job.status().state, self.ran), ("canceled", ["reserve a", "free a", "reserve a"]))
-
-    def test_children_end_before_the_hook_of_their_parent(self) -> None:
-        def undo(cancellation: Cancellation[int]) -> None:
-            self.ran.append([child.state for child in cancellation.job.children("parts")])
-            self.ran.append(cancellation.job.children("never reached"))
-
-        child = self.booking("child")
-        items = ["a", "dead", child.using(delay=HOUR).prepare("unstarted")]
-        job = self.task(lambda _: child.spawn_many("parts", items).wait(), on_cancel=undo).enqueue(1)
-        self.assertRaises(DeadLetter, self.jobs.run)
-        job.cancel()
-        self.assertRaisesRegex(JobFailed, "is canceled", job.wait)
-        self.assertEqual(self.ran[2:], ["free a", "free dead", ["canceled"] * 3, []])
 
     def test_a_running_job_ends_by_itself(self) -> None:
         def cancel() -> bool:
@@ -224,15 +189,6 @@ class Captured(unittest.TestCase):
         )
         self.assertEqual([(entry.name, entry.value) for entry in jobs[0].journal()], [("running", True)])
 
-    def test_force_ends_a_job_whose_hook_is_a_dead_letter(self) -> None:
-        stuck, other = self.booking("task").enqueue_many(["broken", "a"])
-        self.jobs.run()
-        stuck.cancel()
-        self.assertRaises(DeadLetter, self.jobs.run)
-        self.assertEqual(stuck.status().state, "canceling")
-        self.assertEqual([job.cancel(force=True).state for job in (stuck, other)], ["canceled"] * 2)
-        self.assertEqual((self.jobs.run(), self.ran[2:]), (0, ["free broken"]))
-
     def test_an_expired_job_gets_its_hook_only_if_it_has_started(self) -> None:
         def body(_: str) -> None:
             raise Postpone(HOUR)
@@ -246,19 +202,21 @@ class Captured(unittest.TestCase):
         self.assertEqual([(job.status().state, job.status().expired) for job in jobs], [("canceled", True)] * 2)
         self.assertEqual(self.ran, ["free started"])
 
-    def test_a_rewind_follows_the_calls_and_waits_for_forgotten_children(self) -> None:
+    def test_wait_runs_the_hook_of_a_canceled_job(self) -> None:
+        job = self.task(wait_for_signal, on_cancel=self.undo).enqueue("a")
+        self.jobs.run()
+        job.cancel()
+        self.assertRaisesRegex(JobFailed, "is canceled", job.wait)
+        self.assertEqual(self.ran, ["free a"])
+
+    def test_a_rewind_follows_the_order_of_the_calls(self) -> None:
         async def body(_: int) -> None:
             await asyncio.gather(astep("hotel", lambda: asyncio.sleep(0.01)), astep("flight", int))
-            await asyncio.to_thread(child.spawn, "child", "a")
             raise DeadLetter("undone")
 
-        child, job = self.booking("child"), self.task(body).enqueue(1)
-        for _ in range(2):
-            self.assertRaises(DeadLetter, self.jobs.run)
-            self.jobs.run()
-            forgotten = job.redrive(from_step="hotel").forgotten
-            self.assertEqual([entry.name for entry in forgotten], ["hotel", "flight", "child"])
-        self.assertEqual(self.ran, ["reserve a", "free a", "reserve a"])
+        job = self.task(body).enqueue(1)
+        self.assertRaises(DeadLetter, self.jobs.run)
+        self.assertEqual([entry.name for entry in job.redrive(from_step="hotel").forgotten], ["hotel", "flight"])
 
     def test_a_step_has_its_timeout_and_its_last_attempt(self) -> None:
         async def hang() -> None:

@@ -164,6 +164,84 @@ class Sagas(StepsCase):
         self.assertEqual(self.ran, [(1, ["room 7"])])
         self.assertRaisesRegex(ValueError, "on_cancel needs steps", self.task, int, steps=False, on_cancel=release)
 
+    def booking(self, suffix: str = "", **options: Any) -> Any:
+        def body(text: str) -> None:
+            step("reserve", self.note(f"reserve {text}"))
+            if text == "dead":
+                raise DeadLetter(text)
+            wait_for_signal("paid")
+
+        def undo(canceled: Cancellation[str]) -> None:
+            self.ran.append(f"free {canceled.payload}")
+            if canceled.payload == "broken":
+                raise DeadLetter("the hook has failed")
+
+        return self.task(body, suffix, on_cancel=undo, concurrency=1, **options)
+
+    def test_a_canceled_job_keeps_its_key_until_its_hook_has_run(self) -> None:
+        options: list[dict[str, Any]] = [{"unique": True}, {"order_by": str}]
+        for i, each in enumerate(options):
+            self.ran, job = [], (task := self.booking(str(i), **each)).enqueue("a")
+            self.run_until(job, "postponed")
+            self.assertEqual(job.cancel().state, "canceling")
+            self.run_until(task.enqueue("a"), "postponed")
+            self.assertEqual((job.status().state, self.ran), ("canceled", ["reserve a", "free a", "reserve a"]))
+
+    def test_children_end_before_the_hook_of_their_parent(self) -> None:
+        def undo(canceled: Cancellation[int]) -> None:
+            self.ran.append([[each.state for each in canceled.job.children(name)] for name in ("parts", "later")])
+
+        child = self.booking("child")
+        items = ["a", "dead", child.using(delay=3600).prepare("unstarted")]
+        job = self.task(lambda _: child.spawn_many("parts", items).wait(), on_cancel=undo).enqueue(1)
+        self.run_until(job, "postponed")
+        for each, state in zip(job.children("parts"), ["postponed", "dead_letter"], strict=False):
+            self.run_until(child.job(each.reference), state)
+        job.cancel()
+        self.run_until(job, "canceled")
+        self.assertCountEqual(self.ran[2:4], ["free a", "free dead"])
+        self.assertEqual(self.ran[4:], [[["canceled"] * 3, []]])
+
+    def test_a_dead_letter_is_undone_when_it_is_canceled(self) -> None:
+        self.run_until(job := self.booking().enqueue("dead"), "dead_letter")
+        self.assertEqual(job.cancel().state, "canceling")
+        self.run_until(job, "canceled")
+        self.assertEqual(self.ran, ["reserve dead", "free dead"])
+
+    def test_force_ends_a_job_whose_hook_is_a_dead_letter(self) -> None:
+        jobs = self.booking().enqueue_many(["broken", "a"])
+        for job in jobs:
+            self.run_until(job, "postponed")
+        jobs[0].cancel()
+        with self.working():
+            eventually(lambda: "free broken" in self.ran)
+        self.assertEqual(jobs[0].status().state, "canceling")
+        for job in jobs:
+            job.cancel(force=True)
+            self.run_until(job, "canceled")
+        self.assertEqual(self.ran[2:], ["free broken"])
+
+    def test_a_child_outlives_its_parent_if_an_enqueue_has_been_its_duplicate(self) -> None:
+        child = self.booking("child", unique=True)
+        job = self.task(lambda _: child.spawn("part", "a").wait(), on_cancel=lambda _: None).enqueue(1)
+        self.run_until(job, "postponed")
+        self.assertTrue((own := child.enqueue("a")).duplicate)
+        job.cancel()
+        self.run_until(job, "canceled")
+        own.send_signal("paid")
+        self.run_until(own, "completed")
+        self.assertEqual(([each.state for each in job.children("part")], self.ran), (["canceled"], ["reserve a"]))
+
+    def test_a_rewound_job_waits_for_the_hooks_of_its_forgotten_children(self) -> None:
+        child = self.booking("child")
+        job = self.task(lambda _: [child.spawn("part", "a"), step("car", self.car)]).enqueue(1)
+        self.run_until(job, "dead_letter")
+        self.run_until(child.job(job.children("part")[0].reference), "postponed")
+        self.broken = False
+        job.redrive(from_step="part")
+        self.run_until(job, "completed")
+        self.assertEqual(self.ran[:2], ["reserve a", "free a"])
+
 
 class CapturedSagas(Sagas):
     def setUp(self) -> None:

@@ -73,6 +73,8 @@ class CapturedJob:
         self._journal, self._call_hook = Journal(), call_hook
         self._parent: CapturedJob | None = None
         self._awaits_key = False  # it is a child whose unique key was taken
+        self._is_shared = False  # an enqueue has been its duplicate, so a parent cannot cancel it
+        self._is_released = False  # its parent has tried to, and counts it as canceled
         self._was_delivered = self._is_forced = False
         self._awaited: _Awaited = "function"  # while it is canceling
         self._hook_job: CapturedJob | None = None  # that of its on_cancel
@@ -151,10 +153,18 @@ class CapturedJob:
     def _defers_cancellation(self) -> bool:
         return self._was_delivered and any(job._has_cancel_hook() for job in (self, *self._ancestors()))
 
+    def _is_cancelable_letter(self) -> bool:
+        """Report whether it is a dead letter that a hook must undo or wait for, or that of a hook on_cancel."""
+        is_awaited = self._has_cancel_hook() or self._hook_of or (self._journal.spawns and self._defers_cancellation())
+        return self.state == "dead_letter" and bool(is_awaited)
+
     def _cancel(self, force: bool = False) -> None:
-        """Cancel the job if it has not ended, or is a dead letter that a hook can undo, and its descendants."""
+        """Cancel the job unless it has ended for good, and its descendants."""
         self._is_forced |= force and self.state not in ("completed", "canceled")
-        if self._is_waiting() or (self.state == "dead_letter" and self._has_cancel_hook()):
+        if self._is_cancelable_letter():
+            self._place = datetime.now(UTC), next(_sequence)  # it returns to the order of its key, as in a redrive
+            self._begin_cancellation()
+        elif self._is_waiting():
             self._begin_cancellation()
         elif self.state == "running" or (self.state == "canceling" and self._awaited == "function"):
             self.state, self._awaited, self._cancellation.found = "canceling", "function", True
@@ -171,7 +181,13 @@ class CapturedJob:
 
     def _cancel_children(self, force: bool) -> None:
         for child in self._journal.children():
-            child._cancel(force)
+            child._cancel_as_child(force)
+
+    def _cancel_as_child(self, force: bool = False) -> None:
+        if self._is_shared and self._is_unfinished() and self.state != "canceling":
+            self._is_released, self._parent = True, None
+        else:
+            self._cancel(force)
 
     def _begin_cancellation(self) -> None:
         """Cancel a job whose function is not running."""
@@ -194,10 +210,9 @@ class CapturedJob:
             self._awaited = "hook"
             if not self._is_forced and (hook_job := self._call_hook(self, "on_cancel")):
                 self._hook_job, hook_job._hook_of = hook_job, self
-        if self.state == "canceling" and self._awaited == "hook":
-            hook_state = self._hook_job.state if self._hook_job else "completed"
-            if hook_state in ("completed", "canceled") or (hook_state == "dead_letter" and self._is_forced):
-                self._end("canceled")
+        has_hook_ended = not self._hook_job or self._hook_job.state in ("completed", "canceled")
+        if self.state == "canceling" and self._awaited == "hook" and has_hook_ended:
+            self._end("canceled")
 
     def _is_caught(self) -> bool:
         return bool(self._parent and self._parent._journal.has_gone_past(self))

@@ -53,6 +53,8 @@ class Spawn:
 
 
 def _outcome(child: Any) -> dict[str, Any]:
+    if child._is_released:
+        return {"reference": child.reference, "state": "canceled", "error": None}
     status = child._status()
     outcome = {"reference": child.reference, "state": status["state"]}
     if status["state"] in ("dead_letter", "canceled"):
@@ -78,7 +80,11 @@ class Journal:
         return any(kind != "signal" for kind, _, _ in self.entries)
 
     def children(self) -> list[Any]:
-        return [*self._forgotten, *(child for spawn in list(self.spawns.values()) for child in spawn.children)]
+        spawned = (child for spawn in list(self.spawns.values()) for child in spawn.children)
+        return [child for child in (*self._forgotten, *spawned) if not child._is_released]
+
+    def _has_forgotten_work(self) -> bool:
+        return any(child._is_unfinished() and not child._is_released for child in self._forgotten)
 
     def in_order(self) -> list[Key]:
         """Return the keys in the order of the function's calls. A signal follows the last call before its arrival."""
@@ -104,7 +110,7 @@ class Journal:
     def open(self) -> dict[str, Any]:
         self.marked = []
         calls = [entry for entry in self.entries.values() if entry["kind"] != "signal"]
-        self.awaits_forgotten = any(child._is_unfinished() for child in self._forgotten)
+        self.awaits_forgotten = self._has_forgotten_work()
         return {
             "journalId": str(self._id),
             "entries": [entry for entry in calls if entry["state"] not in ("waiting", "started", "retrying")],
@@ -174,7 +180,7 @@ class Journal:
             self._remove(key)
             for child in self.spawns.pop(key[1]).children if key[0] == "spawn" else ():
                 self._forgotten.append(child)
-                child._cancel()
+                child._cancel_as_child()
         for name, spawn in self.spawns.items():  # a forgotten call may be in its generator
             if any(key[0] != "signal" for key in keys & spawn.before_end):
                 self.entries["spawn", name, 0]["state"] = "started"
@@ -193,7 +199,7 @@ class Journal:
     def is_ready(self) -> bool:
         """Report whether the job's wait is over."""
         if self.awaits_forgotten:
-            return not any(child._is_unfinished() for child in self._forgotten)
+            return not self._has_forgotten_work()
         return bool(self.waiting and self._ending(self.waiting))
 
     def _ending(self, wait: Entry) -> Entry | None:

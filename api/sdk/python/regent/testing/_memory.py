@@ -73,6 +73,7 @@ class Memory:
         if holder and not (
             holder.state == "canceling" or (holder in self.running and (debounce or task._settings.one_run_per))
         ):
+            holder._is_shared = True
             return Enqueued(holder.reference, duplicate=True)
         if replaced:
             self._by_priority[replaced._priority].remove(replaced)
@@ -220,6 +221,8 @@ class Memory:
             return None
         notice = hook._new_job(hook._prepare_call((json.loads(job._text),), {}))
         with self._lock:
+            if job.state == "canceling" and not self._holder(job):  # a dead letter takes its key again
+                self._keys[job._source.name, job._key] = job
             return self.find(self._add(hook, notice, job._notice()).reference)
 
     def store_output(self, job: CapturedJob, message: Message, output: object) -> None:
@@ -317,7 +320,7 @@ class Memory:
 
     def _change(self, action: str, job: CapturedJob) -> bool:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
-        if action == "cancel" and (job._is_unfinished() or (job.state == "dead_letter" and job._has_cancel_hook())):
+        if action == "cancel" and (job._is_unfinished() or job._is_cancelable_letter()):
             job._cancel()
         elif action == "retry" and job.state in ("retrying", "postponed") and not job._journal.waiting:
             job._due = datetime.now(UTC)
