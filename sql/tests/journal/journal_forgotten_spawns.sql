@@ -6,6 +6,7 @@ BEGIN;
 \ir ../lib/enqueue.sql
 \ir ../lib/journal.sql
 \ir ../lib/rewind.sql
+\ir ../lib/cancellation.sql
 
 -- Takes a job and opens its journal. Reports whether that has postponed it.
 CREATE FUNCTION pg_temp.resume(p_queue text) RETURNS boolean LANGUAGE plpgsql AS $$
@@ -84,5 +85,29 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.state_of(v_old), 'scheduled', 'new'), pg_temp.end_job('eager', 0, 'dlq');
     PERFORM pg_temp.rewind(v_ref, 'parts'), pg_temp.take('eager'), pg_temp.end_job('eager', 0), pg_temp.run_checks();
     PERFORM pg_temp.is(pg_temp.state_of(v_old), 'canceled', 'after the end');
+END $$;
+
+-- The job waits for the hooks of its forgotten children, also that of a dead letter. If it is canceled meanwhile, so does its own hook.
+DO $$
+DECLARE
+    q text;
+    v_task text;
+    v_ref text;
+BEGIN
+    FOREACH q IN ARRAY '{resumes,canceled}'::text[] LOOP
+        v_task := q || ' booking';
+        v_ref := pg_temp.start(q, pg_temp.with_hook(q));
+        PERFORM pg_temp.with_hook(v_task), pg_temp.spawn(q, v_task, '{1,2}'), pg_temp.take(v_task), pg_temp.end_job(v_task, 2, 'dlq');
+        PERFORM pg_temp.end_job(q, 0, 'dlq'), pg_temp.settle(), pg_temp.rewind(v_ref, 'parts'), pg_temp.is(pg_temp.resume(q), true, q);
+        PERFORM pg_temp.is(pg_temp.hooks(v_task), '2', 'the dead letter'), pg_temp.is(pg_temp.told(v_task, 1), 'deferred', 'the running child');
+        PERFORM pg_temp.cancel_job(v_ref) WHERE q = 'canceled';
+        PERFORM pg_temp.end_hook(v_task, 2), pg_temp.end_job(v_task, 1, 'failed'), pg_temp.is(pg_temp.hooks(v_task), '1', 'the second hook');
+        PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.take(q), '', 'the job'), pg_temp.is(pg_temp.hooks(q), '', 'its hook'), pg_temp.end_hook(v_task, 1);
+        IF q = 'resumes' THEN
+            PERFORM pg_temp.run_checks(), pg_temp.is(pg_temp.resume(q), false, 'woken');
+        ELSE
+            PERFORM pg_temp.is(pg_temp.hooks(q), '0', 'its hook at last'), pg_temp.end_hook(q), pg_temp.is(pg_temp.state_of(v_ref), 'canceled', q);
+        END IF;
+    END LOOP;
 END $$;
 ROLLBACK;

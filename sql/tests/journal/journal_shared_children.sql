@@ -6,6 +6,7 @@ BEGIN;
 \ir ../lib/enqueue.sql
 \ir ../lib/journal.sql
 \ir ../lib/rewind.sql
+\ir ../lib/cancellation.sql
 
 CREATE FUNCTION pg_temp.state_of(p_reference text) RETURNS text LANGUAGE sql AS $$ SELECT j.state FROM queen.get_job_v2(p_reference) j $$;
 -- Returns the jobs of a task that run within a day.
@@ -91,5 +92,24 @@ BEGIN
     UPDATE queen.unique_keys SET taken_by = NULL WHERE queue = 'sole'; -- another transaction has stored the job
     PERFORM pg_temp.enqueue('sole', 2, '[{"uniqueKey": "k"}]'), pg_temp.run_all('sole'), pg_temp.spawn('later', 'sole', '{3}', '{"uniqueKey": "k"}');
     PERFORM pg_temp.pass('1 second'), pg_temp.cancel_job(v_ref), pg_temp.run_checks(), pg_temp.is(pg_temp.run_day('sole'), '2', 'runs');
+END $$;
+
+-- The parent's hook does not wait for a shared child, and never sees its output. Force does not reach it either.
+DO $$
+DECLARE
+    q text;
+    v_task text;
+    v_ref text;
+BEGIN
+    FOREACH q IN ARRAY '{hooked,forced}'::text[] LOOP
+        v_task := q || ' report';
+        v_ref := pg_temp.start(q, pg_temp.with_hook(q));
+        PERFORM pg_temp.with_hook(v_task), pg_temp.spawn(q, v_task, '{1}', '{"uniqueKey": "k"}'), pg_temp.await(q, 'child_wait', 'parts');
+        PERFORM pg_temp.take(v_task), pg_temp.enqueue(v_task, 2, '[{"uniqueKey": "k"}]');
+        PERFORM CASE q WHEN 'forced' THEN pg_temp.force(v_ref) ELSE pg_temp.cancel_job(v_ref) END;
+        PERFORM pg_temp.is(pg_temp.hooks(q), CASE q WHEN 'forced' THEN '' ELSE '0' END, q), pg_temp.is(pg_temp.told(v_task, 1), 'nothing', q);
+        PERFORM pg_temp.return(v_task, 1, '1'), pg_temp.settle(), pg_temp.is(pg_temp.children(v_ref), 'canceled', q);
+        PERFORM pg_temp.is(pg_temp.hooks(v_task), '', q), pg_temp.is(pg_temp.run_day(v_task), '', q);
+    END LOOP;
 END $$;
 ROLLBACK;

@@ -35,5 +35,5 @@ BEGIN
     RETURN current_setting('role');
 END $$;
 COMMENT ON FUNCTION queen.begin_step_v1(uuid, bigint, text, text, text) IS
-'Begins a step of a leased job in a transaction in which other code will run, and which finish_step_v1 must end. If that code '
-'commits by itself, the step does not run again. It returns the setting role, to be restored before finish_step_v1.';
+'Begins a step of a leased job in a transaction in which other code will run, and which finish_step_v2 must end. If that code '
+'commits by itself, the step does not run again. It returns the setting role, to be restored before finish_step_v2.';

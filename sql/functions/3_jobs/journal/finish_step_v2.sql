@@ -27,5 +27,6 @@ BEGIN
     RETURN j.canceled;
 END $$;
 COMMENT ON FUNCTION queen.finish_step_v2(uuid, bigint, text, text, json, integer, text) IS
-'Like finish_step_v1, but p_call numbers the step among the calls of the job''s function, from 1. Lists and rewinds use that order. '
+'Like record_result_v1, for a step that begin_step_v1 has begun. It raises QN400 if the transaction has ended in between. '
+'p_call numbers the step among the calls of the job''s function, from 1; lists and rewinds use that order. '
 'With 0, the step follows all other entries.';
