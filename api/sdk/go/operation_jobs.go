@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -79,10 +80,7 @@ func (t *DatabaseTransaction) CancelJob(ctx context.Context, reference, group st
 	if t.client.isCaptured() {
 		return t.client.CancelJob(ctx, reference, group, options...)
 	}
-	if isForced(options) {
-		return t.job(ctx, "cancel_job_v2", "p_force => true,", reference, group)
-	}
-	return t.job(ctx, "cancel_job_v1", "", reference, group)
+	return t.job(ctx, "cancel_job_v2", fmt.Sprintf("p_force => %t,", isForced(options)), reference, group)
 }
 
 func (t *DatabaseTransaction) job(ctx context.Context, function, options, reference, group string) (rest.Job, error) {

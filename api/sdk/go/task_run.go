@@ -44,7 +44,7 @@ type jobRun struct {
 	job       *runningJob
 	ctx       context.Context // the handler's
 
-	// open sets the next fields at the first call. They do not change afterward.
+	// open sets the next fields at the first call, with the mutex held. They do not change afterward.
 	open      func() error
 	journalID uuid.UUID
 	// entries has those that have ended, and retrying the steps that have had an error and will run again.

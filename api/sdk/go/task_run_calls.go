@@ -24,7 +24,7 @@ type runCall struct {
 	isStream bool
 	// isInSpawn means that such a function has made it.
 	isInSpawn bool
-	// branch is its goroutine, unless that is the handler's own, and order its place in the journal; see orderOf.
+	// branch is the goroutine of a new call, unless that is the handler's own, and order is its place in the journal; see orderOf.
 	branch goroutine
 	order  int32
 	ended  chan struct{}
@@ -51,7 +51,7 @@ func (c *runCall) mayOverlap(other *runCall) bool {
 // enter begins a call. Unless it returns an error, the caller must call leave.
 func (r *jobRun) enter(kind, name string, isStream bool) (*runCall, error) {
 	c := &runCall{kind: kind, name: name, isStream: isStream, ended: make(chan struct{})}
-	if innermostCaller() != handlerCaller {
+	if !r.isReplayed(c.entryKey) && innermostCaller() != handlerCaller { // replays must be quick
 		c.branch = currentGoroutine()
 	}
 	if err := r.admit(c); err != nil {

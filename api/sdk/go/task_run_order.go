@@ -18,6 +18,14 @@ func (r *jobRun) addUnordered(c *runCall) {
 	r.unordered = slices.Insert(r.unordered, i, c)
 }
 
+// isReplayed reports whether the journal is open and has an entry that has ended.
+func (r *jobRun) isReplayed(key entryKey) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	_, found := r.entries[key]
+	return found
+}
+
 // precedes compares the numbers of two goroutines with the same creator. They rise while that stays on one processor.
 func (g goroutine) precedes(other goroutine) bool {
 	return g.creator == other.creator && cmp.Or(cmp.Compare(len(g.id), len(other.id)), cmp.Compare(g.id, other.id)) < 0

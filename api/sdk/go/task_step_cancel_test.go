@@ -21,7 +21,7 @@ func TestCancellationOfATaskWithAHook(t *testing.T) {
 	t.Parallel()
 	runStepTests(t, func(f stepFixture) map[string]func(*testing.T) {
 		return map[string]func(*testing.T){
-			"running steps": f.canceledBesideAStep, "running child": f.canceledWithAChild, "force": f.forcedCancel, "children": f.jobChildren,
+			"running steps": f.canceledBesideAStep, "running child": f.canceledWithAChild, "force": f.forcedCancel, "outcomes": f.jobChildren,
 		}
 	})
 }

@@ -247,7 +247,10 @@ func (f stepFixture) undecodableEntries(t *testing.T) {
 		return errorOf(regent.Step(ctx, "a", func(context.Context) (int, error) { return 1, nil }))
 	}
 	textSignal := func(ctx context.Context) error { return errorOf(regent.WaitForSignal[string](ctx, "go", 0)) }
-	numberSignal := func(ctx context.Context) error { return errorOf(regent.WaitForSignal[int](ctx, "go", 0)) }
+	numberSignal := func(ctx context.Context) error {
+		regent.WaitForSignal[int](ctx, "go", 0) // ignoring the error does not complete the job
+		return nil
+	}
 	current := version(textResult, textSignal)
 	for want, old := range map[string]regent.AnyTask{
 		`the recorded result of step "a" cannot be decoded`: version(numberResult, textSignal),

@@ -402,7 +402,7 @@ func (f stepFixture) slowReturn(t *testing.T) {
 }
 
 func (f stepFixture) mistypedSignal(t *testing.T) {
-	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
+	job := start(t, f.c, stepTask(t, intOptions{Rollout: -1}, func(ctx context.Context, _ regent.Message[int]) (int, error) {
 		value, err := regent.WaitForSignal[int](ctx, "go", 0)
 		if errors.Is(err, regent.ErrDead) {
 			return -1, nil

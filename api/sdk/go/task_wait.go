@@ -32,8 +32,8 @@ func Sleep(ctx context.Context, name string, d time.Duration) error {
 }
 
 // WaitForSignal returns the value of the job's signal with this name; see [Job.SendSignal]. Until there is one it returns
-// [ErrSuspended], as [Sleep] does. The error for a value that is not a T wraps [ErrDead]. If the handler returns it, the job
-// first waits for a newer worker; see TaskOptions.Rollout.
+// [ErrSuspended], as [Sleep] does. The error for a value that is not a T wraps [ErrDead]. For the time of the task's Rollout,
+// the job then waits for a newer worker, whatever the handler returns.
 //
 // After timeout it returns [ErrSignalTimeout], and can be called again. A timeout of 0 means none, and a negative one has
 // already passed. The deadline of ctx does not limit the wait.
@@ -46,10 +46,14 @@ func WaitForSignal[T any](ctx context.Context, name string, timeout time.Duratio
 		if entry.State == "timed_out" {
 			return fmt.Errorf("%w: %q", ErrSignalTimeout, name)
 		}
-		if value, err = decodeRecorded[T](entry.Value); err != nil {
-			return unreadableEntry("the value of signal %q %w", name, err) // the sender may be responsible, so the handler may go on
+		if value, err = decodeRecorded[T](entry.Value); err == nil {
+			return nil
 		}
-		return nil
+		err = unreadableEntry("the value of signal %q %w", name, err)
+		if r.worker.refusalDelay(r.message(), err) > 0 {
+			return r.stop(err)
+		}
+		return err // the sender is responsible, so the handler may go on
 	})
 	return value, err
 }

@@ -73,6 +73,7 @@ type RunOptions struct {
 //
 // A job with steps replays from memory. Its children run too, even if their task is not given, and it continues when its wait
 // has ended. The transactions of its steps use the database that they are given, and are recorded after they commit.
+// A job that has been started is canceling until a run has completed its OnCancel.
 func (j *Jobs) Run(t testing.TB, tasks ...regent.AnyTask) int {
 	t.Helper()
 	return j.RunWith(t, RunOptions{}, tasks...)

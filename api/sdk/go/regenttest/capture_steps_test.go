@@ -76,7 +76,7 @@ func TestCaptureRunsTheHookOfACancellation(t *testing.T) {
 	must(job.Cancel(t.Context()))
 	jobs.Run(t, task)
 	jobs.Run(t, task)
-	require.Equal(t, []string{"2 nap"}, released, "a job without a journal has nothing to release")
+	require.Equal(t, []string{"2 nap"}, released, "a job that has never started has nothing to release")
 }
 
 func TestCaptureGivesEachParentItsOwnChildren(t *testing.T) {

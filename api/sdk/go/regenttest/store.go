@@ -62,14 +62,21 @@ type job struct {
 	skipped  []*job // by OneRunPer, in its latest attempt
 	// attempts leaves out the calls that were postponed.
 	attempts int32
-	cancel   context.CancelCauseFunc // of its latest call
+	// interrupt is nil unless its handler is running.
+	interrupt  context.CancelCauseFunc
+	wasStarted bool
 	// retryLimit is that of the task which has made its latest attempt.
 	retryLimit int32
 	parent     *job
 	// awaitsKey means that it is a child whose unique key another job has had so far.
 	awaitsKey bool
-	// hasCancelHook means that the job of its task's OnCancel has been enqueued.
+	// isShared means that it is a child of which an enqueue was a duplicate, so that it does not end with its parent.
+	isShared     bool
+	cancellation cancellation
+	// hasCancelHook means that it has been started, and that its task had OnCancel in the latest run.
 	hasCancelHook bool
+	// hook is the job of its OnCancel. hookOf is the job that a job of either hook is about.
+	hook, hookOf *job
 	*journal
 }
 
@@ -86,13 +93,6 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	defer s.mu.Unlock()
 	j, duplicate := s.enqueue(c)
 	return j.status.Reference, duplicate, j.status.State == rest.JobCanceling
-}
-
-// IsCanceling implements capture.Store.
-func (s *store) IsCanceling(offset int64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.at(offset).status.State == rest.JobCanceling
 }
 
 func uniqueKey(c capture.Job) [2]string {
@@ -118,6 +118,7 @@ func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
 	}
 	holder := s.holder(wanted)
 	if holder != nil && !wanted.mayFollow(holder) {
+		holder.isShared = true
 		return holder, true
 	}
 	j := replaced
@@ -145,9 +146,9 @@ func (s *store) earlier(n name, wanted *job) (first, replaced *job) {
 	return nil, replaced
 }
 
-// mayFollow reports whether a new job takes its unique key from a running one, and starts when that has ended.
+// mayFollow reports whether a new job takes its unique key from a running or canceling one, and starts when that has ended.
 func (j *job) mayFollow(holder *job) bool {
-	return holder.isRunning() && (holder.status.State == rest.JobCanceling || j.DebounceKey != "" || j.OneRunPer)
+	return holder.status.State == rest.JobCanceling || holder.isRunning() && (j.DebounceKey != "" || j.OneRunPer)
 }
 
 // holder returns the job that has a new one's unique key. With OneRunPer, it gives that up if it may not run last.
@@ -275,6 +276,9 @@ func (j *job) advance(now time.Time) {
 	if j.isTooLate(now) && j.status.LastError == nil { // a run makes a dead letter of one that has failed
 		j.end(rest.JobCanceled)
 		j.status.Expired, j.status.LastError, j.status.FinishedAt = new(true), new("the job expired before it started"), j.status.ExpiresAt
+		if j.hasCancelHook { // the next run settles it
+			j.status.State, j.status.FinishedAt, j.cancellation = rest.JobCanceling, nil, deferred
+		}
 	}
 }
 
@@ -289,13 +293,11 @@ func (j *job) isWaiting() bool {
 	return j.status.State == rest.JobScheduled || j.status.State == rest.JobPending || j.status.State == rest.JobRetrying
 }
 
-func (j *job) isRunning() bool {
-	return j.status.State == rest.JobRunning || j.status.State == rest.JobCanceling
-}
+func (j *job) isRunning() bool { return j.interrupt != nil }
 
 func (j *job) hasEnded() bool {
 	j.advance(time.Now())
-	return !j.isWaiting() && !j.isRunning()
+	return !j.isWaiting() && j.status.State != rest.JobRunning && j.status.State != rest.JobCanceling
 }
 
 func (j *job) end(state rest.JobState) {
@@ -305,20 +307,6 @@ func (j *job) end(state rest.JobState) {
 		if state != rest.JobCanceled && other.isWaiting() {
 			other.shareEnd(j)
 		}
-	}
-}
-
-func (j *job) requestCancel() {
-	if j.state() != rest.JobCompleted {
-		for _, sp := range j.spawns {
-			sp.cancel()
-		}
-	}
-	if j.isRunning() {
-		j.status.State = rest.JobCanceling
-		j.cancel(regent.ErrJobCanceled)
-	} else if !j.hasEnded() {
-		j.end(rest.JobCanceled)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	regent "regent.local/regent/api/sdk/go"
@@ -29,7 +30,7 @@ func (s *store) Spawn(chunk capture.Chunk) error {
 	defer s.mu.Unlock()
 	parent := s.find(chunk.Parent)
 	if parent.spawns[chunk.Name] == nil {
-		if err := parent.journal.add(&rest.JournalEntry{Kind: "spawn", Name: chunk.Name, State: "started"}); err != nil {
+		if err := parent.journal.add(&rest.JournalEntry{Kind: "spawn", Name: chunk.Name, Call: &chunk.Call, State: "started"}); err != nil {
 			return err
 		}
 		parent.spawns[chunk.Name] = &spawn{task: chunk.Queue, byID: map[string]*job{}, stored: map[item]int{}}
@@ -77,7 +78,7 @@ func (s *store) enqueueChild(parent *job, c capture.Job) (*job, error) {
 	maps.Copy(headers, o.Headers)
 	o.Headers = headers
 	c.Options = o
-	for a := parent; a != nil; a = a.parent {
+	for a := parent; a != nil; a = a.waiter() {
 		if !a.hasEnded() && a.Task == c.Task && (c.Ordered && a.Partition == c.Partition || a.holds(uniqueKey(c))) {
 			return nil, errAncestorKey
 		}
@@ -99,10 +100,9 @@ func (s *store) claimKey(j *job) {
 	}
 }
 
-func (sp *spawn) cancel() {
-	for _, child := range sp.children {
-		child.requestCancel()
-	}
+// ownChildren leaves out those that an enqueue also relies on.
+func (sp *spawn) ownChildren() []*job {
+	return slices.DeleteFunc(slices.Clone(sp.children), func(child *job) bool { return child.isShared })
 }
 
 // firstError returns the error of the first child that has failed, or nil.

@@ -25,10 +25,13 @@ const (
 
 // journal is what a job with steps has recorded. It follows the stored functions in 3_jobs/journal.
 type journal struct {
-	id      uuid.UUID
+	id uuid.UUID
+	// entries are in the order of their calls. A signal follows those that it has found.
 	entries []*rest.JournalEntry
 	size    int
 	spawns  map[string]*spawn
+	// forgottenChildren are those of the spawns that a rewind has forgotten. The job's next call waits for their end.
+	forgottenChildren []*job
 	// marked has the failures that a redrive forgets.
 	marked []*rest.JournalEntry
 	// awaiting is the wait that has postponed the job, until its next attempt.
@@ -41,7 +44,7 @@ type journal struct {
 type journalRequest struct {
 	Offset           int64
 	Kind, Name       string
-	Number           int32
+	Number, Call     int32
 	Value            json.RawMessage
 	Error, ErrorType *string
 	MayRetry         bool
@@ -74,7 +77,13 @@ func (j *journal) add(e *rest.JournalEntry) error {
 		return fmt.Errorf("the job's journal would be larger than 16 MiB with %s %q", e.Kind, e.Name)
 	}
 	e.CreatedAt = time.Now()
-	j.entries, j.size = append(j.entries, e), j.size+len(e.Value)
+	i := slices.IndexFunc(j.entries, func(other *rest.JournalEntry) bool {
+		return e.Call != nil && other.Call != nil && *other.Call > *e.Call
+	})
+	if i < 0 {
+		i = len(j.entries)
+	}
+	j.entries, j.size = slices.Insert(j.entries, i, e), j.size+len(e.Value)
 	return nil
 }
 
@@ -100,11 +109,7 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	}
 	switch action {
 	case "open":
-		j.marked, j.status.ExpiresAt = nil, nil
-		ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
-			return e.Kind == "signal" || e.State == "waiting" || e.State == "started" || e.State == "retrying"
-		})
-		return http.StatusOK, map[string]any{"journalId": j.id, "entries": ended}
+		return http.StatusOK, j.open()
 	case "record":
 		return j.recordStep(request)
 	case "await":
@@ -119,8 +124,23 @@ func (s *store) answerJournal(action string, r *http.Request) (status int, body 
 	}
 }
 
+func (j *job) open() map[string]any {
+	j.marked, j.status.ExpiresAt = nil, nil
+	ended := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool {
+		return e.Kind == "signal" || e.State == "waiting" || e.State == "started" || e.State == "retrying"
+	})
+	retrying := slices.DeleteFunc(j.listEntries(), func(e rest.JournalEntry) bool { return e.State != "retrying" })
+	response := map[string]any{"journalId": j.id, "entries": ended, "retrying": retrying}
+	if !haveEnded(j.forgottenChildren) {
+		j.awaiting, j.hasNewWait = &rest.JournalEntry{Kind: "rewind"}, false
+		response["postponeMs"] = longestPostponement.Milliseconds()
+	}
+	return response
+}
+
 func (j *job) recordStep(request journalRequest) (status int, body any) {
 	e := &rest.JournalEntry{Kind: "step", Name: request.Name, State: "completed", Value: request.Value, Error: request.Error, ErrorType: request.ErrorType}
+	e.Call = &request.Call
 	errors := int32(1)
 	if earlier := j.entry("step", e.Name, 0); earlier != nil {
 		errors += *earlier.Errors
@@ -153,7 +173,7 @@ func (j *job) await(request journalRequest) (status int, body any) {
 	e := j.entry(request.Kind, request.Name, request.Number)
 	isNew := e == nil
 	if isNew {
-		e = &rest.JournalEntry{Kind: request.Kind, Name: request.Name, Number: request.Number, State: "waiting"}
+		e = &rest.JournalEntry{Kind: request.Kind, Name: request.Name, Number: request.Number, Call: &request.Call, State: "waiting"}
 		if request.TimeoutMs != nil {
 			e.Until = new(time.Now().Add(time.Duration(min(*request.TimeoutMs, math.MaxInt64/1_000_000)) * time.Millisecond))
 			if e.Until.UTC().Year() >= finalYear {
@@ -188,6 +208,10 @@ func (j *job) await(request journalRequest) (status int, body any) {
 func (j *journal) outcomeOf(wait *rest.JournalEntry) (state string, value json.RawMessage) {
 	isLate := func(t *time.Time) bool { return wait.Until != nil && t.After(*wait.Until) && t.After(wait.CreatedAt) }
 	switch wait.Kind {
+	case "rewind":
+		if haveEnded(j.forgottenChildren) {
+			return "completed", nil
+		}
 	case "signal_wait":
 		if signal := j.entry("signal", wait.Name, 0); signal != nil && !isLate(&signal.CreatedAt) {
 			return "completed", signal.Value
@@ -238,7 +262,7 @@ func (j *job) answerAboutSteps(action string, r *http.Request) (status int, body
 	case action == "journal":
 		return http.StatusOK, rest.JournalPage{Entries: j.listEntries()}
 	case j.spawns[r.URL.Query().Get("name")] == nil:
-		return refusal(http.StatusNotFound, "QN404", "the job has no spawn with this name")
+		return http.StatusNotFound, map[string]string{"error": "the job has no spawn with this name", "code": "QN404", "invalid": "name"}
 	}
 	return http.StatusOK, rest.ChildPage{Children: j.spawns[r.URL.Query().Get("name")].outcomes()}
 }

@@ -51,9 +51,10 @@ func (s *store) answerRedrive(j *job, r *http.Request) (status int, body any) {
 
 // forgotten returns the entries that a redrive deletes, or a rewind to a step unless that is empty.
 func (j *journal) forgotten(fromStep string) (entries []*rest.JournalEntry) {
-	isLater := false
+	from := slices.IndexFunc(j.entries, func(e *rest.JournalEntry) bool { return e.Name == fromStep && e.Kind != "signal" })
 	for _, e := range j.entries {
-		isLater = isLater || e.Name == fromStep && e.Kind != "signal"
+		isLater := from >= 0 && e.Kind != "signal" && *e.Call >= *j.entries[from].Call ||
+			from >= 0 && e.Kind == "signal" && e.CreatedAt.After(j.entries[from].CreatedAt)
 		if isLater || e.Name == fromStep || e.State == "retrying" || slices.Contains(j.marked, e) {
 			entries = append(entries, e)
 		}
@@ -74,7 +75,10 @@ func (s *store) redrive(j *job, fromStep string) {
 	}
 	for _, e := range forgotten {
 		if e.Kind == "spawn" {
-			j.spawns[e.Name].cancel()
+			for _, child := range j.spawns[e.Name].ownChildren() {
+				s.cancel(child, false)
+				j.forgottenChildren = append(j.forgottenChildren, child)
+			}
 			delete(j.spawns, e.Name)
 		}
 	}
@@ -96,12 +100,13 @@ func (s *store) redrive(j *job, fromStep string) {
 	j.schedule(j.Job, regent.EnqueueOptions{})
 	s.requests++
 	j.options, j.attempts, j.skipped, j.request, j.marked = options, 0, nil, s.requests, nil
+	j.cancellation, j.hook = notCanceled, nil
 	s.claimKey(j)
 }
 
 func (s *store) redriveChildren(sp *spawn) {
 	for _, child := range sp.children {
-		if child.state() == rest.JobDeadLetter || child.status.Expired != nil {
+		if child.state() == rest.JobDeadLetter || child.hasEnded() && child.status.Expired != nil {
 			s.redrive(child, "")
 		}
 	}

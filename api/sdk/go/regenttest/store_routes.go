@@ -51,6 +51,9 @@ func (s *store) respond(r *http.Request) (status int, body any) {
 		if action == "redrive" {
 			return s.answerRedrive(s.find(reference), r)
 		}
+		if j := s.find(reference); j != nil && action == "cancel" && r.URL.Query().Get("force") == "true" {
+			s.cancel(j, true)
+		}
 		status := s.control(reference, action)
 		if j := s.find(reference); j != nil && status.State == rest.JobRetrying {
 			status.Postponed = new(j.isPostponed)
@@ -77,7 +80,8 @@ func (s *store) control(reference, action string) rest.Job {
 	case j == nil:
 		return rest.Job{Reference: reference, State: rest.JobUnknown}
 	case action == "cancel":
-		j.requestCancel()
+		s.cancel(j, false)
+		s.settleFrom(j)
 	case action == "retry" && j.state() == rest.JobRetrying && j.awaiting == nil:
 		j.due, j.status.RunAt = time.Now(), nil
 	}

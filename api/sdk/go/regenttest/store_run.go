@@ -108,16 +108,18 @@ func (r *run) nextRound() (due []*job) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.addChildTasks()
-	for _, j := range r.jobs {
-		if j.status.State == rest.JobCanceled && j.hasEntries() && !j.hasCancelHook {
-			j.hasCancelHook = r.enqueueHook(j, ".on_cancel", regent.Headers{})
-		}
-	}
 	var later []*job
-	for i := 0; i < len(r.jobs); i++ { // mayStart can add the job of a hook
-		if j := r.jobs[i]; r.mayStart(j) && j.due.After(time.Now()) {
+	for i := 0; i < len(r.jobs); i++ { // an expiry can add the job of a hook
+		j := r.jobs[i]
+		r.applyDefinition(j)
+		switch {
+		case !r.mayStart(j):
+			if j.status.State == rest.JobCanceling {
+				r.settleFrom(j)
+			}
+		case j.due.After(time.Now()):
 			later = append(later, j)
-		} else if r.mayStart(j) {
+		default:
 			due = append(due, j)
 		}
 	}
@@ -129,6 +131,16 @@ func (r *run) nextRound() (due []*job) {
 		return cmp.Or(priorityOrder[a.options.Priority]-priorityOrder[b.options.Priority], byPlace(a, b))
 	})
 	return due
+}
+
+// applyDefinition tells a job that has been started whether its task has OnCancel in this run. The mutex must be held.
+func (r *run) applyDefinition(j *job) {
+	if !j.wasStarted || j.status.State == rest.JobCompleted {
+		return
+	}
+	if task, known := r.tasks[j.Task]; known {
+		j.hasCancelHook = task.Definition.Jobs.OnCancel != nil
+	}
 }
 
 // skipAhead returns those of the later jobs that run next. If there are tasks with steps, that is only the first, and the
@@ -186,7 +198,8 @@ func (r *run) isHeldBack(j *job) bool {
 		if j.OneRunPer {
 			return other.waitsWith(j) && other.request > j.request
 		}
-		return other.waitsWith(j) && other.status.State == rest.JobRetrying && byPlace(other, j) < 0
+		hasBegun := other.status.State == rest.JobCanceling || other.waitsWith(j) && other.status.State == rest.JobRetrying
+		return hasBegun && other.sharesKey(j) && byPlace(other, j) < 0
 	})
 }
 
@@ -249,7 +262,9 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 		})
 	}
 	j.attempts, j.retryLimit = j.attempts+1, *cmp.Or(task.Definition.RetryLimit, new(int32(defaultRetryLimit)))
-	j.cancel, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
+	j.wasStarted = true
+	r.applyDefinition(j)
+	j.interrupt, j.status.State, j.status.RunAt, j.status.StartedAt, j.status.Attempts = cancel, rest.JobRunning, nil, new(time.Now()), new(j.attempts)
 	m = rest.PoppedMessage{
 		ID: uuid.New(), TransactionID: j.status.TransactionID, Data: j.Payload, CreatedAt: j.due, Offset: new(j.offset),
 		Partition: j.status.Partition, PartitionID: uuid.New(), ConsumerGroup: queueMode, LeaseID: capture.LeaseID, DeliveryAttempt: int64(j.attempts),
@@ -265,7 +280,8 @@ func (r *run) start(j *job, cancel context.CancelCauseFunc) (task capture.Task, 
 func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	j.isPostponed = ack != nil && ack.Error == nil
+	defer r.settleFrom(j)
+	j.interrupt, j.isPostponed = nil, ack != nil && ack.Error == nil
 	if !j.isPostponed {
 		j.awaiting = nil
 	}
@@ -275,7 +291,6 @@ func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 		r.completed.Add(1)
 		return false
 	case j.status.State == rest.JobCanceling:
-		j.end(rest.JobCanceled)
 		return false
 	case j.awaiting != nil:
 		r.suspend(j)
@@ -299,7 +314,9 @@ func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 func (r *run) makeDeadLetter(j *job) {
 	j.end(rest.JobDeadLetter)
 	j.status.DeadLetterID = new(uuid.NewString())
-	r.enqueueHook(j, ".on_failure", regent.Headers{"regent-failure-error": *j.status.LastError, "regent-failure-dead-letter": *j.status.DeadLetterID})
+	if _, hasHook := r.tasks[j.Task+failureHookSuffix]; hasHook {
+		r.enqueueHook(j, failureHookSuffix, regent.Headers{"regent-failure-error": *j.status.LastError, "regent-failure-dead-letter": *j.status.DeadLetterID})
+	}
 }
 
 // suspend postpones a job until its wait ends. The mutex must be held.
@@ -315,20 +332,18 @@ func (r *run) suspend(j *job) {
 	}
 }
 
-// enqueueHook enqueues a job for a hook of j's task, and reports whether that has the hook. The mutex must be held.
-func (r *run) enqueueHook(j *job, suffix string, headers regent.Headers) bool {
-	hook, exists := r.tasks[j.Task+suffix]
-	if !exists {
-		return false
-	}
+// enqueueHook enqueues a job for a hook of j's task. The mutex must be held.
+func (s *store) enqueueHook(j *job, suffix string, headers regent.Headers) *job {
 	headers["regent-failure-reference"] = j.status.Reference
 	for name, value := range j.options.Headers {
 		if !strings.HasPrefix(name, "regent-") {
 			headers[name] = value
 		}
 	}
-	r.add(hook.Name, "", "").schedule(capture.Job{Task: hook.Name, Payload: j.Payload}, regent.EnqueueOptions{Headers: headers})
-	return true
+	hook := s.add(j.Task+suffix, "", "")
+	hook.hookOf = j
+	hook.schedule(capture.Job{Task: j.Task + suffix, Payload: j.Payload}, regent.EnqueueOptions{Headers: headers})
+	return hook
 }
 
 // Await implements capture.Store. Nothing else runs while a handler waits, so it must run the job itself.
@@ -350,6 +365,9 @@ func (s *store) Await(ctx context.Context, reference string) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if j.state() == rest.JobCanceling && !j.isRunning() {
+		return fmt.Errorf("the job of task %q cannot end during this wait, because its cancellation waits for other jobs", j.Task)
+	}
 	if j.isWaiting() {
 		return fmt.Errorf("the job of task %q cannot end, because it is not due or Run has not been given its task", j.Task)
 	}
