@@ -43,6 +43,23 @@ var blameScenarios = []scenario{
 		f.awaitDone(f.pushed)
 		require.Regexp(f, fmt.Sprint("^", crash, " .*$"), strings.Join(f.deadLetters(), "\n"))
 	}},
+	{name: "a crash dead-letters none of the expiring jobs that were leased ahead", task: orderedTask, run: func(f *fixture) {
+		resume := f.startAhead(workerConfig{})
+		f.query(`SELECT queen.enqueue_v1('q', json_build_object('n', i, 'do', 'crash'), 'p' || i, i::text, p_expires_at => now() + '1 hour')
+			FROM generate_series($1::int + 1, $1 + 3) i`, f.pushed)
+		resume()
+		f.requireExit(9)
+		require.Equal(f, 3, f.leases())
+		f.update(`UPDATE queen.log_cancellations SET expires_at = now()`)
+		f.expireLeases()
+		require.Empty(f, f.attemptsAvailable())
+		for n := f.pushed + 1; n <= f.pushed+3; n++ {
+			if hasStarted := f.count("run", fmt.Sprint(n, " .*")) > 0; !hasStarted {
+				require.Equal(f, "canceled", f.jobs("get", fmt.Sprint("p", n), n))
+			}
+		}
+		require.LessOrEqual(f, len(f.deadLetters()), 1)
+	}},
 	{name: "lost responses and acks that come too late are no crashes", tier: quick, task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"maxDeliveries":3}`)
 		f.push("a", "ok")

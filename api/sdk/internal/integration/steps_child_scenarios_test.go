@@ -33,6 +33,24 @@ var childScenarios = []stepScenario{
 		require.JSONEq(c, `["slow", "quick", "quick", null]`, string(j.ends("completed").Output))
 		require.Equal(c, 2, quick.runCount(), "equal items are separate children")
 	}},
+	{"the requests for outputs grow with the turns of a job, and not with their square", func(c *stepCase) {
+		const turns = 20
+		j := c.newJob("flow")
+		var names []string
+		var calls []op
+		for i := range turns {
+			names = append(names, fmt.Sprint(j.name, "-turn-", i))
+			calls = append(calls, spawn("plain", names[i], fmt.Sprint("=", i)), resultOf(names[i]))
+		}
+		j.replace(calls...)
+		j.enqueue().ends("completed")
+		requests := 0
+		for i, name := range names {
+			require.Contains(c, j.lastRun(), fmt.Sprintf(`%s="=%d"`, name, i))
+			requests += c.env.requests.count(name)
+		}
+		require.LessOrEqual(c, requests, turns)
+	}},
 	{"a spawn without items has no results", func(c *stepCase) {
 		c.run(spawnList("plain", "list"), resultsOf("list"), spawnFrom("plain", "generator"), resultsOf("generator")).
 			completes(`list list=[] generator generator=[]`)

@@ -110,7 +110,8 @@ type drawnJob struct {
 	stopping     <-chan struct{}
 
 	hasHappened, isRepaired atomic.Bool
-	hooks                   atomic.Int32
+	// hooks counts the runs of the cancellation hook, and undone the effects that it has found.
+	hooks, undone atomic.Int32
 
 	ledgerMu sync.Mutex
 	ledger   []string // the steps and children that have succeeded
@@ -119,7 +120,7 @@ type drawnJob struct {
 func startDrawn(c *stepCase, program statement, event, point string, stopping <-chan struct{}) *drawnJob {
 	j := &drawnJob{scriptedJob: c.newJob("hooked"), program: program, event: event, point: point, stopping: stopping}
 	j.replace(append(j.calls(program), j.at("before end"), value(nil))...)
-	c.namedJob("hooked", j.name+"/cancel", do("hook", j.checkHook))
+	j.cancelHook(do("hook", j.checkHook))
 	j.enqueue()
 	return j
 }
@@ -219,14 +220,16 @@ func (j *drawnJob) isTransaction(name string) bool {
 	return slices.ContainsFunc(j.program.all(), func(s statement) bool { return s.name == name && s.kind == "transaction" })
 }
 
-// checkHook runs in the cancellation hook, which must find each step that has had an effect. A transaction has one only if it
-// has committed.
+// checkHook runs in the cancellation hook, which must find each step and child that has had an effect.
 func (j *drawnJob) checkHook() {
 	entries := j.journal()
-	for _, name := range append(slices.DeleteFunc(j.effectsSoFar(), j.isTransaction), strings.Fields(j.effects())...) {
-		assert.True(j.c, slices.ContainsFunc(entries, func(e wire.JournalEntry) bool { return e.Name == name && (e.State == "completed" || e.Kind == "spawn") }),
-			"the hook does not find %s", name)
+	effects := j.effectsSoFar()
+	for _, name := range effects {
+		assert.True(j.c, slices.ContainsFunc(entries, func(e wire.JournalEntry) bool {
+			return e.Name == name && (e.Kind == "step" && e.State == "completed" || e.Kind == "spawn" && e.Children.Completed == 1)
+		}), "the hook does not find %s", name)
 	}
+	j.undone.Store(int32(len(effects)))
 	j.hooks.Add(1)
 }
 
@@ -236,8 +239,11 @@ func (j *drawnJob) check() {
 		j.redrive()
 		job = j.end()
 	}
-	if job.State == "canceled" && slices.ContainsFunc(j.journal(), func(e wire.JournalEntry) bool { return e.Kind != "signal" }) {
-		j.c.eventually("the hook", func() bool { return j.hooks.Load() > 0 })
+	if job.State == "canceled" {
+		require.EqualValues(j.c, 1, j.hooks.Load(), "the hook runs before the job is canceled")
+		require.Len(j.c, j.effectsSoFar(), int(j.undone.Load()), "nothing happens after the hook")
+	} else {
+		require.Zero(j.c, j.hooks.Load())
 	}
 	if job.State == "dead_letter" { // its children continue, and the repair must not let one of them succeed
 		j.c.eventually("the end of the children", func() bool {
@@ -252,11 +258,8 @@ func (j *drawnJob) check() {
 		job = j.end()
 		j.requirePlainRun(job, j.effectsSoFar()[len(earlier):])
 	}
-	require.LessOrEqual(j.c, j.hooks.Load(), int32(1))
 	written := slices.DeleteFunc(j.effectsSoFar(), func(name string) bool { return !j.isTransaction(name) })
-	if job.State != "canceled" { // which can roll back a transaction whose function has returned
-		require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
-	}
+	require.ElementsMatch(j.c, written, strings.Fields(j.effects()), "the commits")
 }
 
 // refusedWait matches the error for a handler that waits while a branch is still running, because another has failed.

@@ -92,6 +92,12 @@ var stepErrorScenarios = []stepScenario{
 		j := c.run(try(plainStep("a", fail("no"))).except(lastAttempt("after")))
 		j.completes(`(a) | (a) | (a) after=false`)
 	}},
+	{"inside a step with its own retry limit, the last attempt follows that limit", func(c *stepCase) {
+		j := c.run(plainStep("none", lastAttempt("first")).withRetryLimit(0), plainStep("more", lastAttempt("second"), failTimes("flaky", 3)).withRetryLimit(3))
+		j.ends("completed")
+		require.Equal(c, []any{true}, j.valuesOf("first"))
+		require.Equal(c, []any{false, false, false, true}, j.valuesOf("second"))
+	}},
 	{"a step's retry limit replaces the task's", func(c *stepCase) {
 		j := c.run(plainStep("none", fail("no")).withRetryLimit(0).caught(), transaction("more", failTimes("flaky", 4)).withRetryLimit(4),
 			try(plainStep("fewer", fail("no")).withRetryLimit(1)))

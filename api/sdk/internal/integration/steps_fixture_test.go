@@ -42,6 +42,8 @@ var sharedTasks = []scriptTask{
 	{Name: "unique", Steps: true, Key: "unique"},
 	{Name: "limited", Steps: true, Key: "partitionBy", MaxConcurrency: 1},
 	{Name: "hooked", Steps: true, Hook: true, CancelHook: true},
+	{Name: "hooked-ordered", Steps: true, Key: "orderBy", CancelHook: true},
+	{Name: "hooked-unique", Steps: true, Key: "unique", CancelHook: true},
 	{Name: "observed", Steps: true},
 	{Name: "secret", Steps: true},
 }
@@ -57,7 +59,7 @@ func TestStepScenarios(t *testing.T) {
 			env := newStepEnvironment(t, l)
 			var cases errgroup.Group // they wait for most of their time, so t.Parallel would allow too few at once
 			cases.SetLimit(12)
-			for _, scenario := range slices.Concat(childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
+			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
 				redriveScenarios, stepFeatureScenarios, misuseScenarios()) {
 				cases.Go(func() error {
 					t.Run(scenario.name, func(t *testing.T) { scenario.run(env.newCase(t)) })
@@ -77,7 +79,18 @@ type stepEnvironment struct {
 	jobs       atomic.Int32
 	// interceptors has the function of scriptedJob.intercept for the place of each job that has one.
 	interceptors sync.Map
+	// requests counts those for the cancellation of each jobPlace, and those for the children of each spawn's name.
+	requests counter
 }
+
+type counter struct{ counts sync.Map }
+
+func (c *counter) of(key any) *atomic.Int32 {
+	n, _ := c.counts.LoadOrStore(key, new(atomic.Int32))
+	return n.(*atomic.Int32)
+}
+
+func (c *counter) count(key any) int { return int(c.of(key).Load()) }
 
 type jobPlace struct {
 	PartitionID string
@@ -122,11 +135,17 @@ func serveHandler(t *testing.T, handler http.Handler) (url string) {
 
 func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if strings.HasPrefix(r.URL.Path, "/api/v1/journal/") {
-			body, _ := io.ReadAll(r.Body)
-			r.Body = io.NopCloser(bytes.NewReader(body))
-			var place jobPlace
-			_ = json.Unmarshal(body, &place) // the server reports a bad body
+		switch {
+		case r.URL.Path == "/api/v1/cancellations":
+			for _, held := range peek[wire.CancellationsRequest](r).Ranges {
+				for offset := held.FirstOffset; offset <= held.LastOffset; offset++ {
+					env.requests.of(jobPlace{held.PartitionID, offset}).Add(1)
+				}
+			}
+		case strings.HasSuffix(r.URL.Path, "/children"):
+			env.requests.of(r.URL.Query().Get("name")).Add(1)
+		case strings.HasPrefix(r.URL.Path, "/api/v1/journal/"):
+			place := peek[jobPlace](r)
 			if intercept, ok := env.interceptors.Load(place); ok {
 				intercept.(interceptor)(server, w, r)
 				return
@@ -134,6 +153,14 @@ func (env *stepEnvironment) proxy(server http.Handler) http.Handler {
 		}
 		server.ServeHTTP(w, r)
 	})
+}
+
+// peek decodes the body of a request, and leaves it for the server, which reports a bad one.
+func peek[T any](r *http.Request) (value T) {
+	body, _ := io.ReadAll(r.Body)
+	r.Body = io.NopCloser(bytes.NewReader(body))
+	_ = json.Unmarshal(body, &value)
+	return value
 }
 
 // startWorker starts a worker whose leases outlast the test, and waits until it has defined its tasks.
@@ -227,9 +254,9 @@ func (j *scriptedJob) enqueueWith(options wire.NewJob) (isDuplicate bool) {
 	options.Payload = must(json.Marshal(j.name))
 	key, _, _ := strings.Cut(j.name, "#")
 	switch j.task {
-	case "ordered", "limited":
+	case "ordered", "limited", "hooked-ordered":
 		options.Partition = &key
-	case "unique":
+	case "unique", "hooked-unique":
 		options.UniqueKey = &key
 	}
 	var response struct{ Jobs []wire.EnqueuedJob }
@@ -247,6 +274,12 @@ func (j *scriptedJob) reference() string {
 	return j.storedAs
 }
 
+func (j *scriptedJob) isStoredAs(reference string) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.storedAs = reference
+}
+
 // children waits until a spawn has stored as many children as are given, and gives these their references.
 func (j *scriptedJob) children(name string, children ...*scriptedJob) {
 	j.c.Helper()
@@ -256,9 +289,7 @@ func (j *scriptedJob) children(name string, children ...*scriptedJob) {
 		return j.c.request("GET", path, nil, nil) == http.StatusOK && j.c.request("GET", path, nil, &page) > 0 && len(page.Children) >= len(children)
 	})
 	for i, child := range children {
-		child.mu.Lock()
-		child.storedAs = page.Children[i].Reference
-		child.mu.Unlock()
+		child.isStoredAs(page.Children[i].Reference)
 	}
 }
 

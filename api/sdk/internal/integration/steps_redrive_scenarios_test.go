@@ -4,7 +4,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// redriveScenarios are about the ways out of a dead letter, and about the hook of a cancellation.
+// redriveScenarios are about the ways out of a dead letter.
 var redriveScenarios = []stepScenario{
 	{"a redrive repeats the step that has ended the job", func(c *stepCase) {
 		j := c.run(booking("a"), booking("b", onRun("first", 1, dead("no"))))
@@ -68,30 +68,34 @@ var redriveScenarios = []stepScenario{
 		j.rewind("a")
 		require.JSONEq(c, `1`, string(j.ends("completed").Output))
 	}},
-	{"a cancellation hook runs when the running step is recorded, and reads the journal", func(c *stepCase) {
-		gate, open := c.gate("gate")
-		j := c.newJob("hooked", plainStep("hotel"), plainStep("flight", gate), plainStep("car")).enqueue()
-		hook := c.namedJob("hooked.on_cancel", j.name+"/cancel", op{Do: "journal", Name: "journal", Task: j.task, Reference: j.reference()}, booking("release"))
-		j.reaches("gate")
-		j.cancel()
-		open()
-		j.ends("canceled")
-		hook.reaches("release")
-		require.Equal(c, `journal=["step hotel completed","step flight completed"] (release) release`, hook.trace())
-		require.Equal(c, "release", hook.effects())
+	{"a rewind forgets what was called later, whichever step has ended first and in whichever attempt", func(c *stepCase) {
+		inFlight, endFlight := c.gate("in flight")
+		beforeHotel, beginHotel := c.gate("before hotel")
+		j := c.run(together(plainStep("flight", inFlight, failTimes("flaky", 1)), series("branch", beforeHotel, transaction("hotel"))),
+			onRun("end", 1, dead("no")))
+		j.reaches("in flight")
+		beginHotel()
+		j.reaches("hotel")
+		endFlight()
+		j.fails(`no`)
+		j.rewind("flight")
+		j.ends("completed")
+		require.Equal(c, []int{3, 2}, mapped([]string{"(flight)", "(hotel)"}, j.count))
 	}},
-	{"a cancellation hook runs for a job that waits, and for a child of a canceled job", func(c *stepCase) {
-		child := c.newJob("hooked", plainStep("a"), waitForSignal("never"))
-		j := c.newJob("hooked", spawn("hooked", "part", child.name), resultOf("part"))
-		hooks := mapped([]*scriptedJob{j, child}, func(j *scriptedJob) *scriptedJob {
-			return c.namedJob("hooked.on_cancel", j.name+"/cancel", note("released"))
-		})
-		j.enqueue().children("part", child)
+	{"a rewound job waits until its forgotten children have ended", func(c *stepCase) {
+		inHook, endHook := c.gate("in hook")
+		child := c.newJob("hooked", onRun("first", 1, waitForSignal("never")))
+		hook := child.cancelHook(inHook)
+		j := c.run(plainStep("a"), spawn("hooked", "part", child.name), onRun("end", 1, dead("no")), resultOf("part"))
+		j.children("part", child)
 		child.waitsFor("never")
-		j.waitsFor("part")
-		j.cancel()
-		for _, hook := range hooks {
-			hook.reaches("released")
-		}
+		j.fails(`no`)
+		j.rewind("a")
+		hook.reaches("in hook")
+		c.eventually("the postponement", func() bool { return j.runCount() > 1 && j.status().State != "running" })
+		require.Equal(c, 1, j.count("(a)"))
+		endHook()
+		j.ends("completed")
+		require.Equal(c, []int{2, 2}, []int{j.count("(a)"), child.runCount()})
 	}},
 }
