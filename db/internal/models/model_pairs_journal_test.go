@@ -163,7 +163,7 @@ func (r *pairsRun) rewind() {
 	r.recordMoved(l, partition)
 	for _, s := range journal.spawns[journal.beforeStep.spawns:] {
 		for _, child := range s.children {
-			if journal.forgotten = append(journal.forgotten, child); r.childState(child) == "unfinished" {
+			if journal.forgotten = append(journal.forgotten, child); r.childState(child) == "unfinished" && !child.isShared {
 				r.cancelJob(child, "")
 			}
 		}
@@ -371,6 +371,18 @@ func (r *pairsRun) storeChildren(p *progress, s *jobSpawn) {
 	r.recordEnqueued(s.children, rows)
 }
 
+// cancelParentOfShared lets a job spawn children, requests one of them again, and cancels the parent.
+func (r *pairsRun) cancelParentOfShared() {
+	parent := r.runningJob().job
+	r.spawn(false)
+	spawns := r.journals[parent].spawns
+	r.subject = spawns[len(spawns)-1].children[0]
+	j := r.newJob(r.values[r.subject])
+	j.partition = r.subject.partition
+	r.submit(j)
+	r.cancel(r.conn, parent)
+}
+
 type listedChild struct {
 	Reference, State string
 	Output           json.RawMessage
@@ -416,7 +428,14 @@ func (r *pairsRun) runChecks() {
 	for _, j := range r.jobs { // a parent precedes its children
 		for _, s := range r.journalOf(j).spawns {
 			for i, child := range s.children {
-				if r.childState(child) == "unfinished" && s.states[i] != "completed" && s.states[i] != "canceled" && r.expect(j, r.main).states[0] == "canceled" {
+				parent := r.expect(j, r.main).states[0]
+				if s.states[i] == "completed" || s.states[i] == "canceled" || parent != "canceled" && parent != "canceling" {
+					continue
+				}
+				if child.isShared {
+					r.note("%s is released by its canceled parent %s", child, j)
+					s.states[i] = "canceled"
+				} else if r.childState(child) == "unfinished" {
 					r.note("%s follows its canceled parent %s", child, j)
 					r.cancelJob(child, "")
 				}

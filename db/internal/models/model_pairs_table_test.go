@@ -89,6 +89,7 @@ var pairEvents = []pairEvent{
 	{"gets a signal while delayed", "", (*pairsRun).signalDelayed},
 	{"spawns children", "", func(r *pairsRun) { r.spawn(false) }},
 	{"waits for children", "", func(r *pairsRun) { r.spawn(true) }},
+	{"is canceled after its child was requested again", "", (*pairsRun).cancelParentOfShared},
 	{"crashes", "", func(r *pairsRun) { r.runningJob(); r.wait(2) }},
 	{"waits past its expiry", "", func(r *pairsRun) { r.wait(3) }},
 	{"is canceled", "", func(r *pairsRun) { r.cancel(r.conn, r.subject) }},

@@ -79,7 +79,9 @@ func (r *statesRun) enqueueMany() {
 func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJobV2) {
 	require.Len(r.t, rows, len(jobs))
 	// Each call is followed by the next event at once, so a job that it has repeated is still waiting. The races test the rest.
-	r.exec(`DELETE FROM queen.log_timers WHERE repeated_job IS NOT NULL`)
+	r.exec(`DELETE FROM queen.log_timers WHERE repeated_job IS NOT NULL AND key_role <> 'repeats_child'`)
+	// The timer of a child's duplicate lasts until a check has marked the child.
+	r.exec(`SELECT queen._share_child(k, k.timer_reference) FROM queen.job_checks k WHERE k.item > 0 AND k.timer_reference IS NOT NULL`)
 	var stored []*enqueued
 	replaced := r.releaseReplaced(jobs)
 	holders := map[string]*enqueued{}
@@ -98,6 +100,7 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 			j.replacedBy = r.followerWithID(j)
 		case holders[j.key] != nil && !r.takesKey(j, holders[j.key], jobs, rows[i].Duplicate):
 			j.replacedBy = holders[j.key]
+			j.replacedBy.isShared = true
 		default:
 			stored = append(stored, j)
 			if j.key != "" {

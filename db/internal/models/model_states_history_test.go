@@ -41,6 +41,7 @@ type enqueued struct {
 	replacedBy               *enqueued     // a later timer with its id, or the job of which it is a duplicate
 	message                  *storedMessage
 	follows                  bool // it is a timer only because its predecessor is running
+	isShared                 bool // another job has been its duplicate by key, so a parent does not cancel it
 	followsLater             bool // it is debounced or follows, and its message is that of the later request which has replaced it
 }
 
