@@ -38,8 +38,10 @@ async def await_subprocess(job: list[str]) -> None:
     await process.communicate()
 
 
-def define(client: Regent | AsyncRegent, name: str) -> tuple[Any, Any]:
-    return client.task(name, retry_limit=0)(run), client.task(f"{name}.timed", retry_limit=0, timeout=0.1)(run)
+def define(client: Regent | AsyncRegent, name: str) -> list[Any]:
+    undoing: dict[str, Any] = {"steps": True, "on_cancel": lambda _: None}
+    kinds: dict[str, dict[str, Any]] = {"": {}, ".timed": {"timeout": 0.1}, ".undoing": undoing}
+    return [client.task(name + suffix, retry_limit=0, **options)(run) for suffix, options in kinds.items()]
 
 
 if (marker := Path(os.environ.get("HANG_ONCE", ""))).is_file():

@@ -79,7 +79,7 @@ for group in None, 0:
 class Processes(unittest.TestCase):
     def setUp(self) -> None:
         self.directory = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.plain, self.timed = define(self.enterContext(Regent(os.environ["REGENT_URL"])), self.id())
+        self.plain, self.timed, self.undoing = define(self.enterContext(Regent(os.environ["REGENT_URL"])), self.id())
 
     def start(self, target: str, *arguments: str) -> "subprocess.Popen[bytes]":
         environment = os.environ | {"TASK": self.id(), "PYTHONPATH": os.pathsep.join(sys.path)}
@@ -115,6 +115,15 @@ class Processes(unittest.TestCase):
         self.assertEqual((max(counts.values()), {job.status().attempts for job in jobs}), (2, {1}))
         parent.terminate()
         self.assertEqual(parent.wait(PATIENCE), 0, self.log())
+
+    def test_a_deferred_cancellation_ends_a_process_only_if_it_is_forced(self) -> None:
+        self.start("regent", "--grace=0.1")
+        job, process = self.begin(self.undoing, "hold", "job")
+        job.cancel()
+        time.sleep(5 * SLOWDOWN)  # the worker asks for cancellations every two seconds
+        self.assertEqual((is_alive(process), job.status().state), (True, "canceling"), self.log())
+        job.cancel(force=True)
+        eventually(lambda: not is_alive(process) and job.status().state == "canceled", self.log)
 
     def test_a_process_with_a_stuck_handler_ends_after_its_other_jobs(self) -> None:
         parent = self.start("regent", "--grace=0.1")
