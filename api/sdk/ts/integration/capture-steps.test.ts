@@ -44,18 +44,6 @@ await test('outside a job a step has its timeout', async () => {
   assert.deepEqual([message(1).jobCanceled, message(1, { jobCanceled: true }).jobCanceled], [false, true]);
 });
 
-await test("a child that an enqueue has returned as a duplicate outlasts its parent's cancellation", async () => {
-  const regent = client();
-  const child = regent.task('child', { steps: true, unique: true }, (_: number, m) => m.waitForSignal('go'));
-  const task = regent.task('parent', STEPS, async (_: void, m) => (await child.spawnMany(m, 'a', [1, 2])).wait());
-  using jobs = capture(regent);
-  const job = await task.enqueue();
-  await jobs.run();
-  assert.ok((await child.enqueue(1)).duplicate);
-  await job.cancel();
-  assert.deepEqual((await job.children('a')).map(({ state }) => state), ['unfinished', 'canceled']);
-});
-
 await test('a saga retries, undoes, can be rewound, and cleans up after a cancellation', async () => {
   const regent = client();
   const [ran, keys] = [[] as string[], new Set<string>()];

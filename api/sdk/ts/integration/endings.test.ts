@@ -280,6 +280,34 @@ await describe('cancellations', { concurrency: 6, timeout: 300_000 }, () => {
     };
   });
 
+  both('a dead letter among the children is canceled with the jobs below it', (regent) => {
+    const undone: string[] = [];
+    const leaf = regent.task(randomUUID(), { ...STEPS, onCancel: () => undone.push('leaf') }, () => Promise.reject(new DeadLetter('no')));
+    const middle = regent.task(randomUUID(), STEPS, async (_: void, m) => (await leaf.spawn(m, 'part', undefined)).wait());
+    const task = regent.task(randomUUID(), { ...STEPS, onCancel: () => undone.push('top') }, async (_: void, m) => (await middle.spawn(m, 'part', undefined)).wait());
+    return async () => {
+      const job = await task.enqueue();
+      assert.equal(await ending(job), 'dead_letter');
+      await job.cancel();
+      assert.deepEqual([await ending(job), undone], ['canceled', ['leaf', 'top']]);
+      assert.equal((await middle.job((await job.children('part'))[0].reference).status()).state, 'canceled');
+    };
+  });
+
+  both('a child that an enqueue has returned as a duplicate goes on', (regent) => {
+    const child = regent.task(randomUUID(), { ...STEPS, unique: true }, (_: number, m) => m.waitForSignal('go'));
+    const task = regent.task(randomUUID(), { ...STEPS, onCancel() {} }, async (_: void, m) => (await child.spawnMany(m, 'parts', [1, 2])).wait());
+    return async (settle) => {
+      const job = await task.enqueue();
+      await settle().then(() => waitsFor(job, 'parts'));
+      const own = await child.enqueue(1);
+      await job.cancel();
+      assert.deepEqual([own.duplicate, await ending(job), (await job.children('parts')).map(({ state }) => state)], [true, 'canceled', ['canceled', 'canceled']]);
+      await own.sendSignal('go', 'done');
+      assert.equal(await own.wait(), 'done');
+    };
+  });
+
   both('force interrupts the step and skips the hook', (regent) => {
     const seen: unknown[] = [];
     const [[started, noteStart], [knows, noteKnowledge]] = [gate(), gate()];
@@ -298,16 +326,16 @@ await describe('cancellations', { concurrency: 6, timeout: 300_000 }, () => {
     };
   });
 
-  both('a hook that is a dead letter holds its job until force', (regent) => {
-    const [called, noteCall] = gate();
-    const onCancel = () => (noteCall(), Promise.reject(new DeadLetter('broken')));
+  for (const way of ['force', 'its own cancellation']) both(`a hook that is a dead letter holds its job until ${way}`, (regent) => {
+    const hook = Promise.withResolvers<string>();
+    const onCancel = (_: unknown, m: StepMessage) => (hook.resolve(m.reference), Promise.reject(new DeadLetter('broken')));
     const task = regent.task(randomUUID(), { ...STEPS, onCancel }, (_: void, m) => m.waitForSignal('never'));
     return async (settle) => {
       const job = await task.enqueue();
       await settle().then(() => waitsFor(job, 'never')).then(() => job.cancel());
-      await settle().catch(() => {}).then(() => called).then(() => sleep(500));
-      assert.equal((await job.status()).state, 'canceling');
-      await job.cancel({ force: true });
+      const hookJob = regent.job(await settle().catch(() => {}).then(() => hook.promise));
+      assert.deepEqual([await ending(hookJob), await sleep(500).then(async () => (await job.status()).state)], ['dead_letter', 'canceling']);
+      await (way === 'force' ? job.cancel({ force: true }) : hookJob.cancel());
       assert.equal(await ending(job), 'canceled');
     };
   });

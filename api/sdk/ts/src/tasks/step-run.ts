@@ -356,10 +356,9 @@ export class StepRun {
     return this.stop({ source: 'misuse', error });
   }
 
-  /** The first reason counts, except that an error takes precedence over a wait, and a step's timeout over the function's error. */
+  /** The first reason counts, except that an error takes precedence over a wait, and after a step's timeout over the function's error. */
   stop(stop: Stop): never {
-    const yields = this.isSuspended || (this.stopped?.source === 'function' && stop.source === 'step' && this.hasStepAtTimeout);
-    if (!this.stopped || yields) this.stopped = stop;
+    if (!this.stopped || this.isSuspended || (this.stopped.source === 'function' && this.hasStepAtTimeout)) this.stopped = stop;
     this.reasons.add(stop.error);
     this.halt();
     throw stop.error;

@@ -9,11 +9,16 @@ export interface Cancelable<J extends Cancelable<J>> {
   readonly journal: { awaiting?: unknown };
   readonly cancellation: MemoryCancellation<J>;
   readonly parent?: J;
+  /** The job whose hook it runs. */
+  readonly canceledJob?: J;
   readonly dependents: J[];
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
   readonly hasCancelHook: boolean;
+  cancelChildren(force?: boolean): void;
   addCancelHook(): J | undefined;
+  /** Gives a dead letter its keys again. */
+  reinstate(): void;
   end(status: Pick<Job, 'state'>): void;
 }
 
@@ -31,18 +36,20 @@ export class MemoryCancellation<J extends Cancelable<J>> {
     return this.stage === 'children' ? unfinishedAmong(this.job.dependents) : this.hook ? [this.hook] : [];
   }
 
-  /** Reports whether the job could be canceled. The children of a dead letter without the hook are canceled all the same. */
+  /** Reports whether the job could be canceled. The children of a dead letter that stays one are canceled all the same. */
   request(force = false): boolean {
     const { job } = this;
-    const applies = !job.hasEnded || (job.status.state === 'dead_letter' && job.hasCancelHook);
+    const applies = !job.hasEnded || (job.status.state === 'dead_letter' && endsDeadLetter(job));
     if (job.status.state === 'completed') return false;
+    if (applies && job.hasEnded) job.reinstate();
     if (applies && !force && job.hasStarted && hasHookAbove(job)) {
       if (job.status.state !== 'canceling') this.stage = 'handler';
       this.begin();
       return true;
     }
     this.stage = undefined;
-    for (const other of this.hook ? [...job.dependents, this.hook] : job.dependents) other.cancellation.request(force);
+    job.cancelChildren(force);
+    this.hook?.cancellation.request(force);
     if (!applies || job.status.state === 'canceled') return applies;
     if (job.controller) this.begin();
     else job.end({ state: 'canceled' });
@@ -56,7 +63,7 @@ export class MemoryCancellation<J extends Cancelable<J>> {
     if (job.status.state !== 'canceling' || job.controller || this.stage === 'cancelingChildren') return;
     if (this.stage === 'handler') {
       this.stage = 'cancelingChildren';
-      for (const child of job.dependents) child.cancellation.request();
+      job.cancelChildren();
       this.stage = 'children';
     }
     if (this.stage === 'children') {
@@ -82,6 +89,11 @@ export class MemoryCancellation<J extends Cancelable<J>> {
 /** Returns those of some canceled jobs that have not ended, or else their descendants. The children of a completed job continue. */
 export function unfinishedAmong<J extends Cancelable<J>>(jobs: J[]): J[] {
   return jobs.flatMap((job) => (!job.hasEnded ? [job] : job.status.state === 'completed' ? [] : unfinishedAmong(job.dependents)));
+}
+
+/** Reports whether a cancellation applies to a dead letter. */
+function endsDeadLetter<J extends Cancelable<J>>(job: J): boolean {
+  return job.hasCancelHook || job.canceledJob !== undefined || (job.dependents.length > 0 && hasHookAbove(job));
 }
 
 function hasHookAbove<J extends Cancelable<J>>(job: J | undefined): boolean {

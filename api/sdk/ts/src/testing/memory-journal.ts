@@ -53,6 +53,8 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
   private readonly retrying = new Map<string, JournalEntry>();
   /** The failures that a redrive forgets. */
   private marked: JournalEntry[] = [];
+  /** The children that count as canceled, although they go on for another caller. */
+  private readonly givenUp = new Set<J>();
   private bytes = 0;
   /** The wait for which the job is postponed. */
   awaiting?: JournalEntry;
@@ -201,6 +203,10 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
     return wait !== undefined && wait.state !== 'waiting' && !this.marked.includes(wait);
   }
 
+  giveUp(child: J): void {
+    this.givenUp.add(child);
+  }
+
   /** Makes the next run find that the time of the current wait has passed. */
   skipWait(): void {
     this.skipped = this.awaiting;
@@ -246,7 +252,7 @@ export class MemoryJournal<J extends ChildJob> implements Journal {
 
   private outcomes(name: string): Child[] {
     return (this.spawns.get(name)?.children ?? []).map((job, index) => {
-      const state = job.stateAt(Date.now());
+      const state = this.givenUp.has(job) ? 'canceled' : job.stateAt(Date.now());
       const { reference, status: { output = null, outputError, lastError } } = job;
       if (state === 'completed') return { index, reference, state, ...(outputError ? { outputLost: true, error: outputError } : { output }) };
       if (state === 'dead_letter' || state === 'canceled') return { index, reference, state, ...(lastError && { error: lastError }) };

@@ -155,6 +155,16 @@ export class MemoryJob {
     return this.store.hasCancelHook;
   }
 
+  cancelChildren(force = false): void {
+    for (const child of this.journal.spawned) if (child.isShared && !child.hasEnded) this.journal.giveUp(child);
+    for (const child of this.dependents) child.cancellation.request(force);
+  }
+
+  reinstate(): void {
+    [this.placedAt, this.sequence] = [Date.now(), sequence++];
+    this.store.takeFreeKey(this);
+  }
+
   addCancelHook(): MemoryJob | undefined {
     const hook = this.store.addHook('onCancel', this);
     return hook && Object.assign(hook, { canceledJob: this });
@@ -165,10 +175,12 @@ export class MemoryJob {
     return this.predecessor?.holdsKey ? this.predecessor : this.predecessor?.earlierHolder;
   }
 
-  /** An ancestor has continued after its failure. */
+  /** An ancestor has continued after its failure, has forgotten it, or has been canceled. */
   get isCaught(): boolean {
     const { parent } = this;
-    return parent !== undefined && (parent.journal.hasPassed(this) || (parent.status.state === 'dead_letter' && parent.isCaught));
+    if (!parent) return false;
+    if (parent.isCanceling || parent.status.state === 'canceled' || parent.forgotten.includes(this)) return true;
+    return parent.journal.hasPassed(this) || (parent.status.state === 'dead_letter' && parent.isCaught);
   }
 
   /** Applies the passing of time. */
@@ -318,6 +330,12 @@ export class MemoryStore implements JobStore {
     return true;
   }
 
+  /** Gives a job its unique key unless another has that. */
+  takeFreeKey(job: MemoryJob): void {
+    const key = uniqueKeyOf(job.encoded);
+    if (key && !this.holder(key, job)) this.byUniqueKey.set(key, job);
+  }
+
   /** Makes one attempt at a job, as if its time had come. It reports whether the job has completed, and throws its handler's error. */
   async run(job: MemoryJob): Promise<boolean> {
     if (!job.isWaiting || !job.canSkipAhead) return false;
@@ -429,8 +447,8 @@ export class MemoryStore implements JobStore {
 
   /**
    * Runs a job for TaskJob.wait until it ends or is postponed. The status then tells about any error. It also runs the children for
-   * which the job waits, and the hooks of cancellations, and skips its sleeps.
-   * A wait times out only at the next call, so that a concurrent signal can arrive first.
+   * which the job waits, and the hooks of cancellations, and skips its sleeps. A wait
+   * times out only at the next call, so that a concurrent signal can arrive first.
    */
   private async finish(job: MemoryJob, waiting: AbortSignal): Promise<void> {
     for (let resumptions = 0; resumptions < MAX_RESUMPTIONS && !waiting.aborted; resumptions++) {
