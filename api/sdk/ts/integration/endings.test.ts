@@ -222,7 +222,7 @@ await describe('cancellations', { concurrency: 6, timeout: 300_000 }, () => {
     const [started, noteStart] = gate();
     const onCancel = async ({ job }: Cancellation<string>) => ran.push(`free ${(await summary(job)).join()} ${(await job.status()).state}`);
     const task = regent.task(randomUUID(), { ...STEPS, unique: () => 'seat', onCancel }, async (name: string, m) => {
-      await m.step('reserve', () => (ran.push(`reserve ${name}`), name === 'first' && (noteStart(), learns(m))));
+      await m.step('reserve', () => (ran.push(`reserve ${name}`), name === 'first' ? (noteStart(), learns(m)) : undefined));
       await m.step('mail', () => ran.push(`mail ${name}`)).catch(() => ran.push('catch'));
     });
     return async () => {

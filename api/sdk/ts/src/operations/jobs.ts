@@ -1,5 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { toText } from '../core/encoding.js';
+import type { JobAction } from '../core/types.js';
 import { cancelJob, getJob, retryJob } from '../gen/sdk.gen.js';
 import type { Job } from '../gen/types.gen.js';
 
@@ -17,9 +18,6 @@ export interface CancelOptions {
   /** Interrupts whatever still runs of the job, its descendants and its hook onCancel, and skips their hooks. */
   force?: boolean;
 }
-
-/** look is status, except that it never runs a captured job. force is cancel with that option. */
-export type JobAction = 'status' | 'look' | 'cancel' | 'force' | 'retry';
 
 /** Returns the action of a cancellation. */
 export function cancelAction({ force = false }: CancelOptions): 'cancel' | 'force' {

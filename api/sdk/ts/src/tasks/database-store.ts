@@ -1,9 +1,10 @@
 import type { Caller, Checks } from '../core/caller.js';
 import { requireMember } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
+import type { JobAction } from '../core/types.js';
 import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
 import type { Child, EnqueueRequest, Job, JournalEntry, QueueDefinition, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import { callJob, type JobAction } from '../operations/jobs.js';
+import { callJob } from '../operations/jobs.js';
 import { readChildren, readJournal, sendSignal } from '../operations/journal.js';
 import { QUEUE_MODE } from '../operations/queue.js';
 import { pushMessages } from '../operations/shared-push.js';

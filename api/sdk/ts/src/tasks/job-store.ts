@@ -1,6 +1,5 @@
-import type { MessageHeaders, Priority } from '../core/types.js';
+import type { JobAction, MessageHeaders, Priority } from '../core/types.js';
 import type { Child, Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import type { JobAction } from '../operations/jobs.js';
 import type { TransactionHandle } from '../sql/adapters.js';
 
 /** The options of Task.enqueue. */

@@ -1,8 +1,9 @@
 import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
+import type { JobAction } from '../core/types.js';
 import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
-import { cancelAction, type CancelOptions, type JobAction } from '../operations/jobs.js';
+import { cancelAction, type CancelOptions } from '../operations/jobs.js';
 import { entryName } from '../operations/journal.js';
 import { currentSignal } from '../worker/scope.js';
 import { currentLoan, type Loan } from '../worker/slots.js';

@@ -1,3 +1,4 @@
+/// <reference lib="es2024.promise" />
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Watched } from '../core/chain.js';
 import { DeadLetter, errorText, isProxyRefusal, LeaseLost, messageOf } from '../core/errors.js';
