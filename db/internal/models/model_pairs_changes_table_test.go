@@ -118,6 +118,8 @@ var pairChanges = []pairChange{
 
 	{name: "a cancellation", sql: `SELECT queen.cancel_job_v1(reference) FROM jobs WHERE name IN ('retrying', 'delayed')`,
 		request: "a cancellation", ends: is("retrying", "delayed")},
+	{name: "a forced cancellation", sql: `SELECT queen.cancel_job_v2(reference, p_force => true) FROM jobs WHERE name IN ('retrying', 'delayed')`,
+		request: "a cancellation", ends: is("retrying", "delayed")},
 	{name: "a cancellation by a filter", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "state": "pending"}')`,
 		request: "a cancellation", ends: func(j *sceneJob) bool { return j.state == "pending" }},
 	{name: "deleting a timer", sql: `SELECT queen.cancel_timer_v1(queue, timer_key) FROM queen.log_timers WHERE queue = 'q'`,

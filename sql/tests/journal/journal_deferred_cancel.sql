@@ -107,6 +107,17 @@ BEGIN
     END LOOP;
 END $$;
 
+-- The job also ends when the handler of its canceled hook has stopped, although no pop has passed that yet.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('stopped', pg_temp.with_hook('stopped'));
+BEGIN
+    PERFORM pg_temp.cancel_job(v_ref), pg_temp.end_job('stopped', 0, 'failed'), pg_temp.hooks('stopped');
+    PERFORM pg_temp.cancel_job(w.blocked_by), pg_temp.settle() FROM queen.explain_job_v1(v_ref) w;
+    PERFORM pg_temp.is(pg_temp.phase(v_ref), 'canceling hook', 'its handler is running');
+    PERFORM pg_temp.end_hook('stopped', 0, 'retry'), pg_temp.is(pg_temp.phase(v_ref), 'canceled', 'stopped');
+END $$;
+
 -- A forced cancellation interrupts the handler, and skips the hook.
 DO $$
 DECLARE

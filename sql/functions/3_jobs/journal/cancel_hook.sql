@@ -195,7 +195,8 @@ BEGIN
         PERFORM queen._end_deferral(j);
         RETURN NULL;
     END IF;
-    k.due_at := clock_timestamp() + interval '1 minute'; -- for a deleted dead letter or queue, or a changed definition
+    -- No watcher is alerted if a canceled hook's lease ends, its dead letter or queue is deleted, or the definition changes.
+    k.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN k.due_at END, clock_timestamp() + interval '1 minute');
     IF j.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
         PERFORM queen._end_deferral(j);
         RETURN k;
