@@ -45,14 +45,20 @@ BEGIN
     GET DIAGNOSTICS v_finished = ROW_COUNT;
     r.changed := (SELECT sum(u.jobs) FROM unnest(p_runs) u) - v_finished;
     r.canceling := 0;
-    -- A loop, because the jobs whose cancellation is deferred leave their runs.
+    PERFORM queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets * (
+        SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
+        WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
+          AND x.canceled_at = v_at), v_at)
+    FROM unnest(p_runs) u
+    WHERE v_has_hook OR (SELECT true FROM queen._watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) LIMIT 1);
+    -- A loop, because the jobs whose cancellation is deferred, also since an earlier one, leave their runs.
     FOR v_item, v_deferred IN
-        SELECT u.ordinality, queen._request_cancel_hooks(u.queue_id, u.partition_id, coalesce(u.consumer_group, ''), u.offsets * (
-            SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
-            WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
-              AND x.canceled_at = v_at), v_at)
-        FROM unnest(p_runs) WITH ORDINALITY u
-        WHERE v_has_hook OR (SELECT true FROM queen._watchers(u.partition_id, lower(u.offsets), upper(u.offsets) - 1) LIMIT 1)
+        SELECT u.ordinality, range_agg(queen._just(k."offset")) FROM unnest(p_runs) WITH ORDINALITY u CROSS JOIN LATERAL (
+            SELECT x."offset" FROM queen.log_cancellations x
+            WHERE x.queue_id = u.queue_id AND x.partition_id = u.partition_id AND x.mode = 'deferred'
+              AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets) AND x."offset" <@ u.offsets
+              AND x.consumer_group = u.consumer_group OFFSET 0) k
+        GROUP BY u.ordinality
     LOOP
         p_runs[v_item].offsets := p_runs[v_item].offsets - v_deferred;
         r.canceling := r.canceling + queen._count_offsets(v_deferred);

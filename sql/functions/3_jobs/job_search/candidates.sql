@@ -2,7 +2,8 @@
 -- statements. A list therefore rules out most of them in the statement that lists them. These functions only say where a
 -- match is impossible; _window_jobs still decides about every job that is returned. All of them are inlined.
 
--- Reports whether a partition can have a job in one of p_states, as far as its cursor tells. c can be NULL.
+-- Reports whether a partition can have a job in one of p_states, as far as its cursor tells; see also canceling_jobs.sql.
+-- c can be NULL.
 CREATE OR REPLACE FUNCTION queen._may_have_state(p_states text[], h queen.partition_head, c queen.log_consumers) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
     SELECT ('completed' = ANY (p_states) AND c.committed >= h.log_start
@@ -33,6 +34,7 @@ LANGUAGE sql STABLE AS $$
             'completed' = ANY (f.states) AND c.committed >= h.log_start
             OR f.states && '{pending,running,retrying}' AND (h.head_offset > coalesce(c.committed, -1)
                 OR (SELECT true FROM queen.log_open_messages m WHERE m.partition_id = h.id AND m.consumer_group = p_group LIMIT 1))
+            OR 'running' = ANY (f.states) AND (SELECT true FROM queen._deferred_messages(h) LIMIT 1)
             OR 'dead_letter' = ANY (f.states) AND (SELECT true FROM queen.log_dlq d WHERE d.partition_id = h.id LIMIT 1)
             OR 'canceled' = ANY (f.states) AND (c.sought_past IS NOT NULL
                 OR (SELECT true FROM queen.log_cancellations x WHERE x.partition_id = h.id LIMIT 1)

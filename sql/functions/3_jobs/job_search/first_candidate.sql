@@ -2,7 +2,7 @@
  * Returns the first offset from p_low upward, or from p_high downward, that may have one of p_states, or NULL. It need
  * not have one, but those before it do not. Of the finished states, only dead_letter or completed alone can be searched upward.
  *
- * Bounds:    a few index lookups, or 20,000 open messages; examined is their number.
+ * Bounds:    a few index lookups, or 20,000 open messages; examined is their number. As _first_canceling.
  */
 CREATE OR REPLACE FUNCTION queen._first_candidate(
     p_states text[],
@@ -86,5 +86,8 @@ BEGIN
              WHERE c.committed > p_high AND o.state <> 'completed' AND o."offset" > p_high));
     END IF;
     at := CASE WHEN at BETWEEN p_low AND p_high THEN at END;
+    IF 'running' = ANY (p_states) AND at IS DISTINCT FROM (CASE p_step WHEN 1 THEN p_low ELSE p_high END) THEN
+        at := least(at * p_step, queen._first_canceling(h, c, p_low, p_high, p_step, p_now) * p_step) * p_step;
+    END IF;
     examined := coalesce(examined, 0);
 END $$;

@@ -138,7 +138,7 @@ BEGIN
         OR EXISTS (SELECT FROM queen._too_large_to_scan(p_queue_id)) THEN
         RETURN NULL;
     ELSIF f.states = '{running}' THEN
-        v_ids := ARRAY(SELECT c.partition_id FROM queen._leased_cursors(p_queue_id, p_group, f.as_of) c LIMIT c_many);
+        v_ids := ARRAY(SELECT c.id FROM queen._running_partitions(p_queue_id, p_group, f.as_of) c LIMIT c_many);
     ELSE
         v_ids := ARRAY(
             SELECT p.id FROM queen._scanned_ranges(p_queue_id, p_group) r CROSS JOIN LATERAL (
@@ -149,6 +149,9 @@ BEGIN
                 WHERE 'pending' = ANY (f.states) AND h.head_offset >= greatest(h.log_start, (
                     SELECT c.committed + 1 FROM queen.log_consumers c WHERE c.partition_id = h.id AND c.consumer_group = p_group))
                 OFFSET 0) p (id)
+            UNION ALL
+            SELECT x.partition_id FROM queen.log_cancellations x
+            WHERE 'running' = ANY (f.states) AND x.queue_id = p_queue_id AND x.mode = 'deferred'
             LIMIT c_many);
     END IF;
     RETURN CASE WHEN cardinality(v_ids) < c_many THEN ARRAY(SELECT DISTINCT unnest(v_ids)) END;
@@ -159,6 +162,7 @@ CREATE OR REPLACE FUNCTION queen._message_marks(f queen._job_filter, m queen._jo
 RETURNS queen._expansion
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
+    v_may_defer boolean := queen._may_find_deferred(f.states, m.queue_id);
     r queen._expansion;
 BEGIN
     SELECT array_agg(queen._mark(m, 'messages', CASE WHEN o.at = h.head_offset AND h.head_stamp < r_start.stamp THEN h.head_stamp
@@ -172,7 +176,8 @@ BEGIN
     LEFT JOIN LATERAL (
         SELECT least(CASE WHEN h.id = r_start.id THEN r_start.at END, t.at)
         FROM queen._last_stored_before(h, r_start.stamp + (h.id <= r_start.id)::integer * interval '1 microsecond') t
-        WHERE h.queue_id = m.queue_id AND queen._may_have_state(f.states, h, k.c) OFFSET 0) by_time (at) ON true
+        WHERE h.queue_id = m.queue_id AND (queen._may_have_state(f.states, h, k.c)
+            OR v_may_defer AND (SELECT true FROM queen._deferred_messages(h) LIMIT 1)) OFFSET 0) by_time (at) ON true
     LEFT JOIN LATERAL (
         SELECT CASE WHEN CASE WHEN by_time.at <= (k.c).committed THEN 'completed' ELSE 'pending' END = ANY (f.states) THEN by_time.at
             ELSE (queen._first_candidate(array_remove(f.states, 'scheduled'), h, k.c, h.log_start, by_time.at, -1, f.as_of)).at END

@@ -11,6 +11,10 @@ DECLARE
     r queen._job_run := r_from;
     r_subscription queen.consumer_groups_metadata :=
         CASE WHEN f.purpose <> 'list' THEN queen._stored_subscription(r.queue_id, r.consumer_group) END;
+    v_may_defer boolean := queen._may_find_deferred(p_states, r.queue_id);
+    -- _few_jobs does not read a cursor's next job unless that may be pending, but it is canceling if it has expired after a delivery.
+    v_may_expire boolean := f.purpose <> 'list' AND 'running' = ANY (p_states) AND 'pending' <> ALL (p_states)
+        AND queen._awaits_cancel_hook(r.queue_id);
     r_part record;
     r_window record;
     r_found record;
@@ -27,13 +31,17 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT (SELECT c FROM queen.log_consumers c
                 WHERE c.partition_id = h.id AND c.consumer_group = r_from.consumer_group) OFFSET 0) k (cursor)
+        CROSS JOIN LATERAL (
+            SELECT v_may_defer AND (SELECT true FROM queen._deferred_messages(h) LIMIT 1) IS TRUE OFFSET 0) canceling (has_deferred)
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._few_jobs(f, p_states, h, k.cursor, r_from.consumer_group, r_subscription) OFFSET 0) x
             WHERE f.purpose <> 'list' AND p_states <> '{completed}' AND h.removed_frames = 0
+              AND NOT canceling.has_deferred AND NOT (v_may_expire AND (k.cursor).attempt_offset IS NOT NULL)
               AND h.head_stamp < least(f.to_at, f.arrived_before) OFFSET 0) few ON true
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._last_candidate(f, h, k.cursor, r_from.consumer_group, h.head_offset) OFFSET 0) x
-            WHERE f.purpose = 'list' AND queen._may_have_state(p_states, h, k.cursor) OFFSET 0) candidate ON true
+            WHERE f.purpose = 'list' AND (queen._may_have_state(p_states, h, k.cursor) OR canceling.has_deferred)
+            OFFSET 0) candidate ON true
         WHERE h.queue_id = r_from.queue_id AND h.name >= greatest(f.partition, r_from.name COLLATE "C")
           AND h.name <= coalesce(f.partition, f.last_partition,
               (SELECT p.name FROM queen.log_partitions p WHERE p.queue_id = r_from.queue_id ORDER BY p.name DESC LIMIT 1))

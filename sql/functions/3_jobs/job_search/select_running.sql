@@ -2,7 +2,7 @@
  * _select_in_queue for a list of the running jobs of a queue with ranges. Few of its partitions have a lease, and
  * filtering the cursors for them takes a hundredth of the time of a walk through all partitions.
  *
- * Bounds:    as _leased_cursors, and as _select_in_queue for their partitions.
+ * Bounds:    as _running_partitions, and as _select_in_queue for their partitions.
  */
 CREATE OR REPLACE FUNCTION queen._select_running(f queen._job_filter, r_from queen._job_run) RETURNS SETOF queen._job_run
 LANGUAGE plpgsql STABLE AS $$
@@ -12,8 +12,8 @@ DECLARE
 BEGIN
     -- A loop, because each partition gets the budget that the previous ones have left.
     FOR v_name IN
-        SELECT p.name FROM queen._leased_cursors(r_from.queue_id, r_from.consumer_group, f.as_of) c
-        CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p
+        SELECT p.name FROM queen._running_partitions(r_from.queue_id, r_from.consumer_group, f.as_of) c
+        CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.id OFFSET 0) p
         WHERE p.queue_id = r_from.queue_id AND p.name >= r_from.name COLLATE "C" AND (p.name > f.last_partition COLLATE "C") IS NOT TRUE
         ORDER BY p.name
     LOOP

@@ -5,7 +5,7 @@ BEGIN
     RETURN queen._offsets(queen._offset_at_time(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, p_at), h.head_offset);
 END $$;
 
--- Returns the range of a partition in which the cursor and the times of the messages allow a match.
+-- Returns the offsets of a partition at which the cursor and the times of the messages allow a match.
 CREATE OR REPLACE FUNCTION queen._possible_offsets(f queen._job_filter, p_states text[], h queen.partition_head, c queen.log_consumers)
 RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
@@ -13,6 +13,7 @@ DECLARE
     v_low bigint := 0; -- a dead letter outlasts its message
     v_high bigint := h.head_offset;
     v_before timestamptz := least(f.to_at, f.arrived_before);
+    v_offsets int8multirange := queen._offsets(v_low, v_high);
 BEGIN
     IF p_states <@ '{pending,running,retrying}' THEN
         v_low := greatest(h.log_start, CASE WHEN c.next_due IS NULL THEN c.committed + 1 END);
@@ -22,18 +23,23 @@ BEGIN
             v_high := least(v_high, greatest(c.committed, c.batch_end, c.attempt_end, c.last_error_offset,
                 (SELECT m.at FROM queen._message_offsets(h.id, c.consumer_group, greatest(c.committed + 1, h.log_start), 1) m)));
         END IF;
-        IF v_low <= v_high AND f.from_at IS NOT NULL THEN
-            v_low := greatest(v_low, queen._offset_at_time(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, f.from_at));
+        v_offsets := queen._offsets(v_low, v_high);
+        IF 'running' = ANY (p_states) THEN
+            v_offsets := v_offsets + (
+                SELECT coalesce(range_agg(queen._just(d.at)), '{}') FROM queen._deferred_messages(h) d WHERE d.at >= h.log_start);
+        END IF;
+        IF NOT isempty(v_offsets) AND f.from_at IS NOT NULL THEN
+            v_offsets := v_offsets * queen._offsets_since(h, f.from_at);
         END IF;
     END IF;
-    IF v_low <= v_high AND v_before <= h.head_stamp THEN
-        v_high := least(v_high, queen._offset_at_time(h.id, h.log_start, h.head_offset, h.oldest_live_at, h.head_stamp, v_before) - 1);
+    IF NOT isempty(v_offsets) AND v_before <= h.head_stamp THEN
+        v_offsets := v_offsets - queen._offsets_since(h, v_before);
     END IF;
-    RETURN queen._offsets(v_low, v_high);
+    RETURN v_offsets;
 END $$;
 
 /*
- * Chooses the next offsets to examine from the range p_left, upward if p_step is 1 and downward if it is -1. It also
+ * Chooses the next offsets to examine from p_left, upward if p_step is 1 and downward if it is -1. It also
  * returns the offsets that follow them, and the cost of both finding and examining them. low is NULL if there are none.
  *
  * Bounds:    as _first_candidate. A window has at most 1000 offsets, and if payloads are read, about 4 MiB beyond its first segment.
@@ -80,5 +86,5 @@ BEGIN
         v_width := greatest(v_width / 4, 1);
     END LOOP;
     cost := cost + 10 + (high - low + 1) * v_weight;
-    rest := CASE WHEN p_step = 1 THEN queen._offsets(high + 1, upper(p_left) - 1) ELSE queen._offsets(lower(p_left), low - 1) END;
+    rest := p_left * CASE WHEN p_step = 1 THEN queen._offsets(high + 1, upper(p_left) - 1) ELSE queen._offsets(lower(p_left), low - 1) END;
 END $$;

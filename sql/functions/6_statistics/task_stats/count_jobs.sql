@@ -16,8 +16,9 @@ DECLARE
     v_has_cancellations boolean := (SELECT true FROM queen.log_cancellations k WHERE k.queue_id = p_queue_id LIMIT 1);
     r queen._job_counts;
 BEGIN
-    SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0), coalesce(sum(least(x.canceled, u.pending) + u.canceled + u.expired), 0),
-        coalesce(sum(u.running), 0), coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
+    SELECT coalesce(sum(greatest(u.pending - x.canceled, 0)), 0),
+        coalesce(sum(least(x.canceled, u.pending) - x.deferred + u.canceled + u.expired), 0),
+        coalesce(sum(u.running), 0) + coalesce(sum(x.deferred), 0), coalesce(sum(u.retrying), 0), coalesce(sum(u.postponed), 0), coalesce(sum(u.failing), 0), coalesce(sum(u.failures), 0),
         coalesce(sum(u.stuck), 0), coalesce(sum(greatest(u.due - x.canceled, 0)), 0),
         min(u.due_at) FILTER (WHERE u.pending + u.retrying + u.postponed > x.canceled), coalesce(sum(u.hung), 0),
         coalesce(sum(x.by_request + u.canceled), 0), coalesce(sum(x.unpassed - x.by_request + u.expired), 0), min(least(u.next_due_at, x.next_expiry))
@@ -64,6 +65,7 @@ BEGIN
     ) u
     CROSS JOIN LATERAL (
         SELECT count(DISTINCT k."offset") FILTER (WHERE k.consumer_group IN ('', p_group) OR k.expires_at <= p_at) AS canceled,
+            count(*) FILTER (WHERE k.mode = 'deferred' AND k.consumer_group = p_group) AS deferred, -- they are among the canceled
             count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND (k.consumer_group IN ('', p_group) OR k.expires_at <= p_at)) AS unpassed,
             count(DISTINCT k."offset") FILTER (WHERE k.is_unstarted AND k.consumer_group IN ('', p_group)) AS by_request,
             min(k.expires_at) FILTER (WHERE k.expires_at > p_at) AS next_expiry
