@@ -25,6 +25,16 @@ CREATE TABLE queen.api_keys (
 );
 CREATE UNIQUE INDEX api_keys_tenant_id_name_key ON queen.api_keys USING btree (tenant_id, name) WHERE (revoked_at IS NULL);
 
+-- The result of each step of an action by filters that has changed jobs, so that a repeated step changes nothing.
+CREATE TABLE queen.bulk_receipts (
+    tenant_id uuid NOT NULL,
+    step_id uuid NOT NULL,
+    result json NOT NULL,
+    created_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+    CONSTRAINT bulk_receipts_pkey PRIMARY KEY (tenant_id, step_id)
+) WITH (vacuum_truncate=off);
+CREATE INDEX bulk_receipts_created_at_idx ON queen.bulk_receipts USING btree (created_at);
+
 -- Clock readings with the transaction id drawn after each: a floor for stamps, and for the safe time when activity cannot be seen.
 CREATE TABLE queen.clock_marks (
     marked_at timestamp with time zone NOT NULL,

@@ -39,7 +39,7 @@ BEGIN EXECUTE format('SELECT count(*) FROM %s', p_table) INTO n; END $$`
 // untouchedTables have a row for each thing that an operator sets up or does, and none for a message. The workload
 // must write to every other table.
 var untouchedTables = []string{
-	"queen.api_keys", "queen.console_receipts", "queen.group_resets", "queen.kv_quota", "queen.label_subscriptions", "queen.log_hashes_upgrade",
+	"queen.api_keys", "queen.bulk_receipts", "queen.console_receipts", "queen.group_resets", "queen.kv_quota", "queen.label_subscriptions", "queen.log_hashes_upgrade",
 	"queen.sink_queues", "queen.sink_restores", "queen.system_state", "queen.tenant_role_names", "queen.tenant_roles",
 	"queen_streams.quota",
 	// These have a bounded number of rows for each queue, group or partition.

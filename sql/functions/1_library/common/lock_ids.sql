@@ -67,6 +67,12 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT hashtextextended(p_query_id::text || ':' || p_partition_id::text COLLATE "C", 0)
 $$;
 
+-- Makes a repeated step of a bulk action wait for its first run.
+CREATE OR REPLACE FUNCTION queen._bulk_step_lock(p_tenant_id uuid, p_step_id uuid) RETURNS bigint
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT hashtextextended(p_tenant_id::text || ':' || p_step_id::text COLLATE "C", 76)
+$$;
+
 -- Orders the commit of a push and its abandonment.
 CREATE OR REPLACE FUNCTION queen._push_call_lock(p_call_id bigint) RETURNS bigint
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$

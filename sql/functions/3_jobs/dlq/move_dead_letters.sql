@@ -16,7 +16,8 @@ CREATE OR REPLACE FUNCTION queen._move_dead_letters(
     p_only_group boolean,
     p_sealed_payload text,
     p_by_id boolean DEFAULT false, -- see _keep_outdated
-    p_include_caught boolean DEFAULT false
+    p_include_caught boolean DEFAULT false,
+    p_from_step text DEFAULT NULL -- to which the caller will rewind the jobs; see needs_rewind.sql
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
@@ -28,6 +29,9 @@ BEGIN
     v_replays := queen._keep_outdated(r_queue, v_replays, p_by_id);
     IF NOT (p_by_id OR p_include_caught) THEN
         v_replays := queen._keep_caught(v_replays);
+    END IF;
+    IF NOT p_by_id AND (r_queue.has_journals OR p_from_step IS NOT NULL) THEN
+        v_replays := queen._keep_unrewound(v_replays, p_from_step);
     END IF;
     v_replays := queen._reserve_replay_keys(r_queue, v_replays);
     v_replays := queen._wait_behind_busy(r_queue, v_replays);

@@ -74,7 +74,8 @@ COMMENT ON FUNCTION queen.redrive_dead_letters_step_v1(text, text, text, timesta
 'continue, pass the last row''s failed_at and dlq_id as p_after_failed_at and p_after_id until no rows are returned. '
 'Set p_to to the start time of the run, so that messages that fail again are not moved again. p_dry_run only reports '
 'what would move, and cannot predict duplicates. Each message goes only to the group that failed, or to every '
-'group of its queue if p_only_group is false. A child job whose parent has continued without it is kept, with the result caught.';
+'group of its queue if p_only_group is false. A child job whose parent has continued without it is kept, with the result caught. '
+'A job with steps that would fail again without a rewind is kept too, with the result failed.';
 
 /*
  * Replays dead letters to the partitions that they come from, or predicts the results in a dry run.
@@ -122,13 +123,14 @@ BEGIN
     RETURN QUERY
     SELECT u.id, v.result, coalesce(d.queue, ''), coalesce(d.partition, ''), coalesce(d.consumer_group, ''),
            coalesce(d.transaction_id, ''), coalesce(d.failed_at, 'epoch'), NULL::uuid, NULL::bigint,
-           CASE WHEN v.result = 'failed' THEN 'QN409' END,
-           CASE v.result WHEN 'failed' THEN d.replay_error WHEN 'caught' THEN d.caught_error
+           CASE WHEN d.rewind_error IS NOT NULL THEN 'QN400' WHEN v.result = 'failed' THEN 'QN409' END,
+           CASE v.result WHEN 'failed' THEN coalesce(d.rewind_error, d.replay_error) WHEN 'caught' THEN d.caught_error
                WHEN 'busy' THEN 'another session holds the partition; try again' END
     FROM (SELECT unnest(p_ids) EXCEPT SELECT unnest(v_moved)) u (id)
     LEFT JOIN LATERAL (
         SELECT l.id, q.name AS queue, p.name AS partition, l.consumer_group, l.transaction_id, l.failed_at,
                queen._caught_error(l) AS caught_error,
+               CASE WHEN q.has_journals THEN queen._rewind_error(l, p_from_step => NULL) END AS rewind_error,
                coalesce(queen._letter_error(l, q.encryption_enabled),
                    queen._only_group_error(p.id, queen._only_group(l, p_only_group))) AS replay_error
         FROM queen.log_dlq l
@@ -138,7 +140,8 @@ BEGIN
         OFFSET 0 -- one key lookup per id
     ) d ON true
     CROSS JOIN LATERAL (
-        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN d.caught_error IS NOT NULL THEN 'caught' WHEN NOT p_dry_run THEN 'busy'
+        SELECT CASE WHEN d.id IS NULL THEN 'gone' WHEN d.rewind_error IS NOT NULL THEN 'failed'
+            WHEN d.caught_error IS NOT NULL THEN 'caught' WHEN NOT p_dry_run THEN 'busy'
             WHEN d.replay_error IS NOT NULL THEN 'failed' ELSE 'movable' END AS result
     ) v;
 END $$;

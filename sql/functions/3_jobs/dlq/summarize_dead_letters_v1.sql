@@ -1,7 +1,7 @@
 /*
  * Builds the response of GET /api/v1/dlq/summary.
  *
- * Bounds:    the matching dead letters, and 100 small payloads of each cause; as _count_caught for 10,000.
+ * Bounds:    the matching dead letters, and 100 small payloads of each cause; as _count_left for 10,000.
  */
 CREATE OR REPLACE FUNCTION queen.summarize_dead_letters_v1(
     p_queue text DEFAULT NULL,
@@ -48,9 +48,8 @@ BEGIN
                           WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")))
                 ELSE (SELECT count(*) FROM matching) END,
             'sampled', t.n,
-            'caught', queen._count_caught(ARRAY(
-                SELECT unnest(g.ids) FROM (SELECT s.queue, array_agg(s.id) AS ids FROM sample s GROUP BY s.queue) g
-                WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q))),
+            'caught', l.caught,
+            'needRewind', l.unrewound,
             'causes', (
                 SELECT coalesce(json_agg(json_strip_nulls(json_build_object(
                     'signature', c.signature,
@@ -66,7 +65,10 @@ BEGIN
                               AND queen._records_completions(d.queue_id) OFFSET 0) n (name)
                         WHERE n.name IS NOT NULL))) ORDER BY c.n DESC, c.signature), '[]')
                 FROM (SELECT * FROM cause x ORDER BY x.n DESC, x.signature LIMIT 50) c))
-        FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t);
+        FROM (SELECT coalesce(sum(c.n), 0) AS n FROM cause c) t,
+            queen._count_left(ARRAY(
+                SELECT unnest(g.ids) FROM (SELECT s.queue, array_agg(s.id) AS ids FROM sample s GROUP BY s.queue) g
+                WHERE (SELECT queen._records_completions(q.id) FROM queen._named_queue(v_tenant, g.queue) q)), p_from_step => NULL) l);
 END $$;
 COMMENT ON FUNCTION queen.summarize_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text, uuid)
     IS

@@ -18,4 +18,5 @@ COMMENT ON PROCEDURE queen.cancel_jobs_v1(jsonb, boolean, timestamptz, uuid, big
 'Cancels the unfinished jobs that match a filter of search_jobs_v1, which must not be empty unless it has "all": true. The '
 'state retrying selects no postponed job. It commits after each 1,000 jobs, so call it outside of a transaction block. Jobs that '
 'are enqueued during the call, or from p_before on, are left alone. p_dry_run only counts. It returns how many jobs '
-'matched, how many it canceled, and how many of those a worker still has.';
+'matched, how many it canceled, and how many of those are still canceling. Unless the filter names their task, it leaves out '
+'the jobs of hooks and their descendants. If it names the state dead_letter, it also cancels the dead letters of tasks with on_cancel.';

@@ -11,7 +11,8 @@ CREATE OR REPLACE FUNCTION queen._parse_job_filter(p_tenant_id uuid, p_filter js
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_members CONSTANT text[] :=
-        '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all,includeCaught}';
+        '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all}'::text[]
+        || '{includeCaught,fromStep,actionId}';
     c_flags CONSTANT text[] := '{all,excludePostponed,strict,includeCaught}';
     f queen._job_filter;
     r record;
@@ -30,13 +31,15 @@ BEGIN
                 r.key || CASE WHEN r.value IN ('null', '""') THEN ' must not be empty' ELSE ' must be a string' END, r.key);
         ELSIF r.key = 'kind' AND r.value <> '"task"' THEN
             PERFORM queen._raise('QN400', 'kind must be task', 'kind');
-        ELSIF r.key IN ('queue', 'task', 'consumerGroup', 'partition') THEN
+        ELSIF r.key IN ('queue', 'task', 'consumerGroup', 'partition', 'fromStep') THEN
             PERFORM queen._check_name(p_filter ->> r.key, r.key);
         END IF;
     END LOOP;
     f.tenant_id := p_tenant_id;
     f.is_strict := p_filter @> '{"strict": true}';
     f.includes_caught := p_filter @> '{"includeCaught": true}';
+    f.from_step := p_filter ->> 'fromStep';
+    f.spares_hooks := false;
     f.only_tasks := p_filter ? 'kind' OR f.is_strict AND NOT p_filter ?| '{queue,task}';
     f.queue := p_filter ->> 'queue';
     f.consumer_group := p_filter ->> 'consumerGroup';
@@ -59,6 +62,8 @@ BEGIN
         WHEN f.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
     IF f.includes_caught AND p_states <> '{dead_letter}' THEN
         PERFORM queen._raise('QN400', 'includeCaught applies only to a redrive', 'includeCaught');
+    ELSIF f.from_step IS NOT NULL AND p_states <> '{dead_letter}' THEN
+        PERFORM queen._raise('QN400', 'fromStep applies only to a redrive', 'fromStep');
     ELSIF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
         PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
     END IF;

@@ -1,28 +1,63 @@
 -- What a dry run knows about the effects of an action on the runs that it has found.
 
 /*
- * Counts the jobs of runs that an action would leave as they are. It cannot foresee duplicates, or a redrive that fails.
+ * Counts the jobs of runs that an action would leave as they are, the caught children among those, and the children that it
+ * would cancel besides. It cannot foresee duplicates, or a redrive that fails.
  *
- * Bounds:    the jobs.
+ * Bounds:    the jobs, and as _count_left and _count_following.
  */
-CREATE OR REPLACE FUNCTION queen._count_unaffected(p_action text, f queen._job_filter, p_runs queen._job_run[]) RETURNS bigint
+CREATE OR REPLACE FUNCTION queen._preview_runs(p_action text, f queen._job_filter, p_runs queen._job_run[],
+    OUT unaffected bigint, OUT caught bigint, OUT children bigint)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_ids uuid[];
+    r_counts record;
+    r_left record;
+BEGIN
+    SELECT 0, 0, 0 INTO unaffected, caught, children;
+    IF p_action = 'retry' THEN
+        unaffected := (SELECT coalesce(sum(u.jobs - queen._count_backing_off(u, f.as_of)), 0) FROM unnest(p_runs) u);
+    ELSIF p_action = 'redrive' THEN
+        v_ids := ARRAY(
+            SELECT d.id FROM unnest(p_runs) u CROSS JOIN LATERAL queen._letters_of_run(f, u) d
+            WHERE f.from_step IS NOT NULL OR strpos(d.headers, 'regent-parent') > 0
+               OR (SELECT q.has_journals FROM queen.queues q WHERE q.id = u.queue_id));
+        r_counts := queen._count_left(v_ids, f.from_step);
+        caught := CASE WHEN f.includes_caught THEN 0 ELSE r_counts.caught END;
+        unaffected := r_counts.unrewound + caught;
+        IF f.from_step IS NOT NULL THEN
+            children := queen._count_following(f.tenant_id, queen._rewound_spawns(f, v_ids));
+        END IF;
+    ELSIF p_action = 'rerun' THEN -- under one run for each key, only a key's newest job runs again
+        unaffected := (
+            SELECT coalesce(sum(u.jobs - (SELECT h.head_offset <@ u.offsets FROM queen.partition_head h WHERE h.id = u.partition_id)::integer), 0)
+            FROM unnest(p_runs) u WHERE queen._job_key(u.name) IS NOT NULL AND queen._conflates(u.queue_id, u.consumer_group));
+    ELSE
+        -- A loop, because it changes elements of an array.
+        FOR r_left IN
+            SELECT l.run, count(*) AS jobs, range_agg(queen._just(l.at)) AS offsets
+            FROM queen._letters_to_cancel(f, p_runs) l WHERE NOT l.is_cancelable GROUP BY l.run
+        LOOP
+            unaffected := unaffected + r_left.jobs;
+            p_runs[r_left.run].offsets := (p_runs[r_left.run]).offsets - r_left.offsets;
+        END LOOP;
+        children := queen._count_following(f.tenant_id, queen._spawns_of_runs(p_runs), p_runs);
+    END IF;
+END $$;
+
+-- Returns the spawns that a redrive of dead letters with f.from_step would forget.
+CREATE OR REPLACE FUNCTION queen._rewound_spawns(f queen._job_filter, p_ids uuid[]) RETURNS queen.job_spawns[]
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    IF p_action = 'retry' THEN
-        RETURN (SELECT sum(u.jobs - queen._count_backing_off(u, f.as_of)) FROM unnest(p_runs) u);
-    ELSIF p_action = 'redrive' AND f.includes_caught IS NOT TRUE THEN
-        RETURN queen._count_caught(ARRAY(
-            SELECT d.id FROM unnest(p_runs) u CROSS JOIN LATERAL (
-                SELECT x.id FROM queen.log_dlq x
-                WHERE x.partition_id = u.partition_id AND x."offset" >= lower(u.offsets) AND x."offset" < upper(u.offsets)
-                  AND x."offset" <@ u.offsets AND x.consumer_group = u.consumer_group
-                  AND strpos(x.headers, 'regent-parent') > 0 OFFSET 0) d));
-    ELSIF p_action = 'rerun' THEN -- under one run for each key, only a key's newest job runs again
-        RETURN (
-            SELECT sum(u.jobs - (SELECT h.head_offset <@ u.offsets FROM queen.partition_head h WHERE h.id = u.partition_id)::integer)
-            FROM unnest(p_runs) u WHERE queen._job_key(u.name) IS NOT NULL AND queen._conflates(u.queue_id, u.consumer_group));
-    END IF;
-    RETURN 0;
+    RETURN ARRAY(
+        SELECT s.spawn FROM unnest(p_ids) u (id)
+        CROSS JOIN LATERAL (
+            SELECT unnest(queen._entries_to_rewind(x, f.from_step)) AS entry FROM queen.log_dlq x
+            WHERE x.id = u.id AND (f.includes_caught OR queen._caught_error(x) IS NULL)) e
+        CROSS JOIN LATERAL (
+            SELECT x FROM queen.job_spawns x
+            WHERE x.partition_id = (e.entry).partition_id AND x."offset" = (e.entry)."offset" AND x.name = (e.entry).name OFFSET 0) s (spawn)
+        WHERE (e.entry).kind = 'spawn');
 END $$;
 
 -- Counts the jobs of a run whose back-off _retry_runs would end.

@@ -21,7 +21,7 @@ BEGIN
         AND (jsonb_typeof(v_call -> 'args') = 'array' OR jsonb_typeof(v_call -> 'kwargs') = 'object') THEN left(v_call ->> 'task', 255) END;
 END $$;
 
--- Reports whether a queue is that of a failure hook. Its jobs have the payloads of the failed ones, and so name their Django
+-- Reports whether a queue is that of a hook. Its jobs have the payloads of the failed or canceled ones, and so name their Django
 -- tasks without belonging to them. This function and the next are inlined.
 CREATE OR REPLACE FUNCTION queen._is_hook(p_queue text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
@@ -30,7 +30,7 @@ $$;
 
 CREATE OR REPLACE FUNCTION queen._skips_hook(f queen._job_filter, p_queue text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
-    SELECT f.is_strict AND f.django_task IS NOT NULL AND queen._is_hook(p_queue)
+    SELECT (f.spares_hooks IS TRUE OR f.is_strict AND f.django_task IS NOT NULL) AND queen._is_hook(p_queue)
 $$;
 
 -- Reports whether a stored payload is encrypted. The function is inlined.

@@ -14,4 +14,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.redrive_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
 'Redrives the next dead letters whose jobs match a filter, each to the group that failed. It is called like '
-'cancel_jobs_step_v1, and also leaves the jobs alone that have failed after the first step.';
+'cancel_jobs_step_v1, and also leaves the jobs alone that have failed after the first step. To repeat the first '
+'step safely, pass p_before, or give the filter an actionId as for rerun_jobs_step_v1.';

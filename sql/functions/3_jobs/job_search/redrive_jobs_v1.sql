@@ -17,4 +17,5 @@ END $$;
 COMMENT ON PROCEDURE queen.redrive_jobs_v1(jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint) IS
 'Runs the dead letters that match a filter again. It is called like cancel_jobs_v1. If some are kept, for example '
 'because an unfinished job has the same unique key, a warning says why. A child whose parent has continued without it is '
-'kept unless the filter has "includeCaught": true.';
+'kept unless the filter has "includeCaught": true. With "fromStep", it rewinds each job as redrive_job_v1 does, and keeps those '
+'without that step. It also keeps a job with steps whose failure it would not forget.';

@@ -14,4 +14,5 @@ BEGIN
 END $$;
 COMMENT ON FUNCTION queen.rerun_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
 'Enqueues a new job for each of the next completed jobs of tasks that match a filter. It is called like cancel_jobs_step_v1. '
-'A step that is repeated enqueues its jobs again.';
+'Unless the filter names their task, it leaves out hooks and children. For a week, a step that is repeated only returns its result. '
+'The first step is recognized by its filter and p_before, or by the filter''s actionId, which is any text that is unique to the action.';

@@ -16,4 +16,6 @@ BEGIN
 END $$;
 COMMENT ON PROCEDURE queen.rerun_jobs_v1(jsonb, boolean, timestamptz, uuid, bigint, bigint, bigint) IS
 'Enqueues a new job, without an id, for each completed job of a task that matches a filter. It is called like cancel_jobs_v1. '
-'The task''s rules apply. kept counts the jobs to which they cannot be applied, and a warning says why.';
+'The task''s rules apply. kept counts the jobs to which they cannot be applied, and a warning says why. '
+'Unless the filter names their task, it leaves out hooks and children. For a week, a call with the same filter and the same '
+'p_before in the past continues the earlier one, and enqueues no job twice.';

@@ -104,7 +104,8 @@ DECLARE
     v_task_group text;
     r record;
 BEGIN
-    IF (f.django_task IS NOT NULL OR f.only_tasks) AND NOT r_queue.records_completions OR queen._skips_hook(f, r_queue.name) THEN
+    IF (f.django_task IS NOT NULL OR f.only_tasks) AND NOT r_queue.records_completions
+       OR r_queue.records_completions AND queen._skips_hook(f, r_queue.name) THEN
         RETURN '{}';
     ELSIF f.queue IS NOT NULL AND f.consumer_group IS NOT NULL AND NOT f.only_tasks THEN
         RETURN ARRAY[f.consumer_group];
@@ -137,7 +138,8 @@ CREATE OR REPLACE FUNCTION queen._includes_timers(f queen._job_filter, p_queue t
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
     IF NOT f.only_tasks AND (f.queue IS NOT NULL OR f.consumer_group IS NULL) THEN
-        RETURN queen._skips_hook(f, p_queue) IS NOT TRUE;
+        RETURN NOT EXISTS (
+            SELECT FROM queen._named_queue(f.tenant_id, p_queue) q WHERE queen._skips_hook(f, p_queue) AND queen._records_completions(q.id));
     END IF;
     RETURN (SELECT queen._job_groups(f, q) <> '{}' FROM queen.queues q WHERE q.id = (SELECT n.id FROM queen._named_queue(f.tenant_id, p_queue) n)) IS TRUE;
 END $$;
