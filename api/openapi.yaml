@@ -1770,6 +1770,10 @@ components:
           items:
             $ref: "#/components/schemas/DeadLetterCause"
           type: array
+        needRewind:
+          description: How many of the sampled ones are jobs with steps that a redrive leaves out, because they would fail again.
+          format: int64
+          type: integer
         sampled:
           description: How many of them, newest first, were grouped into causes; at most 10000.
           examples:
@@ -3470,9 +3474,13 @@ components:
             - "2026-07-30T09:12:44.011204Z"
           type: string
         canceling:
-          description: Those of the canceled jobs that a consumer has.
+          description: Those of the canceled jobs that a consumer has, or that wait for their children or their hook.
           examples:
             - 0
+          format: int64
+          type: integer
+        caught:
+          description: "With dryRun: those of the unaffected jobs that includeCaught would add to a redrive."
           format: int64
           type: integer
         changed:
@@ -3482,11 +3490,11 @@ components:
           format: int64
           type: integer
         children:
-          description: "With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel."
+          description: "With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation or a redrive with fromStep would cancel."
           format: int64
           type: integer
         kept:
-          description: The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
+          description: The jobs to which the action could not be applied, or that it has left out, such as caught children.
           examples:
             - 0
           format: int64
@@ -3518,7 +3526,7 @@ components:
           description: Why the first of those is kept.
           type: string
         unaffected:
-          description: "With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job."
+          description: "With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children and the jobs that need another fromStep, a cancellation the dead letters without on_cancel, and a rerun with one_run_per those whose key has a newer job."
           format: int64
           type: integer
       required:
@@ -3531,6 +3539,9 @@ components:
       type: object
     JobStepRequest:
       properties:
+        actionId:
+          description: Any text that is unique to this action, such as a UUID. For a week, a step that has changed jobs then only returns its result if it is repeated.
+          type: string
         after:
           description: The value of next from the previous step.
           type: string
@@ -3554,6 +3565,9 @@ components:
           type: boolean
         from:
           description: Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
+          type: string
+        fromStep:
+          description: "Redrive only: rewind each job to the step, wait or spawn with this name, and keep the jobs that have none. A step then has at most 100 jobs."
           type: string
         includeCaught:
           description: "Redrive only: also redrive the children whose parents have continued without them."
@@ -8384,7 +8398,7 @@ components:
           format: int64
           type: integer
         failed:
-          description: Kept, because the payload cannot be pushed.
+          description: Kept, because the payload cannot be pushed, or a job with steps would fail again without a rewind.
           examples:
             - 0
           format: int64
@@ -17956,7 +17970,7 @@ paths:
       x-access-level: admin
   /api/v1/dlq/redrive:
     post:
-      description: Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+      description: Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
       operationId: redrive-dead-letters
       requestBody:
         content:
@@ -19387,7 +19401,7 @@ paths:
       x-access-level: write-only
   /api/v1/jobs/cancel:
     post:
-      description: Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+      description: Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: cancel-jobs
       requestBody:
         content:
@@ -20090,7 +20104,7 @@ paths:
       x-access-level: read-only
   /api/v1/jobs/redrive:
     post:
-      description: Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+      description: Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: redrive-jobs
       requestBody:
         content:
@@ -20227,7 +20241,7 @@ paths:
       x-access-level: read-write
   /api/v1/jobs/rerun:
     post:
-      description: Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+      description: Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
       operationId: rerun-jobs
       requestBody:
         content:

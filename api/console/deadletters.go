@@ -149,8 +149,16 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
 		ui.Labeled("Failed", ui.Time(letter.FailedAt)),
 		ui.Labeled("Offset", ui.Unless(ofTask, ui.Optional(letter.Offset, original))), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Key", record),
-		ui.Labeled("Job", ui.Unless(!ofTask || letter.Offset == nil, ui.Link(withQuery("job", letterJob(letter)), ui.Text("Show its status and steps")))),
+		ui.Labeled("Job", ui.Unless(!ofTask || letter.Offset == nil, letterJobLinks(r, letter, ofTask))),
 	), err
+}
+
+// letterJobLinks leads to the job of a dead letter, and offers its cancellation if that runs a hook.
+func letterJobLinks(r *request, l wire.DeadLetter, ofTask bool) ui.Node {
+	address := letterJob(l)
+	return ui.Inline(ui.Link(withQuery("job", address), ui.Text("Show its status and steps")),
+		ui.If(ofTask && l.Offset != nil && runsHook(r, address.Get("reference"), l.ConsumerGroup),
+			r.button(ui.Danger, "Cancel job", "cancel-job", with(address, "return", "job"))))
 }
 
 // letterJob returns the parameters of the page of a dead letter's job, which can also rewind it.

@@ -13,7 +13,8 @@ const deadLetterStepSize = 500
 
 func redriveDialog(r *request) (ui.Dialog, error) {
 	return deadLetterDialog(r, "Redrive", "dlq redrive", func(summary wire.DeadLetterSummary) (int64, ui.Node) {
-		return summary.Caught, ui.Join(recipientsField(r), caughtField(summary.Caught, summary.Sampled < summary.Total))
+		return summary.Caught + summary.NeedRewind, ui.Join(leftOutNote(summary.NeedRewind, "redrive", ""), recipientsField(r),
+			caughtField(summary.Caught, summary.Sampled < summary.Total))
 	})
 }
 

@@ -61,9 +61,14 @@ func jobBadge(j wire.Job, postponed bool) ui.Node {
 	return ui.Badge(cmp.Or(jobTones[j.State], ui.Neutral), jobStateLabel(j.State))
 }
 
-func isRunning(j wire.Job) bool { return j.State == "running" || j.State == "canceling" }
+// isRunning reports whether a worker has a job. A canceling one may only wait for its children or its hook.
+func isRunning(j wire.Job) bool {
+	return j.State == "running" || j.State == "canceling" && (j.Why == nil || j.Why.Cause == "running")
+}
 
-func isUnfinished(j wire.Job) bool { return j.Waits() || isRunning(j) }
+func isUnfinished(j wire.Job) bool {
+	return j.Waits() || j.State == "running" || j.State == "canceling"
+}
 
 // hasFailed reports whether the last error of a job is the reason for its state.
 func hasFailed(j wire.Job, postponed bool) bool {
@@ -134,8 +139,7 @@ func jobButtons(r *request, j wire.Job, address url.Values) ui.Node {
 	return ui.Inline(signalButton(r, j),
 		ui.If(j.State == "retrying" && j.RunAt != nil && !isSuspended(j), r.button(ui.Neutral, "Retry now", "retry-job", address)),
 		ui.If(j.DeadLetterID != nil, r.button(ui.Neutral, "Redrive", "replay", params("id", orZero(j.DeadLetterID), "queue", j.Queue))),
-		rewindButton(r, j),
-		ui.If(isUnfinished(j) && j.State != "canceling", r.button(ui.Danger, "Cancel job", "cancel-job", address)))
+		rewindButton(r, j), cancelButton(r, j, address))
 }
 
 func jobDetails(r *request, j wire.Job) (ui.Node, error) {
@@ -175,13 +179,15 @@ func jobDuration(j wire.Job) ui.Node {
 	return nil
 }
 
-// whyWaiting says why a job does not run, and links to the page on which that can be changed.
+// whyWaiting says why a job does not run or is still canceling, and links to the page on which that can be changed.
 func whyWaiting(j wire.Job, ofTask bool) ui.Node {
 	if j.Why == nil {
 		return nil
 	}
 	var next ui.Node
 	switch cause := j.Why.Cause; {
+	case cause == "hook" && j.Why.BlockedBy != nil:
+		next = ui.LinkButton(link("job", "reference", *j.Why.BlockedBy), "Show the hook's job")
 	case j.Why.BlockedBy != nil:
 		next = ui.LinkButton(withQuery("job", jobAddress(*j.Why.BlockedBy, j.ConsumerGroup)), "Show that job")
 	case cause == "no_worker" && ofTask:
@@ -190,6 +196,9 @@ func whyWaiting(j wire.Job, ofTask bool) ui.Node {
 		next = ui.LinkButton(taskURL(j.Queue), "Show task")
 	case cause == "paused" || cause == "limit":
 		next = ui.LinkButton(link("queue", "queue", j.Queue), "Show queue")
+	}
+	if j.State == "canceling" {
+		return ui.Advice(ui.Warning, "Why it is not canceled yet: "+j.Why.Text, next)
 	}
 	tone := cmp.Or(map[string]ui.Tone{"no_worker": ui.Danger, "no_key": ui.Danger, "paused": ui.Warning}[j.Why.Cause], ui.Accent)
 	return ui.Advice(tone, "Why it does not run: "+j.Why.Text, next)
@@ -212,57 +221,30 @@ func jobOutput(_ *request, j wire.Job) (ui.Node, error) {
 	return ui.Payload(ui.AsJSON(j.Output)), nil
 }
 
-func jobCommand(r *request, verb string, j wire.Job) string {
-	if r.group() == "" {
-		return command("job "+verb, []string{j.Reference})
+func jobCommand(r *request, verb string, j wire.Job, flags ...string) string {
+	if r.group() != "" {
+		flags = append(flags, "--group", r.group())
 	}
-	return command("job "+verb, []string{j.Reference}, "--group", r.group())
-}
-
-func cancelJobDialog(r *request) (ui.Dialog, error) {
-	j, err := findJob(r)
-	if err != nil {
-		return ui.Dialog{}, err
-	}
-	others, err := previewCancellation(r, j.Reference, r.group())
-	effect := "It will not run again."
-	if !wire.IsInternalGroup(r.group()) && j.State != "scheduled" {
-		effect = "Group " + groupName(r.group()) + " does not receive it again. Other groups are not affected."
-	}
-	return ui.Dialog{Title: "Cancel job " + ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), Submit: "Cancel the job", Danger: true,
-		Command: jobCommand(r, "cancel", j),
-		Body: ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j, orZero(j.Details).Postponed))), ui.Notice(ui.Danger, effect+" A running handler is told to stop."),
-			canceledChildren(others.Children), ui.If(others.RunsHook, ui.Paragraph("The cancellation hook of its task then runs, and may undo its steps.")))}, err
+	return command("job "+verb, []string{j.Reference}, flags...)
 }
 
 func retryJobDialog(r *request) (ui.Dialog, error) {
 	j, err := findJob(r)
-	return ui.Dialog{Title: "Retry job " + ui.DisplayName(wire.Clip(j.TransactionID, excerptBytes)), Submit: "Retry", Command: jobCommand(r, "retry", j),
+	return ui.Dialog{Title: "Retry job " + jobTitle(j), Submit: "Retry", Command: jobCommand(r, "retry", j),
 		Body: ui.Paragraph("The job's back-off ends, and it goes to the next free worker.")}, err
 }
 
 // changeJob cancels or retries the job in the URL, and returns its status afterward.
-func changeJob(r *request, verb string) (wire.Job, error) {
+func changeJob(r *request, verb string, options ...string) (wire.Job, error) {
 	j, err := findJob(r)
 	if err != nil {
 		return j, err
 	}
-	return call[wire.Job](r, http.MethodPost, withQuery(apiPath("jobs/%s/"+verb, j.Reference), params("consumerGroup", r.group())), nil)
+	return call[wire.Job](r, http.MethodPost, withQuery(apiPath("jobs/%s/"+verb, j.Reference), with(params("consumerGroup", r.group()), options...)), nil)
 }
 
 func tooLate(j wire.Job) error {
 	return wire.NewError(http.StatusConflict, "", "Nothing was changed, because the job's state is now: "+jobStateLabel(j.State)+".")
-}
-
-func cancelJob(r *request) (outcome, error) {
-	j, err := changeJob(r, "cancel")
-	switch {
-	case err != nil || j.State == "canceled":
-		return outcome{summary: "Canceled the job."}, err
-	case j.State == "canceling":
-		return outcome{summary: "A worker has the job, and is told to stop."}, nil
-	}
-	return outcome{}, tooLate(j)
 }
 
 func retryJob(r *request) (outcome, error) {

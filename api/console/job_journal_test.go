@@ -249,6 +249,23 @@ func TestOperatorRewindsAJob(t *testing.T) {
 	require.Equal(t, http.StatusConflict, s.submit(other).Code)
 }
 
+func TestOperatorRewindsAllMatches(t *testing.T) {
+	s := newSite(t)
+	r, address := s.start("trips")
+	for _, entry := range []object{{"name": "hotel"}, {"name": "car", "error": "sold out"}, {"name": "undo"}} {
+		r.journal("record", entry)
+	}
+	r.ack(object{"status": "dlq", "error": "StepFailed: sold out (later steps have run, so a redrive needs from_step)"})
+	require.Regexp(t, "Nothing to redrive.*would fail again", s.text("redrive-jobs?task=trips"))
+	require.Regexp(t, "Redrive 0 of 1 dead letter.*would fail again", s.text("redrive?queue=trips"))
+	require.Contains(t, s.follow(s.get("jobs?task=trips&state=dead_letter"), "Rewind all").text(), "Repeat from")
+	require.Contains(t, s.text("rewind-jobs?task=trips&step=bus"), "lack this step")
+	preview := s.get("rewind-jobs?task=trips&step=hotel")
+	require.Contains(t, preview.text(), "--from-step hotel")
+	require.Contains(t, s.submit(preview).text(), "Redriven 1")
+	require.NotContains(t, s.text(address), "Step hotel")
+}
+
 func TestBulkRedriveOffersCaughtChildren(t *testing.T) {
 	s := newSite(t)
 	r, _ := s.start("trips")

@@ -76,6 +76,16 @@ func rewindJob(r *request) (outcome, error) {
 	return outcome{summary: "Rewound the job to “" + r.query.Get("step") + "”."}, err
 }
 
+// rewindJobsDialog asks for the step, and previews the redrive of all matches once it has one.
+func rewindJobsDialog(r *request) (ui.Dialog, error) {
+	if r.query.Get("step") != "" {
+		return redriveJobs.dialog(r)
+	}
+	return ui.Dialog{Title: "Rewind the dead letters of " + jobSubject(r), Submit: "Preview", Preview: true,
+		Body: ui.Field{Name: "step", Label: "Repeat from", Required: true,
+			Hint: "The name of a step, wait or spawn. If the jobs have undone steps, give the first of those."}}, nil
+}
+
 // caughtField lets a bulk redrive include the n children that it would leave out. If partial, it may have missed some.
 func caughtField(n int64, partial bool) ui.Node {
 	if n == 0 && !partial {

@@ -50,9 +50,11 @@ var (
 	cancelJobs = jobVerb{
 		name: "cancel", button: "Cancel all", submit: "Cancel the jobs", noun: "Cancellation", tone: ui.Danger,
 		states: []string{"scheduled", "pending", "running", "retrying", "postponed"},
-		effect: "They will not run, and running handlers are told to stop. This cannot be undone.",
+		effect: "They will not run, and running handlers are told to stop. With on_cancel, a running step ends first, and the hook " +
+			"then runs. This cannot be undone.",
 		counts: func(s wire.JobStep) []resultCount {
-			return []resultCount{{"Canceled", s.Changed - s.Canceling}, {"Told to stop", s.Canceling}, {"Already finished", s.Matched - s.Changed}}
+			return []resultCount{{"Canceled", s.Changed - s.Canceling}, {"Canceling", s.Canceling},
+				{"Kept", s.Kept}, {"Already finished", s.Matched - s.Changed - s.Kept}}
 		},
 	}
 )
@@ -72,6 +74,10 @@ func bulkJobButtons(r *request) ui.Node {
 			selected = append(selected, v.selectionButton(r))
 			buttons = append(buttons, r.button(v.tone, v.button, v.name+"-jobs", r.filters(append(jobFilters.names(), "group")...)))
 		}
+	}
+	if r.jobState() == "dead_letter" && (r.queue() == "" || r.task() != nil) {
+		scope := r.filters(append(jobFilters.names(), "group")...)
+		buttons = append(buttons, r.button(ui.Neutral, "Rewind all", "rewind-jobs", scope), r.button(ui.Danger, cancelJobs.button, "cancel-jobs", scope))
 	}
 	if r.jobState() == "completed" && (r.queue() == "" || r.task() != nil && (r.group() == "" || r.isTaskGroup())) {
 		buttons = append(buttons, r.button(ui.Neutral, rerunJobs.button, "rerun-jobs", r.filters(append(jobFilters.names(), "group")...)))
@@ -100,7 +106,7 @@ func jobStepRequest(query url.Values) wire.JobStepRequest {
 		Queue: query.Get("queue"), Task: query.Get("task"), State: query.Get("state"), Error: query.Get("error"),
 		Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
 		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"), Kind: query.Get("kind"),
-		ExcludePostponed: query.Has("excludePostponed")}
+		ExcludePostponed: query.Has("excludePostponed"), FromStep: query.Get("step")}
 }
 
 // preview adds up the steps of a dry run. The result has Next if the time did not suffice.
@@ -112,12 +118,15 @@ func (v jobVerb) preview(r *request, query url.Values) (sum wire.JobStep, err er
 		if err != nil {
 			return sum, err
 		}
+		if sum.Matched == 0 {
+			sum.Notes = step.Notes
+		}
 		for _, q := range step.Queues {
 			jobs[wire.JobStateCount{Queue: q.Queue, State: q.State}] += q.Jobs - q.Postponed
 			jobs[wire.JobStateCount{Queue: q.Queue, State: "postponed"}] += q.Postponed
 		}
 		sum.Matched, sum.Before, sum.Next, body.After = sum.Matched+step.Matched, step.Before, step.Next, step.Next
-		sum.Unaffected, sum.Children = sum.Unaffected+step.Unaffected, sum.Children+step.Children
+		sum.Unaffected, sum.Caught, sum.Children = sum.Unaffected+step.Unaffected, sum.Caught+step.Caught, sum.Children+step.Children
 		if step.Next == "" || time.Now().After(deadline) {
 			break
 		}
@@ -142,14 +151,15 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 	if v.isSelection(r) {
 		return v.selectionDialog(r)
 	}
-	query, err := jobQuery(r)
+	query, err := v.query(r)
 	if err != nil {
 		return ui.Dialog{}, err
 	}
 	preview, err := v.preview(r, query)
 	partial := preview.Next != ""
 	if err != nil || preview.Matched == 0 && !partial {
-		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Paragraph("No job that matches this filter is in a state to which this applies.")}, err
+		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Join(
+			ui.Paragraph("No job that matches this filter is in a state to which this applies."), paragraphs(preview.Notes))}, err
 	}
 	facts, flags := jobFilters.describe(query)
 	if jobStepRequest(query).ExcludePostponed {
@@ -158,11 +168,16 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 	if jobStepRequest(query).All {
 		facts, flags = append([]ui.Fact{ui.Labeled("Task", ui.Text("All tasks"))}, facts...), append(flags, "--all")
 	}
-	leftOut := ui.If(preview.Unaffected > 0, ui.Paragraph("This leaves out "+ui.Plural(preview.Unaffected, "matching job")+": "+wire.UnaffectedJobs(v.name)+"."))
-	if v.name == "redrive" {
-		leftOut = caughtField(preview.Unaffected, partial)
-	} else if preview.Unaffected == preview.Matched && !partial {
+	effect, step := v.effect, query.Get("step")
+	if step != "" {
+		facts, flags = append(facts, ui.Labeled("Repeat from", ui.Name(step))), append(flags, "--from-step", step)
+		effect += " Each forgets that entry of its journal and all later ones, and repeats them with new step keys."
+	}
+	leftOut := leftOutNote(preview.Unaffected-preview.Caught, v.name, step)
+	if preview.Unaffected-preview.Caught == preview.Matched && !partial {
 		return ui.Dialog{Title: "Nothing to " + v.name, Body: leftOut}, nil
+	} else if v.name == "redrive" {
+		leftOut = ui.Join(leftOut, caughtField(preview.Caught, partial))
 	}
 	return ui.Dialog{
 		Title:  capitalize(v.name) + " " + atLeast(partial) + affected(preview.Matched, preview.Unaffected, "job"),
@@ -171,9 +186,31 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		Body: ui.Join(ui.Facts(facts...), previewTable(preview.Queues),
 			ui.If(partial, ui.Join(ui.Hidden("partial", "true"),
 				ui.Notice(ui.Warning, "There was no time to examine all jobs. Every match is affected, even if it is not counted here."))),
-			ui.Notice(v.tone, v.effect+" Jobs that arrive later are left alone."),
+			ui.Notice(v.tone, effect+" Jobs that arrive later are left alone."), paragraphs(preview.Notes),
 			canceledChildren(preview.Children), leftOut, bulkFields(preview.Matched, "job", "0")),
 	}, nil
+}
+
+// query returns the filter in the URL, and the step to which a redrive rewinds.
+func (v jobVerb) query(r *request) (url.Values, error) {
+	query, err := jobQuery(r)
+	if step := r.query.Get("step"); step != "" && v.name == "redrive" && err == nil {
+		query.Set("step", step)
+	}
+	return query, err
+}
+
+// leftOutNote tells why an action leaves out n matches, if there are any.
+func leftOutNote(n int64, action, step string) ui.Node {
+	return ui.If(n > 0, ui.Paragraph("This leaves out "+ui.Plural(n, "matching job")+": "+wire.UnaffectedJobs(action, step)+"."))
+}
+
+func paragraphs(texts []string) ui.Node {
+	var nodes []ui.Node
+	for _, text := range texts {
+		nodes = append(nodes, ui.Paragraph(text))
+	}
+	return ui.Join(nodes...)
 }
 
 // affected counts the matches that an action changes, as in "3 jobs" or "1 of 3 jobs".
@@ -204,7 +241,7 @@ func (v jobVerb) step(r *request) (outcome, error) {
 	if v.isSelection(r) {
 		return v.applyToSelection(r)
 	}
-	query, err := jobQuery(r)
+	query, err := v.query(r)
 	if err = cmp.Or(err, r.require("before")); err != nil {
 		return outcome{}, err
 	}

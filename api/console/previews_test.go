@@ -239,7 +239,7 @@ func TestBulkPreviewsEqualTheirResults(t *testing.T) {
 		want           int
 	}{
 		"retry-jobs?queue=mail":                 {"", "Retry # of 5 jobs", []string{"Due now #"}, 3},
-		"cancel-jobs?queue=mail":                {"mail", "Cancel # job", []string{"Canceled #", "Told to stop #"}, 19},
+		"cancel-jobs?queue=mail":                {"mail", "Cancel # job", []string{"Canceled #", "Canceling #"}, 19},
 		"cancel-jobs?queue=mail&state=retrying": {"mail", "Cancel # job", []string{"Canceled #"}, 4},
 		"redrive-jobs?queue=mail":               {"", "Redrive # job", []string{"Redriven #"}, 3},
 		"rerun-jobs?queue=mail&state=completed": {"mail", "Rerun # job", []string{"Enqueued #"}, 2},

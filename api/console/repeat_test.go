@@ -105,6 +105,7 @@ func actionCases() map[string]actionCase {
 		"limit-group":         {prepare: log("limit-group" + group), form: []string{"concurrency", "2"}, changes: controlChanges},
 		"dead-letter-message": {prepare: log("dead-letter-message" + group + "&partition=orders&offset=1"), changes: groupChanges},
 		"cancel-job":          {prepare: job("cancel-job?reference=REF", failed)},
+		"force-cancel-job":    {prepare: job("force-cancel-job?reference=REF", failed)},
 		"cancel-job that is scheduled": {changes: map[string]func(site){"moved to another time": delayBy(7_200_000)}, prepare: func(s site) string {
 			s.defineTask("orders")
 			delayBy(3_600_000)(s)
@@ -126,6 +127,7 @@ func actionCases() map[string]actionCase {
 		"cancel-jobs selected":  {prepare: job("cancel-jobs?selected=true&id=REF", failed), ifGone: "no longer applied to 1 job"},
 		"redrive-jobs":          {prepare: job("redrive-jobs?queue=orders", dead)},
 		"redrive-jobs selected": {prepare: job("redrive-jobs?selected=true&id=REF", dead), ifGone: "no longer applied to 1 job", changes: failsAgain},
+		"rewind-jobs":           {prepare: job("rewind-jobs?queue=orders&step=quote", dead)},
 		"rerun-jobs":            {prepare: job("rerun-jobs?queue=orders", completed)},
 		"replay":                {prepare: letter("replay"), ifGone: "1 no longer existed"},
 		"delete-dead-letters":   {prepare: letter("delete-dead-letters"), ifGone: "1 no longer existed"},
@@ -320,7 +322,7 @@ func (s site) consoleConfig() console.Config {
 func TestBulkTotalsAfterLostResponses(t *testing.T) {
 	for action, c := range map[string]struct{ status, route, afterOutage, pending string }{
 		"redrive":    {"dlq", "/dlq/redrive", "finished.*Processed at least 3 of 4", "4"},
-		"rerun-jobs": {"completed", "/jobs/rerun", "may have taken effect", "2"},
+		"rerun-jobs": {"completed", "/jobs/rerun", "finished.*Processed at least 4 of 4", "4"},
 	} {
 		prepare := func(t *testing.T) (site, response) {
 			s := newSite(t)

@@ -27,6 +27,8 @@ type DeadLetterSummary struct {
 	Sampled int64             `json:"sampled" doc:"How many of them, newest first, were grouped into causes; at most 10000." example:"5000"`
 	Caught  int64             `json:"caught,omitempty" doc:"How many of those are child jobs that a redrive leaves out without includeCaught."`
 	Causes  []DeadLetterCause `json:"causes" doc:"The 50 most frequent, most frequent first."`
+
+	NeedRewind int64 `json:"needRewind,omitempty" doc:"How many of the sampled ones are jobs with steps that a redrive leaves out, because they would fail again."`
 }
 
 // DeadLetterCause counts the dead letters whose errors differ only in ids, dates and numbers.
@@ -55,7 +57,7 @@ type DeadLetterBatchRequest struct {
 type RedriveResponse struct {
 	Moved     int              `json:"moved" doc:"Appended to their partitions and deleted." example:"500"`
 	Duplicate int              `json:"duplicate" doc:"Kept, because the partition already has the transactionId, or an unfinished job has the unique key." example:"0"`
-	Failed    int              `json:"failed" doc:"Kept, because the payload cannot be pushed." example:"0"`
+	Failed    int              `json:"failed" doc:"Kept, because the payload cannot be pushed, or a job with steps would fail again without a rewind." example:"0"`
 	Busy      int              `json:"busy" doc:"Kept, because another session held a lock. Another redrive can move them." example:"0"`
 	Caught    int              `json:"caught,omitempty" doc:"Left out without includeCaught, and not listed in kept: child jobs whose parents have continued without them."`
 	Gone      int              `json:"gone" doc:"Redriven or deleted concurrently." example:"0"`

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/json"
 	"time"
 )
@@ -57,7 +58,9 @@ type JobStepRequest struct {
 	Limit  *int32 `json:"limit,omitempty" minimum:"1" maximum:"5000" doc:"Jobs in this step. The default is 1000." example:"1000"`
 	After  string `json:"after,omitempty" doc:"The value of next from the previous step."`
 
-	IncludeCaught bool `json:"includeCaught,omitempty" doc:"Redrive only: also redrive the children whose parents have continued without them."`
+	IncludeCaught bool   `json:"includeCaught,omitempty" doc:"Redrive only: also redrive the children whose parents have continued without them."`
+	FromStep      string `json:"fromStep,omitempty" doc:"Redrive only: rewind each job to the step, wait or spawn with this name, and keep the jobs that have none. A step then has at most 100 jobs."`
+	ActionID      string `json:"actionId,omitempty" doc:"Any text that is unique to this action, such as a UUID. For a week, a step that has changed jobs then only returns its result if it is repeated."`
 
 	Strict     bool   `json:"strict,omitempty" doc:"Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all."`
 	Parameters string `json:"parameters,omitempty" doc:"As in POST /api/v1/jobs/query."`
@@ -67,8 +70,8 @@ type JobStepRequest struct {
 type JobStep struct {
 	Matched   int64           `json:"matched" doc:"The jobs that this step has found." example:"1000"`
 	Changed   int64           `json:"changed" doc:"Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept." example:"1000"`
-	Canceling int64           `json:"canceling" doc:"Those of the canceled jobs that a consumer has." example:"0"`
-	Kept      int64           `json:"kept" doc:"The jobs that could not be redriven or enqueued again, or that are left out without includeCaught." example:"0"`
+	Canceling int64           `json:"canceling" doc:"Those of the canceled jobs that a consumer has, or that wait for their children or their hook." example:"0"`
+	Kept      int64           `json:"kept" doc:"The jobs to which the action could not be applied, or that it has left out, such as caught children." example:"0"`
 	Reason    string          `json:"reason,omitempty" doc:"Why the first of those is kept."`
 	Queues    []JobStateCount `json:"queues" doc:"The jobs that it has found, by queue and state."`
 	Before    string          `json:"before" doc:"The time from which on later jobs are left alone." example:"2026-07-30T09:12:44.011204Z"`
@@ -76,8 +79,9 @@ type JobStep struct {
 	Notes     []string        `json:"notes,omitempty" doc:"Sentences that tell why the filter may have missed jobs."`
 	Postponed int64           `json:"postponed,omitempty" doc:"Those of the matched jobs that were only postponed, and had not failed."`
 
-	Unaffected int64 `json:"unaffected,omitempty" doc:"With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job."`
-	Children   int64 `json:"children,omitempty" doc:"With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel."`
+	Unaffected int64 `json:"unaffected,omitempty" doc:"With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children and the jobs that need another fromStep, a cancellation the dead letters without on_cancel, and a rerun with one_run_per those whose key has a newer job."`
+	Caught     int64 `json:"caught,omitempty" doc:"With dryRun: those of the unaffected jobs that includeCaught would add to a redrive."`
+	Children   int64 `json:"children,omitempty" doc:"With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation or a redrive with fromStep would cancel."`
 }
 
 // JobStateCount counts the matching jobs of a queue that have one state.
@@ -108,13 +112,17 @@ func (f JobFilter) Document(all bool) ([]byte, error) {
 
 // WithOptions adds the options of the action to a result of Document.
 func (r JobStepRequest) WithOptions(filter []byte) ([]byte, error) {
-	if !r.IncludeCaught {
-		return filter, nil
+	options, err := json.Marshal(struct {
+		IncludeCaught bool   `json:"includeCaught,omitempty"`
+		FromStep      string `json:"fromStep,omitempty"`
+		ActionID      string `json:"actionId,omitempty"`
+	}{r.IncludeCaught, r.FromStep, r.ActionID})
+	if err != nil || string(options) == "{}" {
+		return filter, err
 	}
 	var members map[string]json.RawMessage
-	if err := json.Unmarshal(filter, &members); err != nil {
-		return nil, err
+	if err := cmp.Or(json.Unmarshal(filter, &members), json.Unmarshal(options, &members)); err != nil {
+		return nil, BadField("match", "is nested too deeply")
 	}
-	members["includeCaught"] = json.RawMessage("true")
 	return json.Marshal(members)
 }

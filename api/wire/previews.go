@@ -24,11 +24,15 @@ type CancellationPreview struct {
 	RunsHook bool  `json:"runsHook" doc:"Whether the cancellation hook of its task would run, because the job has begun its steps."`
 }
 
-// UnaffectedJobs describes the jobs that JobStep.Unaffected counts for the action retry, redrive or rerun.
-func UnaffectedJobs(action string) string {
+// UnaffectedJobs describes the jobs that JobStep.Unaffected counts for an action, other than the caught children.
+func UnaffectedJobs(action, fromStep string) string {
+	if fromStep != "" {
+		return "those that lack this step, or have failed before it"
+	}
 	return map[string]string{
+		"cancel":  "the dead letters whose task has no on_cancel",
 		"retry":   "those that are already due, or are in a sleep or a wait",
-		"redrive": "the child jobs whose parents have continued without them",
+		"redrive": "those that would fail again unless they are rewound to a step",
 		"rerun":   "those whose key has a newer job",
 	}[action]
 }

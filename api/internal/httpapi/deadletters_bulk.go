@@ -29,7 +29,8 @@ func (h *letterBulkHandler) register(api *router) {
 		OperationID: "redrive-dead-letters", Method: http.MethodPost, Path: "/api/v1/dlq/redrive", Tags: []string{"dead letters"},
 		Summary: "Move matching dead letters back to their queues",
 		Description: "Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups " +
-			"is true. A dead letter moves only once, so it is safe to repeat a step." + steps,
+			"is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would " +
+			"fail again is kept; POST /api/v1/jobs/redrive can rewind it." + steps,
 		RequestBody: requiredBody("The filter and position.", example), SkipValidateBody: true,
 	}, h.redrive)
 	route(api, auth.Admin, huma.Operation{

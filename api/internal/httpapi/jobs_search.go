@@ -81,13 +81,18 @@ func (h *jobSearchHandler) register(api *router) {
 			wire.LocatedJobs{References: []string{wire.Reference("emails", "Default-0", "welcome-7", wire.AtOffset(1090))}})},
 	}, h.locate)
 	const repeatable = " It is safe to repeat a step."
+	const repeatableLater = " It is safe to repeat a step that has actionId, after, or the before of a dry run."
 	for _, action := range []struct{ name, summary, description string }{
 		{"retry", "End the back-offs of matching jobs", "Applies to retrying jobs, which include the postponed ones unless excludePostponed is set." + repeatable},
 		{"cancel", "Cancel matching jobs", "Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to " +
-			"scheduled ones only if state names them, because they are canceled for all groups." + repeatable},
-		{"redrive", "Redrive matching jobs", "Applies to dead letters. Only the group that failed receives the new message." + repeatable},
+			"scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels " +
+			"the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and " +
+			"their descendants." + repeatable},
+		{"redrive", "Redrive matching jobs", "Applies to dead letters. Only the group that failed receives the new message. It keeps a job " +
+			"with steps that would fail again, unless fromStep rewinds it." + repeatableLater},
 		{"rerun", "Enqueue matching jobs again", "Applies to the completed jobs of tasks. Each gets a new job without an id, under " +
-			"the rules of its task. A step that is repeated enqueues its jobs again."},
+			"the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with " +
+			"the same filter and before continues the earlier one." + repeatableLater},
 	} {
 		route(api, auth.ReadWrite, huma.Operation{
 			OperationID: action.name + "-jobs", Method: http.MethodPost, Path: "/api/v1/jobs/" + action.name, Tags: tags,
@@ -194,7 +199,8 @@ func djangoTask(payload string) string {
 func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepInput) (*typedReply[wire.JobStep], error) {
 	request := in.Body
 	before, invalid := timeParam(request.Before).parse("before")
-	invalid = cmp.Or(checkMembers[wire.JobStepRequest](in.RawBody), invalid)
+	invalid = cmp.Or(checkMembers[wire.JobStepRequest](in.RawBody), invalid,
+		checkTexts(named{"fromStep", request.FromStep}, named{"actionId", request.ActionID}))
 	if invalid != nil {
 		return nil, invalid
 	}

@@ -45,16 +45,17 @@ unique key an unfinished job holds is a duplicate, and a child job whose parent 
 continued without it is caught. Progress is written to standard error. After an
 interruption, run it again to move the rest.
 
-To select dead letters by task or payload, use regent job redrive.
+A job with steps that would fail again is kept as failed. To rewind it, or to select
+dead letters by task or payload, use regent job redrive.
 
 Requires --yes. Exits with code 1 if any dead letter was kept and 4 if none
 matched.
 
 --dry-run lists what would be moved, but cannot predict duplicates. With --url
-it also cannot detect caught children, lost or damaged payloads, a missing
-encryption key or a group that cannot receive the message, and reports them as
-movable. With --dsn, plaintext for an encrypted queue is reported as failed,
-because only a server can encrypt it.`,
+it also cannot detect caught children, jobs that need a rewind, lost or damaged
+payloads, a missing encryption key or a group that cannot receive the message, and
+reports them as movable. With --dsn, plaintext for an encrypted queue is reported
+as failed, because only a server can encrypt it.`,
 		Example: `  regent dlq redrive orders --group billing --error 'timeout' --dry-run
   regent dlq redrive orders --group billing --error 'timeout' --rate 50 --yes
   regent dlq redrive --all --since '2h ago' --yes -o ndjson`,

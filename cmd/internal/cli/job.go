@@ -25,17 +25,26 @@ the reference that its push or timer returned. If several have the id, give --qu
 --partition and --id.
 
 Without --group, it reports the task's group, or else the group that is furthest
-behind. Of a job that waits, it says why, and of a child job it names the parent.
-It exits with 4 if the state is unknown.`,
+behind. Of a job that waits or is canceling, it says why, and of a child job it names
+the parent. It exits with 4 if the state is unknown.`,
 			Example: `  regent job status --queue orders --partition customer-17 --id order-4711`,
 		}),
 		jobCmd(client.JobCancel, &cobra.Command{
 			Short: "Cancel one job, or all that match",
 			Long: `Cancel stops further deliveries of a job. The state canceling means that a consumer
-has it. It exits with 4 if the job is unknown or had already finished.
+has it, or that it waits for its children or its hook on_cancel; regent job status
+says which. It exits with 4 if the job is unknown or had already finished.
+
+A job whose task has on_cancel is not interrupted, and can be canceled even as a dead
+letter. --force interrupts whatever still runs of one job, its descendants and its
+hook, and skips their hooks, so nothing is undone.
+
+Filters select dead letters only with --state dead_letter. With --all, they leave out
+the jobs of the hooks on_cancel and on_failure, and their descendants.
 
 ` + bulkHelp,
-			Example: `  regent job cancel --task send_email --field campaign=spring --dry-run`,
+			Example: `  regent job cancel --task send_email --field campaign=spring --dry-run
+  regent job cancel trip-4711 --force`,
 		}),
 		jobCmd(client.JobRetry, &cobra.Command{
 			Short: "End the back-off of one job, or of all that match",
@@ -57,10 +66,16 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		fl.Lookup("group").Usage += " (default: all)"
 		bulk.addFlags(cmd)
 	}
+	var force bool
+	if action == client.JobCancel {
+		fl.BoolVar(&force, "force", false, "interrupt one job and its descendants, and skip their hooks on_cancel")
+	}
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		single := len(args) > 0 || fl.Changed("id")
 		if single && bulk.isRequested() {
 			return errors.New("filters, --all, --dry-run and --yes apply to many jobs, so they exclude REFERENCE and --id")
+		} else if !single && force {
+			return errors.New("--force applies to one job; give its ID or REFERENCE")
 		} else if !single && action != client.JobStatus && (bulk.isRequested() || fl.Changed("queue")) {
 			bulk.Queue, bulk.ConsumerGroup = selector.queue, *group
 			if fl.Changed("partition") {
@@ -72,9 +87,9 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		job, err := applyToJob(cmd.Context(), c, action, reference, *group)
+		job, err := applyToJob(cmd.Context(), c, action, reference, *group, force)
 		if other := selector.djangoReference(); err == nil && job.State == "unknown" && other != "" {
-			job, err = applyToJob(cmd.Context(), c, action, other, *group)
+			job, err = applyToJob(cmd.Context(), c, action, other, *group, force)
 		}
 		if err != nil {
 			return fmt.Errorf("job %s: %w", action, err)
@@ -87,8 +102,10 @@ func jobCmd(action client.JobAction, cmd *cobra.Command) *cobra.Command {
 }
 
 // applyToJob returns the status of a job after an action. It does not retry a job that would only wait again.
-func applyToJob(ctx context.Context, c client.Client, action client.JobAction, reference, group string) (wire.Job, error) {
-	if action == client.JobRetry {
+func applyToJob(ctx context.Context, c client.Client, action client.JobAction, reference, group string, force bool) (wire.Job, error) {
+	if force {
+		return c.ForceCancel(ctx, reference, group)
+	} else if action == client.JobRetry {
 		if job, err := c.Job(ctx, client.JobStatus, reference, group); err != nil || isSuspended(job) {
 			return job, err
 		}
@@ -105,6 +122,8 @@ func withoutEffect(action client.JobAction, job wire.Job) error {
 	switch state := job.State; {
 	case state == "unknown":
 		return term.NothingToDo("the job was not found; retention may have deleted it")
+	case action == client.JobCancel && state == "dead_letter":
+		return term.NothingToDo("the job had already finished, and stays a dead letter because its task has no on_cancel")
 	case action == client.JobCancel && state != "canceled" && state != "canceling":
 		return term.NothingToDo("the job had already finished")
 	case action == client.JobRetry && state == "dead_letter":
@@ -137,7 +156,11 @@ func jobTable(job wire.Job) term.Table {
 	row("state", stateWord(job))
 	if job.Why != nil {
 		row("why", job.Why.Text)
-		row("behind", client.Deref(job.Why.BlockedBy))
+		if job.Why.Cause == "hook" {
+			row("hook", client.Deref(job.Why.BlockedBy))
+		} else {
+			row("behind", client.Deref(job.Why.BlockedBy))
+		}
 	} else if job.Limited {
 		row("limited", "its partition is at a limit")
 	}

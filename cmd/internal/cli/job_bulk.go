@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dustin/go-humanize"
+	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"regent.local/regent/api/wire"
@@ -29,8 +30,12 @@ type jobBulk struct {
 	action           client.JobAction
 	all, dryRun, yes bool
 	includeCaught    bool
+	fromStep         string
 	after            string // continues a rerun
 }
+
+// firstStep precedes the id of a rerun in a value of --after, if its first step has not returned a position.
+const firstStep = "start:"
 
 func (b *jobBulk) addFlags(cmd *cobra.Command) {
 	b.add(cmd)
@@ -56,7 +61,8 @@ func newJobRerunCmd() *cobra.Command {
 		Long: `Rerun enqueues a new job for each completed job of a task that matches the filters
 of regent job list. It needs --task, --queue or --all. The new job has the same
 arguments, key and headers, and no id. The task's rules apply, so a unique job is
-enqueued only once.
+enqueued only once. With --all, it leaves out the jobs of the hooks on_cancel and
+on_failure, and child jobs, which the new job of their parent spawns anew.
 
 It first shows how many jobs match, and asks unless you give --yes. It then works
 in short steps. If it is interrupted, it prints the value of --after with which to
@@ -81,10 +87,14 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	if (cmp.Or(b.Task, b.Queue) == "") != b.all {
 		return errors.New("give --task or --queue, or --all for every queue")
 	}
-	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after, IncludeCaught: b.includeCaught}
+	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after, IncludeCaught: b.includeCaught, FromStep: b.fromStep,
+		ActionID: uuid.NewString()}
+	if id, ok := strings.CutPrefix(b.after, firstStep); ok {
+		request.ActionID, request.After = id, ""
+	}
 	if b.after != "" { // the user has confirmed the first part
 		done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " found" })
-		return b.report(cmd, format, wire.JobStep{}, done, err)
+		return b.report(cmd, format, request, wire.JobStep{}, done, err)
 	}
 	request.DryRun = true
 	preview, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Count(matched, "job") + " counted" })
@@ -105,7 +115,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 	}
 	request.DryRun, request.Before = false, preview.Before
 	done, err := b.steps(cmd.Context(), c, request, func(matched int64) string { return term.Bar(matched, preview.Matched) })
-	return b.report(cmd, format, preview, done, err)
+	return b.report(cmd, format, request, preview, done, err)
 }
 
 // notes returns what the table of a preview does not show.
@@ -115,8 +125,12 @@ func (b *jobBulk) notes(preview wire.JobStep) []string {
 		notes = append(notes, fmt.Sprintf("The retrying jobs include %s. To leave them alone, add --exclude-postponed.",
 			term.Count(preview.Postponed, "postponed job")))
 	}
-	if preview.Unaffected > 0 {
-		notes = append(notes, fmt.Sprintf("This leaves out %s: %s.", term.Count(preview.Unaffected, "matching job"), wire.UnaffectedJobs(string(b.action))))
+	if others := preview.Unaffected - preview.Caught; others > 0 {
+		notes = append(notes, fmt.Sprintf("This leaves out %s: %s.", term.Count(others, "matching job"), wire.UnaffectedJobs(string(b.action), b.fromStep)))
+	}
+	if preview.Caught > 0 {
+		notes = append(notes, fmt.Sprintf("This leaves out %s: the child jobs whose parents have continued without them.",
+			term.Count(preview.Caught, "matching job")))
 	}
 	if preview.Children > 0 {
 		notes = append(notes, fmt.Sprintf("This also cancels their %s.", term.Count(preview.Children, "unfinished child job")))
@@ -125,11 +139,11 @@ func (b *jobBulk) notes(preview wire.JobStep) []string {
 }
 
 // report prints what the steps have done, and returns the error of the command. err is that of the steps.
-func (b *jobBulk) report(cmd *cobra.Command, format term.Format, preview, done wire.JobStep, err error) error {
+func (b *jobBulk) report(cmd *cobra.Command, format term.Format, request wire.JobStepRequest, preview, done wire.JobStep, err error) error {
 	printErr := format.Print(cmd, done, func() term.Table { return term.Lines(b.summary(done)) })
 	switch {
-	case err != nil && b.action == client.JobRerun && done.Next != "":
-		return fmt.Errorf("job rerun stopped: %w; to continue, add --after %s", err, done.Next)
+	case err != nil && b.action == client.JobRerun:
+		return fmt.Errorf("job rerun stopped: %w; to continue, add --after %s", err, cmp.Or(done.Next, firstStep+request.ActionID))
 	case term.Interrupted(cmd.Context(), err):
 		return fmt.Errorf("job %s stopped: interrupted; run the command again to continue", b.action)
 	case err != nil:
@@ -171,6 +185,7 @@ func (b *jobBulk) steps(ctx context.Context, c client.Client, request wire.JobSt
 		total.Kept += step.Kept
 		total.Postponed += step.Postponed
 		total.Unaffected += step.Unaffected
+		total.Caught += step.Caught
 		total.Children += step.Children
 		total.Reason, total.Before = cmp.Or(total.Reason, step.Reason), step.Before
 		for _, count := range step.Queues {
@@ -206,7 +221,7 @@ func (b *jobBulk) summary(done wire.JobStep) string {
 	}
 	text := term.Count(done.Changed, "job") + " " + verb
 	if done.Canceling > 0 {
-		text += ", " + humanize.Comma(done.Canceling) + " of them still with a worker"
+		text += ", " + humanize.Comma(done.Canceling) + " of them still canceling"
 	}
 	if unchanged := done.Matched - done.Changed - done.Kept; unchanged > 0 {
 		text += "; " + humanize.Comma(unchanged) + " " + others

@@ -135,12 +135,55 @@ func TestJobRedriveRewinds(t *testing.T) {
 		require.Contains(t, s.run(1, "job redrive Q"), "only a dead letter")
 		s.pipe(0, message, "ack - --status dlq")
 		require.Contains(t, s.run(1, "job redrive Q --from-step car"), `no step, wait or spawn "car"`)
-		require.Contains(t, s.run(1, "job redrive --task Q --from-step hotel --yes"), "applies to one job")
 		require.Contains(t, s.run(1, "job redrive Q --error x"), "apply to many jobs")
 		const entries = `^EFFECT .*\nkept .* quote .*\nforgotten .* hotel .*\nforgotten .* undo .*\n`
 		require.Regexp(t, entries+"nothing was changed", s.run(0, "job redrive Q --from-step hotel --dry-run -o table"))
 		require.Regexp(t, entries+"the job is redriven", s.run(0, "job redrive --queue Q --id Q --from-step hotel -o table"))
 		require.NotContains(t, s.run(0, "job journal Q -o table"), "hotel")
+	})
+}
+
+func TestRedriveByFiltersRewinds(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		_, message, lease := s.startWithSteps()
+		s.post("journal/record", lease, object{"name": "hotel"})
+		s.post("journal/record", lease, object{"name": "car", "error": "sold out"})
+		s.post("journal/record", lease, object{"name": "undo"})
+		s.pipe(0, message, "ack - --status dlq --error", "StepFailed: sold out (later steps have run, so a redrive needs from_step)")
+		require.Contains(t, s.run(0, "job redrive --task Q --dry-run"), "leaves out 1 matching job: those that would fail again")
+		for _, redrive := range []string{"job redrive --task Q --yes", "dlq redrive Q --yes", "dlq redrive Q --yes --include-caught"} {
+			require.Contains(t, s.run(1, redrive), "it would fail again")
+		}
+		require.Contains(t, s.run(1, "job redrive --task Q --from-step bus --yes"), `no step, wait or spawn "bus"`)
+		require.Contains(t, s.run(1, "job redrive --task Q --yes --from-step", ""), "--from-step is empty")
+		require.Contains(t, s.run(0, "job redrive --task Q --from-step hotel --yes -o table"), "1 job redriven")
+		require.NotContains(t, s.run(0, "job journal Q -o table"), "hotel")
+	})
+}
+
+func TestJobCancelWaitsForTheHookUnlessForced(t *testing.T) {
+	eachBackend(t, func(s session) {
+		t := s.t
+		s.post("resources/queues/" + s.name + ".on_cancel/definition")
+		s.post("resources/queues/"+s.name+"/definition", object{"jobs": object{"onCancel": true}})
+		for _, id := range []string{"alone", "matched"} {
+			s.run(0, "job enqueue Q --id", id)
+			s.pipe(0, s.run(0, "pop Q -o ndjson"), "ack - --status dlq")
+		}
+		s.run(4, "job cancel --task Q --yes")
+		require.Regexp(t, `state: +canceling`, s.run(0, "job cancel --queue Q --id alone -o table"))
+		require.Contains(t, s.run(0, "job cancel --task Q --state dead_letter --yes -o table"), "1 job canceled, 1 of them still canceling")
+		for range 2 {
+			s.run(0, "pop Q.on_cancel --batch 1 --lease 1h --wait 1m")
+		}
+		require.Regexp(t, `why: +.*hook.*\nhook: +\S+`, s.run(0, "job status --queue Q --id alone -o table"))
+
+		require.Contains(t, s.run(1, "job cancel --task Q --force --yes"), "--force applies to one job")
+		s.run(0, "job cancel --queue Q --id alone --force")
+		require.Eventually(t, func() bool {
+			return strings.Count(s.run(0, "job list --task Q.on_cancel -o json"), `"canceling"`) == 1
+		}, time.Minute, 100*time.Millisecond, "the job of one hook is interrupted")
 	})
 }
 

@@ -23,11 +23,14 @@ if one is kept, for example because an unfinished job has its unique key.
 
 A job with steps forgets the failure that has ended it. With --from-step, it also
 forgets that step, wait or spawn and all later entries. For one job, the command lists
-what is kept and what is forgotten, so try it with --dry-run first.
+what is kept and what is forgotten, so try it with --dry-run first. A redrive by
+filters keeps the jobs that lack that step, and those that would fail again because
+they have run steps after their failure.
 
 ` + bulkHelp,
 		Example: `  regent job redrive --task send_email --error timeout --since '2h ago'
-  regent job redrive trip-4711 --from-step hotel --dry-run`,
+  regent job redrive trip-4711 --from-step hotel --dry-run
+  regent job redrive --task book_trip --from-step hotel`,
 		Args: cobra.MaximumNArgs(1),
 	}
 	fl := cmd.Flags()
@@ -38,19 +41,17 @@ what is kept and what is forgotten, so try it with --dry-run first.
 	fl.Lookup("dry-run").Usage = "count the matching jobs, or list the entries of one, and change nothing"
 	fl.StringVar(&bulk.ConsumerGroup, "group", "", "only this consumer group (default: a task's workers, or else each group)")
 	fl.BoolVar(&bulk.includeCaught, "include-caught", false, includeCaughtUsage)
-	fromStep := fl.String("from-step", "", "rewind one job to the step, wait or spawn with this `name`")
+	fl.StringVar(&bulk.fromStep, "from-step", "", "rewind to the step, wait or spawn with this `name`")
 	return clientCmd(cmd, func(c client.Client, format term.Format, args []string) error {
 		request := wire.RedriveJobRequest{DryRun: bulk.dryRun}
 		if fl.Changed("from-step") {
-			request.FromStep = fromStep
+			request.FromStep = &bulk.fromStep
 		}
 		switch single := len(args) > 0 || fl.Changed("id"); {
 		case single && (bulk.hasFilter() || fl.Changed("group")):
 			return errors.New("filters and --all apply to many jobs, so they exclude REFERENCE and --id")
 		case single:
 			return redriveJob(cmd, c, format, selector, cmp.Or(args...), request)
-		case request.FromStep != nil:
-			return errors.New("--from-step applies to one job; give its ID or REFERENCE")
 		}
 		if bulk.Queue = selector.queue; fl.Changed("partition") {
 			bulk.Partition = selector.partition

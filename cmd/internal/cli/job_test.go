@@ -83,6 +83,10 @@ func TestJobRerun(t *testing.T) {
 		require.Contains(t, s.run(0, "job rerun --task Q -o table --after", next), "1 job enqueued again")
 		require.Regexp(t, `pending +2`, s.run(0, "job cancel --task Q --dry-run -o table"))
 		require.Contains(t, s.run(0, "job rerun --task Q --yes -o table"), "2 jobs enqueued again")
+		for range 2 { // as after a first step whose response was lost
+			require.Contains(t, s.run(0, "job rerun --task Q -o table --after start:7 --since", "1h ago"), "2 jobs enqueued again")
+		}
+		require.Regexp(t, `pending +6`, s.run(0, "job cancel --task Q --dry-run -o table"))
 	})
 }
 

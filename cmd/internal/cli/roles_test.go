@@ -86,6 +86,7 @@ var commandRoles = []struct{ roles, command string }{
 	{"w", "job enqueue Q-task 1"},
 	{"w", "job retry --queue Q-task --partition retrying --id Q-retrying"},
 	{"w", "job cancel --queue Q-task --partition pending --id Q-pending"},
+	{"w", "job cancel --queue Q-task --partition pending --id Q-pending --force"},
 	{"w", "job rerun --queue Q-task --yes"},
 	{"w", "job cancel --queue Q-task --state pending --yes"},
 	{"", "job redrive --queue Q-task --partition dead --id Q-dead"},

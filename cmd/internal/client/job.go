@@ -20,6 +20,13 @@ const (
 	JobRerun   JobAction = "rerun"   // only for JobStep
 )
 
+// ForceCancel cancels a job without waiting for what runs or for its hook on_cancel, and returns its status.
+func (c *Routes) ForceCancel(ctx context.Context, reference, group string) (wire.Job, error) {
+	return Decoded[wire.Job](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
+		return c.ClientWithResponses.CancelJob(ctx, c.segment(reference), &rest.CancelJobParams{ConsumerGroup: Optional(group), Force: new(true)})
+	}))
+}
+
 // Job applies an action to a job and returns its status. An empty group means all groups.
 func (c *Routes) Job(ctx context.Context, action JobAction, reference, group string) (wire.Job, error) {
 	return Decoded[wire.Job](c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {

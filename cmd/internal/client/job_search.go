@@ -23,21 +23,15 @@ func (c *Routes) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, 
 	}))
 }
 
-// stepPolicy keeps a step of a rerun from being repeated, which would enqueue its jobs twice.
-func stepPolicy(action JobAction, r wire.JobStepRequest) RetryPolicy {
-	if action == JobRerun && !r.DryRun {
-		return RetryUnsent
-	}
-	return RetryIdempotent
-}
-
 // JobStep performs one step of an action on all matching jobs. An interruption waits for the response, so that the step is counted.
+// It repeats a step whose response is lost, so an action needs r.ActionID.
 func (c *Routes) JobStep(ctx context.Context, action JobAction, r wire.JobStepRequest) (wire.JobStep, error) {
 	request := rest.JobStepRequest{Queue: Optional(r.Queue), Task: Optional(r.Task), State: Optional(r.State), Error: Optional(r.Error),
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
-		ExcludePostponed: &r.ExcludePostponed, IncludeCaught: &r.IncludeCaught, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After)}
-	return Decoded[wire.JobStep](c.Call(ctx, stepPolicy(action, r), func(ctx context.Context) (*http.Response, error) {
+		ExcludePostponed: &r.ExcludePostponed, IncludeCaught: &r.IncludeCaught, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After),
+		FromStep: Optional(r.FromStep), ActionID: Optional(r.ActionID)}
+	return Decoded[wire.JobStep](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx)
 		switch action {
 		case JobRetry:

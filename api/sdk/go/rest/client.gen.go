@@ -2044,6 +2044,9 @@ type DeadLetterSummary struct {
 	// Causes The 50 most frequent, most frequent first.
 	Causes []DeadLetterCause `json:"causes"`
 
+	// NeedRewind How many of the sampled ones are jobs with steps that a redrive leaves out, because they would fail again.
+	NeedRewind *int64 `json:"needRewind,omitempty"`
+
 	// Sampled How many of them, newest first, were grouped into causes; at most 10000.
 	//
 	// Example: 5000
@@ -3165,20 +3168,23 @@ type JobStep struct {
 	// Example: 2026-07-30T09:12:44.011204Z
 	Before string `json:"before"`
 
-	// Canceling Those of the canceled jobs that a consumer has.
+	// Canceling Those of the canceled jobs that a consumer has, or that wait for their children or their hook.
 	//
 	// Example: 0
 	Canceling int64 `json:"canceling"`
+
+	// Caught With dryRun: those of the unaffected jobs that includeCaught would add to a redrive.
+	Caught *int64 `json:"caught,omitempty"`
 
 	// Changed Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept.
 	//
 	// Example: 1000
 	Changed int64 `json:"changed"`
 
-	// Children With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel.
+	// Children With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation or a redrive with fromStep would cancel.
 	Children *int64 `json:"children,omitempty"`
 
-	// Kept The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
+	// Kept The jobs to which the action could not be applied, or that it has left out, such as caught children.
 	//
 	// Example: 0
 	Kept int64 `json:"kept"`
@@ -3203,12 +3209,15 @@ type JobStep struct {
 	// Reason Why the first of those is kept.
 	Reason *string `json:"reason,omitempty"`
 
-	// Unaffected With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job.
+	// Unaffected With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children and the jobs that need another fromStep, a cancellation the dead letters without on_cancel, and a rerun with one_run_per those whose key has a newer job.
 	Unaffected *int64 `json:"unaffected,omitempty"`
 }
 
 // JobStepRequest defines model for JobStepRequest.
 type JobStepRequest struct {
+	// ActionID Any text that is unique to this action, such as a UUID. For a week, a step that has changed jobs then only returns its result if it is repeated.
+	ActionID *string `json:"actionId,omitempty"`
+
 	// After The value of next from the previous step.
 	After *string `json:"after,omitempty"`
 
@@ -3232,6 +3241,9 @@ type JobStepRequest struct {
 
 	// From Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
 	From *string `json:"from,omitempty"`
+
+	// FromStep Redrive only: rewind each job to the step, wait or spawn with this name, and keep the jobs that have none. A step then has at most 100 jobs.
+	FromStep *string `json:"fromStep,omitempty"`
 
 	// IncludeCaught Redrive only: also redrive the children whose parents have continued without them.
 	IncludeCaught *bool `json:"includeCaught,omitempty"`
@@ -6222,7 +6234,7 @@ type RedriveResponse struct {
 	// Example: 0
 	Duplicate int64 `json:"duplicate"`
 
-	// Failed Kept, because the payload cannot be pushed.
+	// Failed Kept, because the payload cannot be pushed, or a job with steps would fail again without a rewind.
 	//
 	// Example: 0
 	Failed int64 `json:"failed"`
@@ -11165,7 +11177,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLettersWithBody Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11174,7 +11186,7 @@ type ClientInterface interface {
 
 	// RedriveDeadLetters Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11297,7 +11309,7 @@ type ClientInterface interface {
 
 	// CancelJobsWithBody Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11306,7 +11318,7 @@ type ClientInterface interface {
 
 	// CancelJobs Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11365,7 +11377,7 @@ type ClientInterface interface {
 
 	// RedriveJobsWithBody Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11374,7 +11386,7 @@ type ClientInterface interface {
 
 	// RedriveJobs Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -11383,7 +11395,7 @@ type ClientInterface interface {
 
 	// RerunJobsWithBody Enqueue matching jobs again
 	//
-	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type.
 	//
@@ -11392,7 +11404,7 @@ type ClientInterface interface {
 
 	// RerunJobs Enqueue matching jobs again
 	//
-	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type.
 	//
@@ -13479,7 +13491,7 @@ func (c *Client) PurgeDeadLetters(ctx context.Context, body PurgeDeadLettersJSON
 
 // RedriveDeadLettersWithBody Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13498,7 +13510,7 @@ func (c *Client) RedriveDeadLettersWithBody(ctx context.Context, contentType str
 
 // RedriveDeadLetters Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13771,7 +13783,7 @@ func (c *Client) EnqueueJobs(ctx context.Context, body EnqueueJobsJSONRequestBod
 
 // CancelJobsWithBody Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13790,7 +13802,7 @@ func (c *Client) CancelJobsWithBody(ctx context.Context, contentType string, bod
 
 // CancelJobs Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13919,7 +13931,7 @@ func (c *Client) QueryJobs(ctx context.Context, body QueryJobsJSONRequestBody, r
 
 // RedriveJobsWithBody Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13938,7 +13950,7 @@ func (c *Client) RedriveJobsWithBody(ctx context.Context, contentType string, bo
 
 // RedriveJobs Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -13957,7 +13969,7 @@ func (c *Client) RedriveJobs(ctx context.Context, body RedriveJobsJSONRequestBod
 
 // RerunJobsWithBody Enqueue matching jobs again
 //
-// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type.
 //
@@ -13976,7 +13988,7 @@ func (c *Client) RerunJobsWithBody(ctx context.Context, contentType string, body
 
 // RerunJobs Enqueue matching jobs again
 //
-// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type.
 //
@@ -27910,7 +27922,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -27919,7 +27931,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 	//
-	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+	// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28054,7 +28066,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobsWithBodyWithResponse Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28063,7 +28075,7 @@ type ClientWithResponsesInterface interface {
 
 	// CancelJobsWithResponse Cancel matching jobs
 	//
-	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28126,7 +28138,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveJobsWithBodyWithResponse Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28135,7 +28147,7 @@ type ClientWithResponsesInterface interface {
 
 	// RedriveJobsWithResponse Redrive matching jobs
 	//
-	// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28144,7 +28156,7 @@ type ClientWithResponsesInterface interface {
 
 	// RerunJobsWithBodyWithResponse Enqueue matching jobs again
 	//
-	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -28153,7 +28165,7 @@ type ClientWithResponsesInterface interface {
 
 	// RerunJobsWithResponse Enqueue matching jobs again
 	//
-	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+	// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 	//
 	// Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 	//
@@ -48443,7 +48455,7 @@ func (c *ClientWithResponses) PurgeDeadLettersWithResponse(ctx context.Context, 
 
 // RedriveDeadLettersWithBodyWithResponse Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48458,7 +48470,7 @@ func (c *ClientWithResponses) RedriveDeadLettersWithBodyWithResponse(ctx context
 
 // RedriveDeadLettersWithResponse Move matching dead letters back to their queues
 //
-// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+// Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48683,7 +48695,7 @@ func (c *ClientWithResponses) EnqueueJobsWithResponse(ctx context.Context, body 
 
 // CancelJobsWithBodyWithResponse Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48698,7 +48710,7 @@ func (c *ClientWithResponses) CancelJobsWithBodyWithResponse(ctx context.Context
 
 // CancelJobsWithResponse Cancel matching jobs
 //
-// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48803,7 +48815,7 @@ func (c *ClientWithResponses) QueryJobsWithResponse(ctx context.Context, body Qu
 
 // RedriveJobsWithBodyWithResponse Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48818,7 +48830,7 @@ func (c *ClientWithResponses) RedriveJobsWithBodyWithResponse(ctx context.Contex
 
 // RedriveJobsWithResponse Redrive matching jobs
 //
-// Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48833,7 +48845,7 @@ func (c *ClientWithResponses) RedriveJobsWithResponse(ctx context.Context, body 
 
 // RerunJobsWithBodyWithResponse Enqueue matching jobs again
 //
-// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes any type of body and a specified content type, and returns a wrapper object for the known response body format(s).
 //
@@ -48848,7 +48860,7 @@ func (c *ClientWithResponses) RerunJobsWithBodyWithResponse(ctx context.Context,
 
 // RerunJobsWithResponse Enqueue matching jobs again
 //
-// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+// Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
 //
 // Takes a body of the `application/json` content type, and returns a wrapper object for the known response body format(s).
 //

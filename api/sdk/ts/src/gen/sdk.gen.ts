@@ -439,7 +439,7 @@ export const purgeDeadLetters = <ThrowOnError extends boolean = false>(options: 
 /**
  * Move matching dead letters back to their queues
  *
- * Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
+ * Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the request with after set to next until next is absent. Failures after the first step are left alone.
  */
 export const redriveDeadLetters = <ThrowOnError extends boolean = false>(options: Options<RedriveDeadLettersData, ThrowOnError>): RequestResult<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError> => (options.client ?? client).post<RedriveDeadLettersResponses, RedriveDeadLettersErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -580,7 +580,7 @@ export const enqueueJobs = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * Cancel matching jobs
  *
- * Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+ * Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled ones only if state names them, because they are canceled for all groups. If state names dead_letter, it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
  */
 export const cancelJobs = <ThrowOnError extends boolean = false>(options: Options<CancelJobsData, ThrowOnError>): RequestResult<CancelJobsResponses, CancelJobsErrors, ThrowOnError> => (options.client ?? client).post<CancelJobsResponses, CancelJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -647,7 +647,7 @@ export const queryJobs = <ThrowOnError extends boolean = false>(options: Options
 /**
  * Redrive matching jobs
  *
- * Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+ * Applies to dead letters. Only the group that failed receives the new message. It keeps a job with steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
  */
 export const redriveJobs = <ThrowOnError extends boolean = false>(options: Options<RedriveJobsData, ThrowOnError>): RequestResult<RedriveJobsResponses, RedriveJobsErrors, ThrowOnError> => (options.client ?? client).post<RedriveJobsResponses, RedriveJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],
@@ -662,7 +662,7 @@ export const redriveJobs = <ThrowOnError extends boolean = false>(options: Optio
 /**
  * Enqueue matching jobs again
  *
- * Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
+ * Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun with the same filter and before continues the earlier one. It is safe to repeat a step that has actionId, after, or the before of a dry run. Repeat the request with after set to next until next is absent. Jobs that are enqueued after the first step are left alone.
  */
 export const rerunJobs = <ThrowOnError extends boolean = false>(options: Options<RerunJobsData, ThrowOnError>): RequestResult<RerunJobsResponses, RerunJobsErrors, ThrowOnError> => (options.client ?? client).post<RerunJobsResponses, RerunJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -1087,6 +1087,10 @@ export type DeadLetterSummary = {
      */
     causes: Array<DeadLetterCause>;
     /**
+     * How many of the sampled ones are jobs with steps that a redrive leaves out, because they would fail again.
+     */
+    needRewind?: number;
+    /**
      * How many of them, newest first, were grouped into causes; at most 10000.
      */
     sampled: number;
@@ -2257,19 +2261,23 @@ export type JobStep = {
      */
     before: string;
     /**
-     * Those of the canceled jobs that a consumer has.
+     * Those of the canceled jobs that a consumer has, or that wait for their children or their hook.
      */
     canceling: number;
+    /**
+     * With dryRun: those of the unaffected jobs that includeCaught would add to a redrive.
+     */
+    caught?: number;
     /**
      * Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The others were due, had finished meanwhile, were duplicates, or are kept.
      */
     changed: number;
     /**
-     * With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation would also cancel.
+     * With dryRun: the unfinished children of the matched jobs and their descendants, which a cancellation or a redrive with fromStep would cancel.
      */
     children?: number;
     /**
-     * The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
+     * The jobs to which the action could not be applied, or that it has left out, such as caught children.
      */
     kept: number;
     /**
@@ -2297,12 +2305,16 @@ export type JobStep = {
      */
     reason?: string;
     /**
-     * With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a newer job.
+     * With dryRun: the matched jobs that would stay as they are. A retry leaves out those that are due, sleep or wait, a redrive the caught children and the jobs that need another fromStep, a cancellation the dead letters without on_cancel, and a rerun with one_run_per those whose key has a newer job.
      */
     unaffected?: number;
 };
 
 export type JobStepRequest = {
+    /**
+     * Any text that is unique to this action, such as a UUID. For a week, a step that has changed jobs then only returns its result if it is repeated.
+     */
+    actionId?: string;
     /**
      * The value of next from the previous step.
      */
@@ -2335,6 +2347,10 @@ export type JobStepRequest = {
      * Only jobs that finished at or after this time, or if they have not finished, that were enqueued then.
      */
     from?: string;
+    /**
+     * Redrive only: rewind each job to the step, wait or spawn with this name, and keep the jobs that have none. A step then has at most 100 jobs.
+     */
+    fromStep?: string;
     /**
      * Redrive only: also redrive the children whose parents have continued without them.
      */
@@ -5236,7 +5252,7 @@ export type RedriveResponse = {
      */
     duplicate: number;
     /**
-     * Kept, because the payload cannot be pushed.
+     * Kept, because the payload cannot be pushed, or a job with steps would fail again without a rewind.
      */
     failed: number;
     /**

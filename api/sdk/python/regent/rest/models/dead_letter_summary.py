@@ -24,6 +24,8 @@ class DeadLetterSummary:
         sampled (int): How many of them, newest first, were grouped into causes; at most 10000.
         total (int): All matching dead letters.
         caught (int | Unset): How many of those are child jobs that a redrive leaves out without includeCaught.
+        need_rewind (int | Unset): How many of the sampled ones are jobs with steps that a redrive leaves out, because
+            they would fail again.
     """
 
     at: str
@@ -31,6 +33,7 @@ class DeadLetterSummary:
     sampled: int
     total: int
     caught: int | Unset = UNSET
+    need_rewind: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -47,6 +50,8 @@ class DeadLetterSummary:
 
         caught = self.caught
 
+        need_rewind = self.need_rewind
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -59,6 +64,8 @@ class DeadLetterSummary:
         )
         if caught is not UNSET:
             field_dict["caught"] = caught
+        if need_rewind is not UNSET:
+            field_dict["needRewind"] = need_rewind
 
         return field_dict
 
@@ -82,12 +89,15 @@ class DeadLetterSummary:
 
         caught = d.pop("caught", UNSET)
 
+        need_rewind = d.pop("needRewind", UNSET)
+
         dead_letter_summary = cls(
             at=at,
             causes=causes,
             sampled=sampled,
             total=total,
             caught=caught,
+            need_rewind=need_rewind,
         )
 
         dead_letter_summary.additional_properties = d

@@ -20,10 +20,10 @@ class JobStep:
     """
     Attributes:
         before (str): The time from which on later jobs are left alone.
-        canceling (int): Those of the canceled jobs that a consumer has.
+        canceling (int): Those of the canceled jobs that a consumer has, or that wait for their children or their hook.
         changed (int): Those whose back-off it has ended, or that it has canceled, redriven or enqueued again. The
             others were due, had finished meanwhile, were duplicates, or are kept.
-        kept (int): The jobs that could not be redriven or enqueued again, or that are left out without includeCaught.
+        kept (int): The jobs to which the action could not be applied, or that it has left out, such as caught children.
         matched (int): The jobs that this step has found.
         queues (list[JobStateCount]): The jobs that it has found, by queue and state.
         next_ (str | Unset): Pass it as after to continue, even if this step has found nothing. Absent when the action
@@ -32,10 +32,11 @@ class JobStep:
         notes (list[str] | Unset): Sentences that tell why the filter may have missed jobs.
         postponed (int | Unset): Those of the matched jobs that were only postponed, and had not failed.
         children (int | Unset): With dryRun: the unfinished children of the matched jobs and their descendants, which a
-            cancellation would also cancel.
+            cancellation or a redrive with fromStep would cancel.
         unaffected (int | Unset): With dryRun: the matched jobs that would stay as they are. A retry leaves out those
-            that are due, sleep or wait, a redrive the caught children, and a rerun with one_run_per those whose key has a
-            newer job.
+            that are due, sleep or wait, a redrive the caught children and the jobs that need another fromStep, a
+            cancellation the dead letters without on_cancel, and a rerun with one_run_per those whose key has a newer job.
+        caught (int | Unset): With dryRun: those of the unaffected jobs that includeCaught would add to a redrive.
     """
 
     before: str
@@ -50,6 +51,7 @@ class JobStep:
     postponed: int | Unset = UNSET
     children: int | Unset = UNSET
     unaffected: int | Unset = UNSET
+    caught: int | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -82,6 +84,8 @@ class JobStep:
 
         unaffected = self.unaffected
 
+        caught = self.caught
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update(
@@ -106,6 +110,8 @@ class JobStep:
             field_dict["children"] = children
         if unaffected is not UNSET:
             field_dict["unaffected"] = unaffected
+        if caught is not UNSET:
+            field_dict["caught"] = caught
 
         return field_dict
 
@@ -143,6 +149,8 @@ class JobStep:
 
         unaffected = d.pop("unaffected", UNSET)
 
+        caught = d.pop("caught", UNSET)
+
         job_step = cls(
             before=before,
             canceling=canceling,
@@ -156,6 +164,7 @@ class JobStep:
             postponed=postponed,
             children=children,
             unaffected=unaffected,
+            caught=caught,
         )
 
         job_step.additional_properties = d

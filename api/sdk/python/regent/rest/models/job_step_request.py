@@ -45,6 +45,10 @@ class JobStepRequest:
         strict (bool | Unset): Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all.
         include_caught (bool | Unset): Redrive only: also redrive the children whose parents have continued without
             them.
+        action_id (str | Unset): Any text that is unique to this action, such as a UUID. For a week, a step that has
+            changed jobs then only returns its result if it is repeated.
+        from_step (str | Unset): Redrive only: rewind each job to the step, wait or spawn with this name, and keep the
+            jobs that have none. A step then has at most 100 jobs.
     """
 
     after: str | Unset = UNSET
@@ -67,6 +71,8 @@ class JobStepRequest:
     parameters: str | Unset = UNSET
     strict: bool | Unset = UNSET
     include_caught: bool | Unset = UNSET
+    action_id: str | Unset = UNSET
+    from_step: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -109,6 +115,10 @@ class JobStepRequest:
         strict = self.strict
 
         include_caught = self.include_caught
+
+        action_id = self.action_id
+
+        from_step = self.from_step
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -153,6 +163,10 @@ class JobStepRequest:
             field_dict["strict"] = strict
         if include_caught is not UNSET:
             field_dict["includeCaught"] = include_caught
+        if action_id is not UNSET:
+            field_dict["actionId"] = action_id
+        if from_step is not UNSET:
+            field_dict["fromStep"] = from_step
 
         return field_dict
 
@@ -199,6 +213,10 @@ class JobStepRequest:
 
         include_caught = d.pop("includeCaught", UNSET)
 
+        action_id = d.pop("actionId", UNSET)
+
+        from_step = d.pop("fromStep", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -220,6 +238,8 @@ class JobStepRequest:
             parameters=parameters,
             strict=strict,
             include_caught=include_caught,
+            action_id=action_id,
+            from_step=from_step,
         )
 
         job_step_request.additional_properties = d

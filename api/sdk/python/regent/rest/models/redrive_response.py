@@ -23,7 +23,7 @@ class RedriveResponse:
         busy (int): Kept, because another session held a lock. Another redrive can move them.
         duplicate (int): Kept, because the partition already has the transactionId, or an unfinished job has the unique
             key.
-        failed (int): Kept, because the payload cannot be pushed.
+        failed (int): Kept, because the payload cannot be pushed, or a job with steps would fail again without a rewind.
         gone (int): Redriven or deleted concurrently.
         kept (list[KeptDeadLetter]):
         moved (int): Appended to their partitions and deleted.

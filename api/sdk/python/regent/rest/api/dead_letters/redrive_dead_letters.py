@@ -103,8 +103,9 @@ def sync_detailed(
     """Move matching dead letters back to their queues
 
      Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
-    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
-    after set to next until next is absent. Failures after the first step are left alone.
+    is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job
+    with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the
+    request with after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -136,8 +137,9 @@ def sync(
     """Move matching dead letters back to their queues
 
      Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
-    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
-    after set to next until next is absent. Failures after the first step are left alone.
+    is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job
+    with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the
+    request with after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -164,8 +166,9 @@ async def asyncio_detailed(
     """Move matching dead letters back to their queues
 
      Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
-    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
-    after set to next until next is absent. Failures after the first step are left alone.
+    is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job
+    with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the
+    request with after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):
@@ -195,8 +198,9 @@ async def asyncio(
     """Move matching dead letters back to their queues
 
      Redrives one batch, oldest first. Only the group that failed receives each message, unless allGroups
-    is true. A dead letter moves only once, so it is safe to repeat a step. Repeat the request with
-    after set to next until next is absent. Failures after the first step are left alone.
+    is true. A dead letter moves only once, so it is safe to repeat a step that has to or after. A job
+    with steps that would fail again is kept; POST /api/v1/jobs/redrive can rewind it. Repeat the
+    request with after set to next until next is absent. Failures after the first step are left alone.
 
     Args:
         body (DeadLetterBatchRequest):

@@ -113,9 +113,11 @@ def sync_detailed(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+    ones only if state names them, because they are canceled for all groups. If state names dead_letter,
+    it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or
+    task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the
+    request with after set to next until next is absent. Jobs that are enqueued after the first step are
+    left alone.
 
     Args:
         body (JobStepRequest):
@@ -147,9 +149,11 @@ def sync(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+    ones only if state names them, because they are canceled for all groups. If state names dead_letter,
+    it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or
+    task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the
+    request with after set to next until next is absent. Jobs that are enqueued after the first step are
+    left alone.
 
     Args:
         body (JobStepRequest):
@@ -176,9 +180,11 @@ async def asyncio_detailed(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+    ones only if state names them, because they are canceled for all groups. If state names dead_letter,
+    it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or
+    task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the
+    request with after set to next until next is absent. Jobs that are enqueued after the first step are
+    left alone.
 
     Args:
         body (JobStepRequest):
@@ -208,9 +214,11 @@ async def asyncio(
     """Cancel matching jobs
 
      Applies to scheduled, pending, running and retrying jobs. With consumerGroup it applies to scheduled
-    ones only if state names them, because they are canceled for all groups. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+    ones only if state names them, because they are canceled for all groups. If state names dead_letter,
+    it also cancels the dead letters of tasks with on_cancel, and keeps the others. Without queue or
+    task, it leaves out the jobs of hooks and their descendants. It is safe to repeat a step. Repeat the
+    request with after set to next until next is absent. Jobs that are enqueued after the first step are
+    left alone.
 
     Args:
         body (JobStepRequest):

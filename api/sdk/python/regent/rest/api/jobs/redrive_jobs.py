@@ -112,9 +112,10 @@ def sync_detailed(
 ) -> Response[Error | JobStep]:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+     Applies to dead letters. Only the group that failed receives the new message. It keeps a job with
+    steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -145,9 +146,10 @@ def sync(
 ) -> Error | JobStep | None:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+     Applies to dead letters. Only the group that failed receives the new message. It keeps a job with
+    steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -173,9 +175,10 @@ async def asyncio_detailed(
 ) -> Response[Error | JobStep]:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+     Applies to dead letters. Only the group that failed receives the new message. It keeps a job with
+    steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -204,9 +207,10 @@ async def asyncio(
 ) -> Error | JobStep | None:
     """Redrive matching jobs
 
-     Applies to dead letters. Only the group that failed receives the new message. It is safe to repeat a
-    step. Repeat the request with after set to next until next is absent. Jobs that are enqueued after
-    the first step are left alone.
+     Applies to dead letters. Only the group that failed receives the new message. It keeps a job with
+    steps that would fail again, unless fromStep rewinds it. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):

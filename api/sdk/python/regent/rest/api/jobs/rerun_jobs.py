@@ -113,8 +113,10 @@ def sync_detailed(
     """Enqueue matching jobs again
 
      Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its
-    task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next
-    until next is absent. Jobs that are enqueued after the first step are left alone.
+    task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun
+    with the same filter and before continues the earlier one. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -146,8 +148,10 @@ def sync(
     """Enqueue matching jobs again
 
      Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its
-    task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next
-    until next is absent. Jobs that are enqueued after the first step are left alone.
+    task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun
+    with the same filter and before continues the earlier one. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -174,8 +178,10 @@ async def asyncio_detailed(
     """Enqueue matching jobs again
 
      Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its
-    task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next
-    until next is absent. Jobs that are enqueued after the first step are left alone.
+    task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun
+    with the same filter and before continues the earlier one. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
@@ -205,8 +211,10 @@ async def asyncio(
     """Enqueue matching jobs again
 
      Applies to the completed jobs of tasks. Each gets a new job without an id, under the rules of its
-    task. A step that is repeated enqueues its jobs again. Repeat the request with after set to next
-    until next is absent. Jobs that are enqueued after the first step are left alone.
+    task. Without queue or task, it leaves out the jobs of hooks and all children. For a week, a rerun
+    with the same filter and before continues the earlier one. It is safe to repeat a step that has
+    actionId, after, or the before of a dry run. Repeat the request with after set to next until next is
+    absent. Jobs that are enqueued after the first step are left alone.
 
     Args:
         body (JobStepRequest):
