@@ -152,7 +152,7 @@ class AsyncRegent:
                 long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence.
             grace: How long running handlers may continue after a stop before they are canceled.
             on_error: Receives the errors that the loop recovers from, as the logger "regent" does.
-            timeout: Cancels a handler after this time, and makes the attempt a failure however the handler ends.
+            timeout: Cancels a handler after this time. Once it has been told, its attempt fails however it ends.
                 A plain handler must check regent.canceled(); if that was never true and it returns, it has succeeded.
                 One that is still running grace later is abandoned: its attempt fails, another partition gets its
                 slot, and its own waits until it returns.
