@@ -57,9 +57,9 @@ type JobChanges struct {
 	Matched int64
 	// Changed leaves out the jobs that were due already, had finished meanwhile, or are kept.
 	Changed int64
-	// Canceling counts the canceled jobs that a worker still has.
+	// Canceling counts the canceled jobs that a worker still has, or that wait for their children or their hook.
 	Canceling int64
-	// Kept counts the dead letters that could not be redriven, and Reason tells why the first of them is kept.
+	// Kept counts the dead letters that could not be redriven or canceled, and Reason tells why the first of them is kept.
 	Kept   int64
 	Reason string
 }
@@ -87,6 +87,8 @@ type filterRequest struct {
 	Strict        bool      `json:"strict,omitempty"`
 	After         string    `json:"after,omitempty"`
 	IncludeCaught bool      `json:"includeCaught,omitempty"`
+	FromStep      string    `json:"fromStep,omitempty"`
+	ActionID      string    `json:"actionId,omitempty"`
 }
 
 // jobResponse has the members of their responses.
@@ -199,7 +201,8 @@ func (j *Jobs[P, R]) Counts(ctx context.Context) (n JobCounts, _ error) {
 	return n, nil
 }
 
-// Cancel cancels the unfinished jobs. Like Retry and Redrive, it leaves those alone that are enqueued meanwhile.
+// Cancel cancels the unfinished jobs. Like Retry and Redrive, it leaves those alone that are enqueued meanwhile. If the filter
+// has the state dead_letter, it also cancels the dead letters of tasks with OnCancel. Across tasks, it leaves out hooks and their descendants.
 func (j *Jobs[P, R]) Cancel(ctx context.Context) (JobChanges, error) {
 	return j.change(ctx, (*rest.ClientWithResponses).CancelJobsWithBody, filterRequest{Strict: true})
 }
@@ -209,7 +212,8 @@ func (j *Jobs[P, R]) Retry(ctx context.Context) (JobChanges, error) {
 	return j.change(ctx, (*rest.ClientWithResponses).RetryJobsWithBody, filterRequest{Strict: true})
 }
 
-// Redrive runs the dead letters again, as [Job.Redrive] does. It keeps the children whose failure their parents have gone past.
+// Redrive runs the dead letters again, as [Job.Redrive] does. It keeps the children whose failure their parents have gone past,
+// and the jobs that would fail again because they have run steps after their failure.
 func (j *Jobs[P, R]) Redrive(ctx context.Context) (JobChanges, error) {
 	return j.RedriveWith(ctx, JobsRedriveOptions{})
 }
@@ -218,14 +222,18 @@ func (j *Jobs[P, R]) Redrive(ctx context.Context) (JobChanges, error) {
 type JobsRedriveOptions struct {
 	// IncludeCaught also redrives the children whose parents have continued without them.
 	IncludeCaught bool
+	// FromStep rewinds each job to its step, wait or spawn with this name. A job that has none, or has failed before it, is kept.
+	FromStep string
 }
 
 // RedriveWith is [Jobs.Redrive] with options.
 func (j *Jobs[P, R]) RedriveWith(ctx context.Context, o JobsRedriveOptions) (JobChanges, error) {
-	return j.change(ctx, (*rest.ClientWithResponses).RedriveJobsWithBody, filterRequest{Strict: true, IncludeCaught: o.IncludeCaught})
+	request := filterRequest{Strict: true, IncludeCaught: o.IncludeCaught, FromStep: o.FromStep}
+	return j.change(ctx, (*rest.ClientWithResponses).RedriveJobsWithBody, request)
 }
 
 func (j *Jobs[P, R]) change(ctx context.Context, route queryRoute, r filterRequest) (n JobChanges, _ error) {
+	r.ActionID = newID() // so that a request whose response is lost can be repeated
 	for step, err := range j.responses(ctx, route, r) {
 		if err != nil {
 			return n, err

@@ -3,10 +3,17 @@ package regent_test
 import (
 	"context"
 	"errors"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"slices"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api/sdk/go"
@@ -32,6 +39,39 @@ func TestQueries(t *testing.T) {
 			require.True(t, isSettled())
 		})
 	})
+}
+
+// The job fails again before the client repeats its first request.
+func TestARedriveThatLosesItsResponseMovesEachJobOnce(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	server := startServer(t, dbtest.New(t), nil)
+	c := must(regent.New(server))
+	var runs atomic.Int32
+	task := regent.NewTask("t", regent.TaskOptions[int]{}, func(context.Context, regent.Message[int]) error {
+		runs.Add(1)
+		return regent.ErrDead
+	})
+	hasFailed := func(times int32) func() bool {
+		return func() bool { return runs.Load() == times && must(task.Counts(ctx, c)).DeadLetter == 1 }
+	}
+	defer startWorker(t, c, quiet, task)()
+	must(task.Enqueue(ctx, c, 1))
+	require.Eventually(t, hasFailed(1), time.Minute, 10*time.Millisecond)
+
+	var isLost atomic.Bool
+	proxy := httputil.NewSingleHostReverseProxy(must(url.Parse(server)))
+	proxy.ModifyResponse = func(r *http.Response) error {
+		if strings.HasSuffix(r.Request.URL.Path, "/redrive") && !isLost.Swap(true) {
+			assert.Eventually(t, hasFailed(2), time.Minute, 10*time.Millisecond)
+			r.StatusCode = http.StatusBadGateway
+		}
+		return nil
+	}
+	front := httptest.NewServer(proxy)
+	defer front.Close()
+	require.Equal(t, regent.JobChanges{Matched: 1, Changed: 1}, must(task.Jobs(must(regent.New(front.URL)), regent.JobFilter{}).Redrive(ctx)))
+	require.True(t, hasFailed(2)())
 }
 
 func checkQueries(t *testing.T, c *regent.Client, settle func(regent.AnyTask, func() bool)) {

@@ -79,6 +79,36 @@ func TestCaptureRunsTheHookOfACancellation(t *testing.T) {
 	require.Equal(t, []string{"2 nap"}, released, "a job that has never started has nothing to release")
 }
 
+func TestCaptureChangesSagasByFilters(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+	c, jobs := regenttest.Capture(t)
+	refund := regent.NewTask("refund", withSteps, func(ctx context.Context, _ regent.Message[int]) error { return regent.Sleep(ctx, "nap", time.Hour) })
+	task := regent.NewTask("trip", regent.TaskOptions[int]{Steps: true, OnCancel: func(ctx context.Context, _ regent.Cancellation[int]) error {
+		must(refund.Spawn(ctx, "refund", 1))
+		return regent.Sleep(ctx, "nap", time.Hour)
+	}}, func(ctx context.Context, _ regent.Message[int]) error {
+		_, err := regent.Step(ctx, "car", func(context.Context) (int, error) { return 0, regent.ErrDead })
+		must(regent.Step(ctx, "undo", func(context.Context) (int, error) { return 0, nil }))
+		return err
+	})
+	job, o := must(task.Enqueue(ctx, c, 1)), regenttest.RunOptions{OnError: func(error) {}}
+	jobs.RunWith(t, o, task)
+	trips, all := task.Jobs(c, regent.JobFilter{States: []rest.JobState{rest.JobDeadLetter}}), c.Jobs(regent.JobFilter{Match: 1})
+	for step, reason := range map[string]string{"": "fail again", "undo": "fail again", "bus": "no step"} {
+		require.Contains(t, must(trips.RedriveWith(ctx, regent.JobsRedriveOptions{FromStep: step})).Reason, reason)
+	}
+	require.EqualValues(t, 1, must(trips.RedriveWith(ctx, regent.JobsRedriveOptions{FromStep: "car"})).Changed)
+	require.Empty(t, must(job.Journal(ctx)))
+	jobs.RunWith(t, o, task)
+
+	require.Zero(t, must(all.Cancel(ctx)))
+	require.Equal(t, regent.JobChanges{Matched: 1, Changed: 1, Canceling: 1}, must(trips.Cancel(ctx)))
+	jobs.Run(t, task)
+	require.EqualValues(t, 1, must(all.Cancel(ctx)).Matched, "neither the hook nor its child")
+	require.EqualValues(t, 1, must(refund.Jobs(c, regent.JobFilter{}).Cancel(ctx)).Changed)
+}
+
 func TestCaptureGivesEachParentItsOwnChildren(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -20,12 +20,15 @@ type query struct {
 	IncludeCaught                                        bool
 	From, To                                             time.Time
 	Limit                                                int
-	After                                                string
+	After, FromStep                                      string
 }
 
 var changedStates = map[string][]string{
-	"cancel": {"scheduled", "pending", "running", "retrying", "postponed"}, "retry": {"retrying", "postponed"}, "redrive": {"dead_letter"},
+	"cancel": {"scheduled", "pending", "running", "retrying", "postponed", "dead_letter"},
+	"retry":  {"retrying", "postponed"}, "redrive": {"dead_letter"},
 }
+
+var onlyIfNamed = map[string]string{"cancel": "dead_letter", "retry": "postponed"}
 
 // answerQuery serves the routes query, count, cancel, retry and redrive. The mutex must be held.
 func (s *store) answerQuery(action string, r *http.Request) (status int, body any) {
@@ -90,33 +93,74 @@ func (s *store) changeAll(action string, q query, found []*job) (status int, bod
 			return refusal(http.StatusBadRequest, "QN400", fmt.Sprintf("state must be %s, not %q", strings.Join(states, " or "), state))
 		}
 	}
-	if q == (query{IncludeCaught: q.IncludeCaught}) {
+	if q == (query{IncludeCaught: q.IncludeCaught, FromStep: q.FromStep}) {
 		return refusal(http.StatusBadRequest, "QN400", "a change of the jobs of all tasks needs a filter, such as task or state")
 	}
-	if action == "retry" && q.State == "" {
-		states = []string{"retrying"}
-	}
 	var n regent.JobChanges
-	for _, j := range found {
-		if !slices.Contains(states, j.listedState()) || action == "retry" && j.awaiting != nil {
-			continue
-		}
+	for _, j := range slices.DeleteFunc(found, func(j *job) bool { return !q.appliesTo(action, j) }) {
 		n.Matched++
-		switch {
+		switch reason := s.reasonToKeep(action, q, j); {
+		case reason != "":
+			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, reason)
 		case action != "redrive":
 			if s.control(j.status.Reference, action).State == rest.JobCanceling {
 				n.Canceling++
 			}
-		case s.holder(j) != nil:
-			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, keyIsHeld)
-		case j.isCaught() && !q.IncludeCaught:
-			n.Kept, n.Reason = n.Kept+1, cmp.Or(n.Reason, "its parent has continued without it")
-		default:
-			s.redrive(j, "")
+		case j.state() == rest.JobDeadLetter: // or else the redrive of its parent has included it
+			s.redrive(j, q.FromStep)
 		}
 	}
 	n.Changed = n.Matched - n.Kept
 	return http.StatusOK, n
+}
+
+// appliesTo reports whether a change counts a job that matches its filter.
+func (q query) appliesTo(action string, j *job) bool {
+	state := j.listedState()
+	switch {
+	case q.State == "" && state == onlyIfNamed[action], action == "retry" && j.awaiting != nil:
+		return false
+	case action == "cancel" && q.Queue == "" && j.belongsToHook():
+		return false
+	}
+	return slices.Contains(changedStates[action], state)
+}
+
+func (j *job) belongsToHook() bool { return j != nil && (j.hookOf != nil || j.parent.belongsToHook()) }
+
+// reasonToKeep returns why a change leaves a job that it counts, or "".
+func (s *store) reasonToKeep(action string, q query, j *job) string {
+	isNamed := func(e *rest.JournalEntry) bool { return e.Name == q.FromStep && e.Kind != "signal" }
+	switch {
+	case j.state() != rest.JobDeadLetter, action == "cancel" && j.cancelsAsDeadLetter():
+		return ""
+	case action == "cancel":
+		return "its task has no on_cancel"
+	case s.holder(j) != nil:
+		return keyIsHeld
+	case q.FromStep != "" && !slices.ContainsFunc(j.entries, isNamed):
+		return fmt.Sprintf("it has no step, wait or spawn %q", q.FromStep)
+	case j.keepsFailure(q.FromStep):
+		return "it would fail again, because it has run steps after its failure; rewind it further with FromStep"
+	case j.isCaught() && !q.IncludeCaught:
+		return "its parent has continued without it"
+	}
+	return ""
+}
+
+// keepsFailure reports whether a redrive, or a rewind unless fromStep is empty, would keep the failure that has ended a job.
+func (j *job) keepsFailure(fromStep string) bool {
+	endsJob := isFailure
+	if !slices.ContainsFunc(j.entries, isFailure) { // a signal has had the wrong type
+		endsJob = func(e *rest.JournalEntry) bool { return e.Kind == "signal_wait" }
+	}
+	return strings.Contains(*cmp.Or(j.status.LastError, new("")), "a redrive needs FromStep") &&
+		(fromStep == "" || !slices.ContainsFunc(j.forgotten(fromStep), endsJob))
+}
+
+func isFailure(e *rest.JournalEntry) bool {
+	var children struct{ Failed int }
+	return e.State == "failed" || e.State == "timed_out" || e.Kind == "child_wait" && json.Unmarshal(e.Value, &children) == nil && children.Failed > 0
 }
 
 func (j *job) listedState() string {

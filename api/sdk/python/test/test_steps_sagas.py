@@ -149,6 +149,46 @@ class Sagas(StepsCase):
         self.assertEqual((changes.changed, changes.kept), (0, 1))
         self.assertEqual(child.jobs(state="dead_letter").redrive(include_caught=True).changed, 1)
 
+    def test_a_bulk_redrive_leaves_an_undone_job_unless_it_rewinds_it(self) -> None:
+        def body(_: int) -> None:
+            step("hotel", self.note("hotel"))
+            try:
+                step("car", self.car)
+            except StepFailed:
+                step("undo", self.note("undo"))
+                raise
+
+        task = self.task(body)
+        job = task.enqueue(1)
+        self.run_until(job, "dead_letter")
+        self.broken = False
+        for from_step, reason in (None, "fail again"), ("undo", "fail again"), ("bus", "no step"):
+            changes = task.jobs().redrive(from_step=from_step)
+            self.assertEqual((changes.changed, changes.kept), (0, 1))
+            self.assertIn(reason, changes.reason)
+        self.assertRaises(ValueError, task.jobs().redrive, from_step="")
+        self.assertEqual(task.jobs().redrive(from_step="hotel").changed, 1)
+        self.run_until(job, "completed")
+        self.assertEqual(self.ran, ["hotel", "undo", "hotel", "car"])
+
+    def test_a_bulk_cancellation_gives_up_named_dead_letters_and_spares_hooks(self) -> None:
+        def release(_: Cancellation[str]) -> None:
+            refund.spawn("refund", self.name).wait()
+
+        refund = self.task(lambda _: wait_for_signal("go"), "refund")
+        task, plain = self.task(lambda _: self.car(), on_cancel=release), self.task(lambda _: self.car(), "plain")
+        job = task.enqueue(self.name)
+        self.run_until(job, "dead_letter")
+        self.run_until(plain.enqueue(self.name), "dead_letter")
+        self.assertEqual(self.regent.jobs(match=self.name).cancel().matched, 0)
+        changes = self.regent.jobs(match=self.name, state="dead_letter").cancel()
+        self.assertEqual((changes.changed, changes.canceling, changes.kept), (1, 1, 1))
+        with self.working():
+            eventually(lambda: refund.counts().postponed)
+        self.assertEqual(self.regent.jobs(match=self.name).cancel().matched, 1)
+        self.assertEqual((job.status().state, refund.counts().postponed), ("canceling", 1))
+        self.assertEqual(refund.jobs().cancel().changed, 1)
+
     def test_on_cancel_reads_the_journal(self) -> None:
         def release(canceled: Cancellation[int]) -> None:
             booked = [entry.value for entry in canceled.job.journal() if entry.kind == "step"]

@@ -70,6 +70,32 @@ await test('a saga retries, undoes, can be rewound, and cleans up after a cancel
   assert.deepEqual([ran, keys.size], [['hotel', 'car', 'car', 'car', 'undo', 'undo', 'hotel', 'car', 'release hotel'], 2]);
 });
 
+await test('changes by filters rewind undone jobs, give up named dead letters, and spare hooks', async () => {
+  const regent = client();
+  const refund = regent.task('refund', STEPS, (_: number, m) => m.waitForSignal('go'));
+  const onCancel = async (_: Cancellation<number>, m: StepMessage) => void (await (await refund.spawn(m, 'refund', 1)).wait());
+  const task = regent.task('a', { steps: true, retryLimit: 0, onCancel }, async (_: number, m) => {
+    await m.step('car', () => assert.fail('sold out')).catch(async (error: unknown) => {
+      await m.step('undo', () => 0);
+      throw error;
+    });
+  });
+  using jobs = capture(regent);
+  const job = await task.enqueue(1);
+  await assert.rejects(job.wait());
+  for (const [fromStep, reason] of [[undefined, /fail again/], ['undo', /fail again/], ['bus', /no step/]] as const) {
+    assert.match((await task.jobs().redrive({ fromStep })).reason!, reason);
+  }
+  assert.equal((await task.jobs().redrive({ fromStep: 'car' })).changed, 1);
+  assert.deepEqual(await job.journal(), []);
+  await assert.rejects(job.wait());
+  assert.equal((await regent.jobs({ match: 1 }).cancel()).matched, 0);
+  assert.deepEqual(await task.jobs({ state: 'dead_letter' }).cancel(), { matched: 1, changed: 1, canceling: 1, kept: 0 });
+  await jobs.run();
+  assert.equal((await regent.jobs({ match: 1 }).cancel()).matched, 1);
+  assert.equal((await refund.jobs().cancel()).changed, 1);
+});
+
 await test('a rewind into a generator continues its spawn', async () => {
   const regent = client();
   let isBroken = true;

@@ -2,6 +2,7 @@
 
 import collections
 import json
+import uuid
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
@@ -48,9 +49,9 @@ class JobChanges:
     changed: int = 0
     """The others were due already, had finished meanwhile, or are kept."""
     canceling: int = 0
-    """The canceled jobs that a worker still has."""
+    """The canceled jobs that a worker still has, or that wait for their children or their hook."""
     kept: int = 0
-    """The dead letters that could not be redriven."""
+    """The dead letters that could not be redriven or canceled."""
     reason: str | None = None
     """Why the first of those is kept."""
 
@@ -153,9 +154,18 @@ def _counts(request: Row) -> Exchange[JobCounts]:
 
 
 def _change(action: str, request: Row) -> Exchange[JobChanges]:
-    rows = yield from _responses(action, request | {"strict": True})
+    # With the id, a request whose response is lost can be repeated.
+    rows = yield from _responses(action, request | {"strict": True, "actionId": str(uuid.uuid4())})
     matched, changed, canceling, kept = (sum(r[n] for r in rows) for n in ("matched", "changed", "canceling", "kept"))
     return JobChanges(matched, changed, canceling, kept, next((r["reason"] for r in rows if r.get("reason")), None))
+
+
+def _redrive(request: Row, include_caught: bool, from_step: str | None) -> Exchange[JobChanges]:
+    if not isinstance(from_step, str | None):
+        raise TypeError(f"from_step must be a string, not {type(from_step).__name__}")
+    if from_step == "":
+        raise ValueError("from_step must not be empty")
+    return _change("redrive", request | members(includeCaught=include_caught or None, fromStep=from_step))
 
 
 def find(scope: Scope, id: str | int | None, unique_key: str | int | None) -> Exchange[Row | None]:
@@ -210,16 +220,24 @@ class Jobs(_Query, Generic[V, R]):
         return self._scope.run(_counts(self._request))
 
     def cancel(self) -> JobChanges:
-        """Cancel the unfinished jobs. Like retry and redrive, it leaves those alone that are enqueued meanwhile."""
+        """Cancel the unfinished jobs. Like retry and redrive, it leaves those alone that are enqueued meanwhile.
+
+        If the filter has the state dead_letter, it also cancels the dead letters of tasks with on_cancel. Across tasks,
+        it leaves out hooks and their descendants.
+        """
         return self._scope.run(_change("cancel", self._request))
 
     def retry(self) -> JobChanges:
         """End the back-offs of the retrying jobs. It ends postponements only if the filter has the state postponed."""
         return self._scope.run(_change("retry", self._request))
 
-    def redrive(self, *, include_caught: bool = False) -> JobChanges:
-        """Run the dead letters again. Without include_caught, it keeps children whose parents have gone on."""
-        return self._scope.run(_change("redrive", self._request | members(includeCaught=include_caught or None)))
+    def redrive(self, *, include_caught: bool = False, from_step: str | None = None) -> JobChanges:
+        """Run the dead letters again. Without include_caught, it keeps children whose parents have gone on.
+
+        It also keeps the jobs that would fail again because they have run steps after their failure. from_step rewinds
+        each job to its step, wait or spawn of that name, and keeps those that have none.
+        """
+        return self._scope.run(_redrive(self._request, include_caught, from_step))
 
 
 class AsyncJobs(_Query, Generic[V, R]):
@@ -256,6 +274,5 @@ class AsyncJobs(_Query, Generic[V, R]):
     async def retry(self) -> JobChanges:
         return await run_async(self._scope.client, _change("retry", self._request))
 
-    async def redrive(self, *, include_caught: bool = False) -> JobChanges:
-        request = self._request | members(includeCaught=include_caught or None)
-        return await run_async(self._scope.client, _change("redrive", request))
+    async def redrive(self, *, include_caught: bool = False, from_step: str | None = None) -> JobChanges:
+        return await run_async(self._scope.client, _redrive(self._request, include_caught, from_step))

@@ -309,23 +309,22 @@ class Memory:
             return httpx.Response(200, json={"counts": collections.Counter(row["state"] for _, row in found)})
         if refusal := _queries.refusal(action, request):
             return httpx.Response(400, json={"error": refusal, "code": "QN400"})
-        states = ("retrying",) if action == "retry" and "state" not in request else _queries.CHANGED_STATES[action]
-        jobs = [job for job, row in reversed(found) if row["state"] in states and not job._replaced_by]
-        caught = [job for job in jobs if action == "redrive" and not request.get("includeCaught") and job._is_caught()]
-        changed = sum(self._change(action, job) for job in jobs if job not in caught)
-        kept = len(jobs) - changed if action == "redrive" else 0
+        jobs = [job for job, row in reversed(found) if _queries.applies_to(action, job, row, request)]
+        reasons = {job: reason for job in jobs if (reason := _queries.reason_to_keep(action, job, request))}
+        changed = sum(self._change(action, job, request.get("fromStep")) for job in jobs if job not in reasons)
+        kept = len(jobs) - changed if action == "redrive" else len(reasons)
         step = {"matched": len(jobs), "changed": changed, "canceling": sum(j.state == "canceling" for j in jobs)}
-        reason = "a parent has continued without the job" if caught else _KEY_TAKEN if kept else None
+        reason = next(iter(reasons.values()), _KEY_TAKEN if kept else None)
         return httpx.Response(200, json=step | {"kept": kept, "reason": reason})
 
-    def _change(self, action: str, job: CapturedJob) -> bool:
+    def _change(self, action: str, job: CapturedJob, from_step: str | None = None) -> bool:
         """Cancel, retry or redrive a job, and report whether that applies to it."""
         if action == "cancel" and (job._is_unfinished() or job._is_cancelable_letter()):
             job._cancel()
         elif action == "retry" and job.state in ("retrying", "postponed") and not job._journal.waiting:
             job._due = datetime.now(UTC)
         elif action == "redrive" and job.state == "dead_letter" and not self._holder(job):
-            self._redrive(job)
+            self._redrive(job, from_step)
         else:
             return action == "redrive" and job.state != "dead_letter"  # the redrive of its parent has included it
         return True

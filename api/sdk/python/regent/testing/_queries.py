@@ -12,7 +12,7 @@ from ._captured_job import CapturedJob
 Row = dict[str, Any]
 
 CHANGED_STATES = {
-    "cancel": ("scheduled", "pending", "running", "retrying", "postponed"),
+    "cancel": ("scheduled", "pending", "running", "retrying", "postponed", "dead_letter"),
     "retry": ("retrying", "postponed"),
     "redrive": ("dead_letter",),
 }
@@ -25,6 +25,47 @@ def refusal(action: str, request: Row) -> str | None:
     if not request.keys() & {"task", "state", "error", "partition", "match", "from", "to"}:
         return "a change of the jobs of all tasks needs a filter, such as task or state"
     return None
+
+
+def applies_to(action: str, job: CapturedJob, row: Row, request: Row) -> bool:
+    """Report whether a change counts a job that matches its filter."""
+    only_if_named = {"retry": "postponed", "cancel": "dead_letter"}.get(action)
+    if row["state"] not in CHANGED_STATES[action] or (row["state"] == only_if_named and "state" not in request):
+        return False
+    if action == "cancel" and _is_hook(job):
+        return request.get("task") == row["queue"]
+    if action == "cancel" and "task" not in request and any(map(_is_hook, job._ancestors())):
+        return False
+    return not job._replaced_by
+
+
+def _is_hook(job: CapturedJob) -> bool:
+    return job._source.name.endswith((".on_cancel", ".on_failure"))
+
+
+def reason_to_keep(action: str, job: CapturedJob, request: Row) -> str | None:
+    """Return why a change leaves a job that it counts."""
+    if action == "cancel" and job.state == "dead_letter" and not job._is_cancelable_letter():
+        return "its task has no on_cancel"
+    if action != "redrive":
+        return None
+    step = request.get("fromStep")
+    if (forgotten := job._journal.to_forget(step)) is None:
+        return f"it has no step, wait or spawn {json.dumps(step)}"
+    if "a redrive needs from_step" in (job._members["lastError"] or ""):
+        failures = {key for key, entry in job._journal.entries.items() if _is_failure(key[0], entry)}
+        # Without one, a signal has had the wrong type.
+        if step is None or not forgotten & (failures or {key for key in forgotten if key[0] == "signal_wait"}):
+            return "it would fail again, because it has run steps after its failure; rewind it further with from_step"
+    if job._is_caught() and not request.get("includeCaught"):
+        return "a parent has continued without the job"
+    return None
+
+
+def _is_failure(kind: str, entry: Row) -> bool:
+    if kind == "child_wait" and entry["state"] == "completed":
+        return bool(entry["value"]["failed"])
+    return entry["state"] in ("failed", "timed_out")
 
 
 def select(jobs: list[CapturedJob], request: Row) -> list[tuple[CapturedJob, Row]]:

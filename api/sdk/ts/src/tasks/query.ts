@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Caller } from '../core/caller.js';
 import { requiredText } from '../core/encoding.js';
 import { cancelJobs, countMatchingJobs, queryJobs, redriveJobs, retryJobs } from '../gen/sdk.gen.js';
@@ -55,9 +56,9 @@ export interface JobChanges {
   matched: number;
   /** The others were due already, had finished meanwhile, or are kept. */
   changed: number;
-  /** The canceled jobs that a worker still has. */
+  /** The canceled jobs that a worker still has, or that wait for their children or their hook. */
   canceling: number;
-  /** The dead letters that could not be redriven. */
+  /** The dead letters that could not be redriven or canceled. */
   kept: number;
   /** Why the first of those is kept. */
   reason?: string;
@@ -118,7 +119,10 @@ export class TaskJobs<T, R> implements AsyncIterable<ListedTaskJob<T, R>> {
     return totals;
   }
 
-  /** Cancels the unfinished jobs. Like retry and redrive, it leaves those alone that are enqueued meanwhile. */
+  /**
+   * Cancels the unfinished jobs. Like retry and redrive, it leaves those alone that are enqueued meanwhile. If the filter has the
+   * state dead_letter, it also cancels the dead letters of tasks with onCancel. Across tasks, it leaves out hooks and their descendants.
+   */
   cancel(): Promise<JobChanges> {
     return this.change(cancelJobs);
   }
@@ -128,15 +132,22 @@ export class TaskJobs<T, R> implements AsyncIterable<ListedTaskJob<T, R>> {
     return this.change(retryJobs);
   }
 
-  /** Runs the dead letters again. Without includeCaught, it keeps the children whose parents have continued without them. */
-  async redrive(options: { includeCaught?: boolean } = {}): Promise<JobChanges> {
-    requireKnown('redrive', options, ['includeCaught']);
+  /**
+   * Runs the dead letters again. Without includeCaught, it keeps the children whose parents have continued without them. It also keeps
+   * the jobs that would fail again because they have run steps after their failure. fromStep rewinds each job to its step, wait or
+   * spawn of that name, and keeps those that have none.
+   */
+  async redrive(options: { includeCaught?: boolean; fromStep?: string } = {}): Promise<JobChanges> {
+    requireKnown('redrive', options, ['includeCaught', 'fromStep']);
+    if (options.fromStep !== undefined) filterText('fromStep', options.fromStep);
     return this.change(redriveJobs, options);
   }
 
   private async change(route: typeof cancelJobs, options?: object): Promise<JobChanges> {
     const totals: JobChanges = { matched: 0, changed: 0, canceling: 0, kept: 0 };
-    const send = (after?: string) => this.#scope.caller.read<JobStep>((client) => route({ client, body: { ...this.#selection, ...options, strict: true, after } }));
+    // With the id, a request whose response is lost can be repeated.
+    const request = { ...this.#selection, ...options, strict: true, actionId: randomUUID() };
+    const send = (after?: string) => this.#scope.caller.read<JobStep>((client) => route({ client, body: { ...request, after } }));
     for await (const step of responses(send)) {
       for (const name of ['matched', 'changed', 'canceling', 'kept'] as const) totals[name] += step[name];
       if (step.reason) totals.reason ??= step.reason;

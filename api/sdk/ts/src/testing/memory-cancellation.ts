@@ -92,7 +92,7 @@ export function unfinishedAmong<J extends Cancelable<J>>(jobs: J[]): J[] {
 }
 
 /** Reports whether a cancellation applies to a dead letter. */
-function endsDeadLetter<J extends Cancelable<J>>(job: J): boolean {
+export function endsDeadLetter<J extends Cancelable<J>>(job: J): boolean {
   return job.hasCancelHook || job.canceledJob !== undefined || (job.dependents.length > 0 && hasHookAbove(job));
 }
 

@@ -1,12 +1,17 @@
 // Answers the requests of queries from the captured jobs, as the stored functions in 3_jobs/job_search do.
-import type { JobQuery, JobStepRequest, StoredJob } from '../gen/types.gen.js';
+import type { JobQuery, JobStepRequest, JournalEntry, StoredJob } from '../gen/types.gen.js';
+import { endsDeadLetter } from './memory-cancellation.js';
 import type { MemoryJob } from './memory-store.js';
 
 const CHANGED_STATES = {
-  cancel: ['scheduled', 'pending', 'running', 'retrying', 'postponed'],
+  cancel: ['scheduled', 'pending', 'running', 'retrying', 'postponed', 'dead_letter'],
   retry: ['retrying', 'postponed'],
   redrive: ['dead_letter'],
 };
+
+type Action = keyof typeof CHANGED_STATES;
+
+const ONLY_IF_NAMED: Partial<Record<Action, string>> = { cancel: 'dead_letter', retry: 'postponed' };
 
 /** Returns the response, or nothing if the request is not that of a query. */
 export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<Response | undefined> {
@@ -16,7 +21,7 @@ export async function answerQuery(jobs: MemoryJob[], request: Request): Promise<
   // A canceled timer leaves no stored job.
   const found = [...jobs].sort((a, b) => b.sequence - a.sequence).filter((job) => matches(job, query) && !job.wasTimer);
   if (action === 'query') return page(found, query);
-  if (action !== 'count') return change(action as keyof typeof CHANGED_STATES, found.reverse(), query);
+  if (action !== 'count') return change(action as Action, found.reverse(), query);
   const counts: Record<string, number> = {};
   for (const state of found.map(stateOf)) counts[state] = (counts[state] ?? 0) + 1;
   return Response.json({ counts });
@@ -33,19 +38,44 @@ function page(found: MemoryJob[], { limit = Infinity, after }: JobQuery): Respon
   return Response.json({ jobs: rest.slice(0, limit).map(rowOf), next: rest.at(limit)?.sequence.toString() });
 }
 
-function change(action: keyof typeof CHANGED_STATES, found: MemoryJob[], { task, state, error, partition, match, from, to, includeCaught }: JobStepRequest): Response {
+function change(action: Action, found: MemoryJob[], request: JobStepRequest): Response {
+  const { task, state, error, partition, match, from, to, fromStep } = request;
   const wrong = state?.split(',').find((each) => !CHANGED_STATES[action].includes(each));
   if (wrong) return refuse(`state must be ${CHANGED_STATES[action].join(' or ')}, not ${JSON.stringify(wrong)}`);
   if (!(task ?? state ?? error ?? partition ?? match ?? from ?? to)) return refuse('a change of the jobs of all tasks needs a filter, such as task or state');
-  const states = action === 'retry' && !state ? ['retrying'] : CHANGED_STATES[action];
-  const jobs = found.filter((job) => states.includes(stateOf(job)));
-  const passed = jobs.filter((job) => action === 'redrive' && !includeCaught && job.isCaught);
+  const states = CHANGED_STATES[action].filter((each) => state !== undefined || each !== ONLY_IF_NAMED[action]);
+  const jobs = found.filter((job) => states.includes(stateOf(job)) && !(action === 'cancel' && !task && belongsToHook(job)));
+  const reasons = jobs.map((job) => reasonToKeep(action, job, request));
   // A redrive of a parent can include later jobs.
-  const changed = jobs.filter((job) => !passed.includes(job) && (!states.includes(stateOf(job)) || job.store.change(action, job))).length;
+  const changed = jobs.filter((job, i) => !reasons[i] && (!states.includes(stateOf(job)) || job.store.change(action, job, fromStep))).length;
   const canceling = jobs.filter((job) => job.status.state === 'canceling').length;
-  const kept = action === 'redrive' ? jobs.length - changed : 0;
-  const reason = passed.length > 0 ? 'its parent has continued without it' : 'an unfinished job has its unique key';
+  const kept = action === 'redrive' ? jobs.length - changed : reasons.filter(Boolean).length;
+  const reason = reasons.find(Boolean) ?? 'an unfinished job has its unique key';
   return Response.json({ matched: jobs.length, changed, canceling, kept, reason: kept ? reason : undefined });
+}
+
+function belongsToHook(job: MemoryJob | undefined): boolean {
+  return job !== undefined && (/\.on_(cancel|failure)$/.test(job.store.task.name) || belongsToHook(job.parent));
+}
+
+/** Returns why a change leaves a job that it counts. */
+function reasonToKeep(action: Action, job: MemoryJob, { includeCaught, fromStep }: JobStepRequest): string | undefined {
+  if (action === 'cancel' && job.status.state === 'dead_letter' && !endsDeadLetter(job)) return 'its task has no on_cancel';
+  if (action !== 'redrive') return undefined;
+  const entries = job.journal.list();
+  if (fromStep !== undefined && !entries.some(({ kind, name }) => kind !== 'signal' && name === fromStep)) {
+    return `it has no step, wait or spawn ${JSON.stringify(fromStep)}`;
+  }
+  // Without a failed entry, a signal has had the wrong type.
+  const endsJob = entries.some(isFailure) ? isFailure : ({ kind }: JournalEntry) => kind === 'signal_wait';
+  if (job.status.lastError?.includes('a redrive needs fromStep') && !(fromStep && job.journal.divide(fromStep).forgotten.some(endsJob))) {
+    return 'it would fail again, because it has run steps after its failure; rewind it further with fromStep';
+  }
+  return job.isCaught && !includeCaught ? 'its parent has continued without it' : undefined;
+}
+
+function isFailure({ kind, state, value }: JournalEntry): boolean {
+  return kind === 'child_wait' && state === 'completed' ? (value as { failed: number }).failed > 0 : state === 'failed' || state === 'timed_out';
 }
 
 function stateOf(job: MemoryJob): string {
