@@ -21298,13 +21298,13 @@ paths:
           schema:
             description: The value of next from the previous page.
             type: string
-        - description: Entries in a page. It also has those that were created at the same time as its last.
+        - description: Entries in a page. It also has those that share the place of its last in the order.
           explode: false
           in: query
           name: limit
           schema:
             default: 1000
-            description: Entries in a page. It also has those that were created at the same time as its last.
+            description: Entries in a page. It also has those that share the place of its last in the order.
             format: int32
             maximum: 1000
             minimum: 1

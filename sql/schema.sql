@@ -366,6 +366,8 @@ CREATE TABLE queen.job_children (
     reference text NOT NULL,
     error text,
     output text,
+    -- An enqueue has been a duplicate of the child, so its parent does not cancel it.
+    shared boolean NOT NULL DEFAULT false,
     CONSTRAINT job_children_pkey PRIMARY KEY (partition_id, "offset", name, item)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX job_children_failed_idx ON queen.job_children USING btree (partition_id, "offset", name, item) WHERE (state <> ALL (ARRAY['unfinished'::text, 'completed'::text]));
@@ -694,6 +696,7 @@ CREATE TABLE queen.log_cancellations (
     CONSTRAINT log_cancellations_apply TRIGGER DEFERRABLE INITIALLY DEFERRED,
     CONSTRAINT log_cancellations_pkey PRIMARY KEY (partition_id, "offset", consumer_group)
 );
+CREATE INDEX log_cancellations_deferred_idx ON queen.log_cancellations USING btree (queue_id, partition_id, "offset") WHERE (mode = 'deferred'::text);
 CREATE INDEX log_cancellations_queue_id_idx ON queen.log_cancellations USING btree (queue_id);
 CREATE CONSTRAINT TRIGGER log_cancellations_apply AFTER INSERT ON queen.log_cancellations DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.expires_at IS NULL AND current_setting('regent.bulk_cancellation'::text, true) IS DISTINCT FROM 'on'::text) EXECUTE FUNCTION queen._cancellations_apply();
 
@@ -1073,7 +1076,7 @@ CREATE TABLE queen.log_timers (
     expires_at timestamp with time zone,
     -- Its payload is part of the definition of a task, which is never encrypted.
     from_definition boolean,
-    -- If the job is a timer because another job had its unique key: follows, awaits, repeats_waiting or repeats_running.
+    -- If the job is a timer because another job had its unique key: follows, awaits, repeats_waiting, repeats_running or repeats_child.
     key_role text,
     -- The unique key of a timer that has a key_role.
     unique_key text COLLATE "C",

@@ -43,7 +43,7 @@ type signalInput struct {
 type journalInput struct {
 	Reference string `path:"reference" doc:"The reference from the result of a push or timer." example:"b3JkZXJzH2N1c3RvbWVyLTE3H29yZGVyLTQ3MTEfMTA5MA"`
 	After     string `query:"after" doc:"The value of next from the previous page."`
-	Limit     int32  `query:"limit" default:"1000" minimum:"1" maximum:"1000" doc:"Entries in a page. It also has those that were created at the same time as its last."`
+	Limit     int32  `query:"limit" default:"1000" minimum:"1" maximum:"1000" doc:"Entries in a page. It also has those that share the place of its last in the order."`
 }
 
 type childrenInput struct {

@@ -9651,7 +9651,7 @@ type GetJournalParams struct {
 	// After The value of next from the previous page.
 	After *string `form:"after,omitempty" json:"after,omitempty"`
 
-	// Limit Entries in a page. It also has those that were created at the same time as its last.
+	// Limit Entries in a page. It also has those that share the place of its last in the order.
 	Limit *int32 `form:"limit,omitempty" json:"limit,omitempty"`
 }
 

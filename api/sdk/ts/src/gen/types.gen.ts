@@ -11804,7 +11804,7 @@ export type GetJournalData = {
          */
         after?: string;
         /**
-         * Entries in a page. It also has those that were created at the same time as its last.
+         * Entries in a page. It also has those that share the place of its last in the order.
          */
         limit?: number;
     };

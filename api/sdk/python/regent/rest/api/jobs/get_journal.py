@@ -111,8 +111,8 @@ def sync_detailed(
     Args:
         reference (str): The reference from the result of a push or timer.
         after (str | Unset): The value of next from the previous page.
-        limit (int | Unset): Entries in a page. It also has those that were created at the same
-            time as its last. Default: 1000.
+        limit (int | Unset): Entries in a page. It also has those that share the place of its last
+            in the order. Default: 1000.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -149,8 +149,8 @@ def sync(
     Args:
         reference (str): The reference from the result of a push or timer.
         after (str | Unset): The value of next from the previous page.
-        limit (int | Unset): Entries in a page. It also has those that were created at the same
-            time as its last. Default: 1000.
+        limit (int | Unset): Entries in a page. It also has those that share the place of its last
+            in the order. Default: 1000.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -182,8 +182,8 @@ async def asyncio_detailed(
     Args:
         reference (str): The reference from the result of a push or timer.
         after (str | Unset): The value of next from the previous page.
-        limit (int | Unset): Entries in a page. It also has those that were created at the same
-            time as its last. Default: 1000.
+        limit (int | Unset): Entries in a page. It also has those that share the place of its last
+            in the order. Default: 1000.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
@@ -218,8 +218,8 @@ async def asyncio(
     Args:
         reference (str): The reference from the result of a push or timer.
         after (str | Unset): The value of next from the previous page.
-        limit (int | Unset): Entries in a page. It also has those that were created at the same
-            time as its last. Default: 1000.
+        limit (int | Unset): Entries in a page. It also has those that share the place of its last
+            in the order. Default: 1000.
 
     Raises:
         errors.UnexpectedStatus: If the server returns an undocumented status code and Client.raise_on_unexpected_status is True.
