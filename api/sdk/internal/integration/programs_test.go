@@ -26,7 +26,7 @@ var programs = map[string]func(program){
 	"remoteSite": program.remoteSite, "remoteWorker": program.remoteWorker,
 	"bigCounter": program.bigCounter, "noAnswer": program.noAnswer, "timersAt": program.timersAt, "messageKeys": program.messageKeys, "registrations": program.registrations,
 	"relayBytes": program.relayBytes, "streamBytes": program.streamBytes, "site": program.site, "fleet": program.fleet,
-	"sharedPushes": program.sharedPushes, "echoWorker": program.echoWorker, "scripts": program.scripts,
+	"sharedPushes": program.sharedPushes, "echoWorker": program.echoWorker, "scripts": program.scripts, "sagas": program.sagas,
 }
 
 func say(words ...any) { fmt.Println(append([]any{"say"}, words...)...) }

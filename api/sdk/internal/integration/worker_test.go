@@ -66,6 +66,8 @@ type workerConfig struct {
 	// ScriptTasks are those of the application in steps_program_test.go, which gets its scripts from the URL Scripts.
 	ScriptTasks []scriptTask `json:"scriptTasks,omitempty"`
 	Scripts     string       `json:"scripts,omitempty"`
+	// Service is the URL with which the application in saga_program_test.go books.
+	Service string `json:"service,omitempty"`
 	// Middleware gives the client that of middlewareOptions.
 	Middleware bool `json:"middleware,omitempty"`
 }

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import ctypes
 import dataclasses
+import importlib
 import json
 import os
 import signal
@@ -249,6 +250,8 @@ async def run_program(client: Regent | AsyncRegent) -> None:
         from script_program import scripts  # only this program needs psycopg, which is slow to import
 
         return await scripts(client, CONFIG)
+    if CONFIG["program"] == "sagas":  # these programs have their own clients
+        return await importlib.import_module("saga_async" if isinstance(client, AsyncRegent) else "saga_sync").work()
     programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | QUERY_PROGRAMS
     programs["registrations"] = registrations
     await programs[CONFIG["program"]](client, CONFIG)

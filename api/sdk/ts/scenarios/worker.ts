@@ -158,7 +158,8 @@ async function pushInTransactions(dsn: string): Promise<void> {
   await client.end();
 }
 
-const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, ...remotePrograms, ...queryPrograms, registrations, scripts };
+const sagas = async () => (await import('./saga-program.js')).work(); // it defines tasks when it is imported
+const allPrograms: typeof programs = { ...programs, ...inputPrograms, ...bytesPrograms, ...deploymentPrograms, ...remotePrograms, ...queryPrograms, registrations, scripts, sagas };
 if (config.program) await allPrograms[config.program](regent, config);
 else if (config.dsn) await pushInTransactions(config.dsn);
 else if (config.callers) await pushConcurrently(config.callers, config.rounds);
