@@ -115,7 +115,7 @@ var sagaEndings = []sagaEnding{
 		s.ends("completed")
 	}},
 	{name: "a stop", fault: waitsAtGate, interruption: "stop", run: (*saga).continuesAfterInterruption},
-	{name: "a cancellation and a stop", fault: waitsAtGate, interruption: "stop", run: (*saga).isCanceledAndInterrupted},
+	{name: "a cancellation and a stop", fault: failsAfterGate, interruption: "stop", run: (*saga).isCanceledAndInterrupted},
 	{name: "a kill", fault: waitsAtGate, interruption: "kill", run: (*saga).continuesAfterInterruption},
 	{name: "a cancellation and a kill", fault: waitsAtGate, interruption: "kill", run: (*saga).isCanceledAndInterrupted},
 	{name: "a kill during the hook", fault: failsAfterGate, holdsUndo: true, interruption: "kill", run: func(s *saga) {

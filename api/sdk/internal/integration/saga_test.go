@@ -211,7 +211,7 @@ func (env *sagaEnvironment) replaceWorker(signal syscall.Signal, event *interrup
 	assert.NoError(env, worker.Signal(signal))
 	close(event.begun)
 	overdue := time.AfterFunc(waitLimit, func() { _ = worker.Kill() })
-	_ = env.worker.Wait() // a worker that leaves a plain Python function behind exits with an error
+	_ = env.worker.Wait() // after a kill, this is an error
 	require.True(env, overdue.Stop(), "the worker has not stopped")
 	require.Eventually(env, func() bool { return env.requests.Load() == 0 }, waitLimit, 5*time.Millisecond, "requests are still being served")
 	env.expireLeases() // even a worker that stops can leave the lease of its last pop
@@ -423,6 +423,11 @@ func (s *saga) awaitNotice() {
 
 func (s *saga) awaitInterruption() {
 	s.isReady()
+	<-s.interruption.begun
+	if s.language.name == "Python" && s.ending.interruption == "stop" { // the worker waits for a plain function
+		time.Sleep(sagaGrace + 500*time.Millisecond)
+		s.bookingGate.open()
+	}
 	<-s.interruption.ended
 	s.note("the worker has been replaced")
 }
