@@ -371,6 +371,7 @@ CREATE TABLE queen.job_children (
     CONSTRAINT job_children_pkey PRIMARY KEY (partition_id, "offset", name, item)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX job_children_failed_idx ON queen.job_children USING btree (partition_id, "offset", name, item) WHERE (state <> ALL (ARRAY['unfinished'::text, 'completed'::text]));
+CREATE INDEX job_children_following_dead_idx ON queen.job_children USING btree (partition_id, "offset") WHERE (follows AND (state = 'dead_letter'::text));
 CREATE INDEX job_children_following_idx ON queen.job_children USING btree (partition_id, "offset") WHERE (follows AND (state = 'unfinished'::text));
 
 -- The job that was last stored with each id that an application has chosen. A row is the id's lock and its duplicate check.

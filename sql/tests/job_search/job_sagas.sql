@@ -126,6 +126,9 @@ BEGIN
     PERFORM pg_temp.is(queen.redrive_jobs_step_v1('{"task": "parent", "fromStep": "parts"}', p_dry_run => true) ->> 'children', '2', 'a preview');
     PERFORM pg_temp.act('redrive', '{"task": "parent", "fromStep": "parts"}'), pg_temp.run_checks();
     PERFORM pg_temp.is(pg_temp.states('part'), 'canceled canceled', 'the children of a forgotten spawn');
+    PERFORM pg_temp.take('parent'), pg_temp.die('parent', 0, 'x');
+    PERFORM pg_temp.is(pg_temp.act('redrive', '{"task": "parent", "fromStep": "parts"}'), '1 0 1 it has no step, wait or spawn "parts"',
+        'a spawn that has been forgotten');
 
     PERFORM pg_temp.start('plain'), pg_temp.die('plain', 0, '[encrypted:a:b]');
     ASSERT pg_temp.act('redrive', '{"task": "plain", "fromStep": "pay"}') LIKE '1 0 1 it has no step%';

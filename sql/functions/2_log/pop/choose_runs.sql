@@ -130,8 +130,8 @@ BEGIN
             CONTINUE;
         ELSIF r_message.attempts = 0 THEN
             IF queen._first_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset", r_message."offset", 'empty') >= 0 THEN
-                PERFORM queen._defer_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset")
-                WHERE r_message.leased_at IS NOT NULL;
+                CONTINUE WHEN CASE WHEN r_message.leased_at IS NOT NULL
+                    THEN queen._defer_expired(r_batch.partition_id, r_pop.consumer_group, r_message."offset") = 'undecided' END;
                 PERFORM queen._drop_open_message(r_message);
                 CONTINUE;
             END IF;

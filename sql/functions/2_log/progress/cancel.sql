@@ -139,7 +139,8 @@ BEGIN
            AND NOT r.at <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
            AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group) THEN
             v_mode := CASE WHEN v_last IS NULL AND c.attempt_offset IS NOT NULL
-                AND queen._defer_expired(c.partition_id, c.consumer_group, r.at) THEN 'deferred' ELSE 'final' END;
+                THEN queen._defer_expired(c.partition_id, c.consumer_group, r.at) ELSE 'final' END;
+            EXIT WHEN v_mode = 'undecided';
         END IF;
         IF v_mode = 'deferred' THEN
             v_stops := NOT queen._is_unordered(c.partition_id, c.consumer_group);

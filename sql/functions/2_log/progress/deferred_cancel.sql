@@ -59,6 +59,10 @@ BEGIN
             WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.attempt_offset IS NOT NULL
               AND (c.attempt_end < following.at) IS NOT TRUE
             UNION ALL
+            -- The messages of a batch whose lease has expired come again one by one.
+            SELECT int8range(c.committed, c.isolated_to, '(]') FROM queen.log_consumers c
+            WHERE c.partition_id = p_partition_id AND c.consumer_group = p_group AND c.isolated_to > c.committed
+            UNION ALL
             SELECT queen._just(x."offset") FROM queen.log_redrives x
             WHERE x.partition_id = p_partition_id AND x."offset" BETWEEN v_from AND v_to AND x.origin_offset >= 0
               AND x.consumer_group = p_group
@@ -118,16 +122,18 @@ BEGIN
         THEN queen._ever_delivered(p_partition_id, p_group, p_expired) ELSE '{}' END;
 END $$;
 
--- Gives a message that has expired a deferred cancellation if _expired_before_hook has it, and reports whether its end is deferred.
-CREATE OR REPLACE FUNCTION queen._defer_expired(p_partition_id uuid, p_group text, p_offset bigint) RETURNS boolean
+-- Gives a message that has expired a deferred cancellation if _expired_before_hook has it. Returns how the message ends: final, deferred,
+-- or undecided while an open transaction may have canceled it. The caller must then leave it, or a rollback would lose the hook.
+CREATE OR REPLACE FUNCTION queen._defer_expired(p_partition_id uuid, p_group text, p_offset bigint) RETURNS text
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue_id uuid := (SELECT o.queue_id FROM queen._owner(p_partition_id) o);
 BEGIN
-    IF isempty(queen._expired_before_hook(v_queue_id, p_partition_id, p_group, queen._offsets(p_offset, p_offset)))
-       OR queen._is_being_canceled(v_queue_id, p_partition_id, p_offset) THEN
-        RETURN false;
+    IF isempty(queen._expired_before_hook(v_queue_id, p_partition_id, p_group, queen._offsets(p_offset, p_offset))) THEN
+        RETURN 'final';
+    ELSIF queen._is_being_canceled(v_queue_id, p_partition_id, p_offset) THEN
+        RETURN 'undecided';
     END IF;
     PERFORM queen._cancel_late_job(v_queue_id, p_partition_id, p_group, p_offset);
-    RETURN queen._is_deferred(p_partition_id, p_group, p_offset);
+    RETURN CASE WHEN queen._is_deferred(p_partition_id, p_group, p_offset) THEN 'deferred' ELSE 'final' END;
 END $$;

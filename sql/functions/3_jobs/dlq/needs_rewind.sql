@@ -28,7 +28,7 @@ BEGIN
         count(*) FILTER (WHERE e.kind = 'step' AND e.state = 'started') AS committed, count(*) FILTER (WHERE e.reopened) AS marked,
         count(*) FILTER (WHERE queen._is_failure(e)) AS failures
     INTO r FROM queen.job_journal e
-    WHERE v_is_own AND e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind NOT IN ('signal', 'hook');
+    WHERE v_is_own AND e.partition_id = k.partition_id AND e."offset" = k."offset" AND e.kind NOT IN ('signal', 'hook', 'rewind');
     IF p_from_step IS NOT NULL AND r.named = 0 THEN
         RETURN format('it has no step, wait or spawn %s', to_json(p_from_step));
     ELSIF p_from_step IS NULL AND r.committed > 0 THEN

@@ -45,11 +45,12 @@ BEGIN
     END IF;
     -- There is one message, unless a group's dead letter has been redriven. The others of that job are then canceled for
     -- that group too, because a seek can make any of them pending. For the same reason, a job that counts as canceled only
-    -- because a seek has skipped it is canceled for good.
+    -- because a seek has skipped it is canceled for good. One that is canceling only by its expiry need not wait for a pop.
     FOR r_job IN
         WITH RECURSIVE unfinished AS MATERIALIZED (
             SELECT * FROM queen._jobs_at(r_place, r_ref, p_group) j WHERE j.state IN ('pending', 'running', 'retrying')
-                OR j.state = 'canceled' AND j.expired IS NOT TRUE AND NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset")
+                OR (j.state = 'canceling' OR j.state = 'canceled' AND j.expired IS NOT TRUE)
+                    AND NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset")
         ), related (partition_id, "offset", consumer_group) AS (
             SELECT r_place.partition_id, r_place."offset", j.consumer_group COLLATE "C" FROM unfinished j
             UNION

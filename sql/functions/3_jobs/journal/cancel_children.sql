@@ -18,8 +18,8 @@ DECLARE
            AND c.follows AND c.state = 'unfinished' AND k.name IN ('', c.name))
         UNION ALL
         (SELECT c FROM queen.job_children c
-         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset" AND c.state NOT IN ('unfinished', 'completed')
-           AND (c.follows AND c.state = 'dead_letter' AND k.name IN ('', c.name)) IS TRUE)
+         WHERE c.partition_id = k.partition_id AND c."offset" = k."offset"
+           AND c.follows AND c.state = 'dead_letter' AND k.name IN ('', c.name))
         LIMIT 1000);
     v_name text := v_children[1].name;
     v_items integer[] := ARRAY(SELECT c.item FROM unnest(v_children) c WHERE c.name = v_name);

@@ -125,11 +125,14 @@ BEGIN
     k.watched_id := j.partition_id;
     k.watched_offset := j."offset";
     k.deadlocked_queue_id := NULL;
-    IF (j.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- the handler has completed it, or it has been deleted
-        PERFORM queen._end_deferral(j);
+    IF (j.state IN ('canceling', 'canceled')) IS NOT TRUE THEN -- it has completed, or has been redriven or deleted
+        INSERT INTO queen.job_checks (partition_id, "offset", cancels)
+        SELECT k.partition_id, k."offset", true
+        WHERE coalesce(j.state, 'unknown') = 'unknown' AND queen._has_spawns(ROW(k.partition_id, k."offset"));
+        PERFORM queen._end_deferral(k);
         RETURN NULL;
     ELSIF queen._is_forced(k.partition_id, k."offset") THEN
-        PERFORM queen._force_descendants(k, r_entry.value::json #>> '{}'), queen._end_deferral(j);
+        PERFORM queen._force_descendants(k, r_entry.value::json #>> '{}'), queen._end_deferral(k);
         RETURN NULL;
     ELSIF r_entry.state = 'completed' THEN -- the hook's job has been enqueued
         RETURN queen._follow_hook(k, j, r_entry);
@@ -191,16 +194,21 @@ BEGIN
         v_reference := coalesce(v_reference, queen._enqueue_cancel_hook(k, j, r_queue));
         r_hook := queen._job_status(r_queue.tenant_id, v_reference, NULL);
     END IF;
-    IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
-        PERFORM queen._end_deferral(j);
-        RETURN NULL;
+    -- The child of a canceled hook could still undo the work of the next job.
+    IF r_hook.state = 'canceled' AND (
+        SELECT queen._count_awaited_children(h.partition_id, h."offset") > 0 FROM queen._journal_of(r_hook.partition_id, r_hook."offset") h) THEN
+        r_hook.state := 'canceling';
     END IF;
-    -- No watcher is alerted if a canceled hook's lease ends, its dead letter or queue is deleted, or the definition changes.
-    k.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN k.due_at END, clock_timestamp() + interval '1 minute');
-    IF j.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
-        PERFORM queen._end_deferral(j);
+    IF (queen._is_holding(r_hook.state) OR r_hook.dead_letter_id IS NOT NULL AND r_hook.state = 'dead_letter') IS NOT TRUE THEN
+        PERFORM queen._end_deferral(k);
+        RETURN NULL;
+    ELSIF j.state = 'canceled' OR NOT queen._awaits_cancel_hook(r_queue.id) THEN
+        PERFORM queen._end_deferral(k);
+        k.due_at := k.due_at + interval '1 minute'; -- only retention waits, perhaps for a hook that no worker will ever run
         RETURN k;
     END IF;
+    -- No watcher is alerted if a canceled hook's lease or children end, its dead letter or queue is deleted, or the definition changes.
+    k.due_at := least(CASE WHEN r_hook.state = 'canceling' THEN k.due_at END, clock_timestamp() + interval '1 minute');
     k.deadlocked_queue_id := CASE WHEN r_hook.state = 'dead_letter' THEN r_queue.id END;
     -- Retention keeps a job that its group has not passed, so the request is free to watch the hook's job.
     IF j."offset" > (queen._job_delivery(j.partition_id, j.consumer_group, j."offset")).committed THEN
@@ -229,24 +237,27 @@ BEGIN
 END $$;
 
 /*
- * Makes a deferred cancellation final, and finishes the message of that or a forced one.
+ * Makes the deferred cancellation of a check's job final, and finishes the message of that or a forced one.
  *
  * Locks:     as _lock_delivery; the cancellation.
  */
-CREATE OR REPLACE FUNCTION queen._end_deferral(j queen.job_row_v2) RETURNS void
+CREATE OR REPLACE FUNCTION queen._end_deferral(k queen.job_checks) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    r queen.log_cancellations := (
-        SELECT x FROM queen.log_cancellations x WHERE x.partition_id = j.partition_id AND x."offset" = j."offset" AND x.mode <> 'final');
+    r queen.log_cancellations;
 BEGIN
-    IF r.mode IS NULL THEN
-        RETURN;
-    END IF;
-    PERFORM queen._lock_delivery(r.partition_id, r.consumer_group, r."offset");
-    UPDATE queen.log_cancellations x SET mode = 'final'
-    WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group = r.consumer_group AND x.mode = 'deferred';
-    PERFORM queen._settle_canceled(r.partition_id, r.consumer_group, r."offset"), queen._record_task_event(r.queue_id, 'changed'),
-        queen._alert_watchers(r.partition_id, r."offset", r."offset");
+    -- A loop, because the job can have failed and been redriven before its cancellation committed.
+    FOR r IN
+        SELECT x.* FROM queen._journal_messages(k.partition_id, k."offset") m CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_cancellations y WHERE y.partition_id = m.partition_id AND y."offset" = m.at OFFSET 0) x
+        WHERE x.mode <> 'final'
+    LOOP
+        PERFORM queen._lock_delivery(r.partition_id, r.consumer_group, r."offset");
+        UPDATE queen.log_cancellations x SET mode = 'final'
+        WHERE x.partition_id = r.partition_id AND x."offset" = r."offset" AND x.consumer_group = r.consumer_group AND x.mode = 'deferred';
+        PERFORM queen._settle_canceled(r.partition_id, r.consumer_group, r."offset"), queen._record_task_event(r.queue_id, 'changed'),
+            queen._alert_watchers(r.partition_id, r."offset", r."offset");
+    END LOOP;
 END $$;
 
 -- Says what the cancellation of a job waits for.
@@ -262,6 +273,8 @@ BEGIN
         RETURN queen._job_wait('running', CASE WHEN queen._is_deferred(j.partition_id, j.consumer_group, j."offset")
             THEN 'Its cancellation waits for what is running to end by itself.'
             ELSE 'Its cancellation waits for its handler to stop.' END);
+    ELSIF NOT queen._is_canceled(j.partition_id, j.consumer_group, j."offset") THEN
+        RETURN queen._job_wait('hook', 'It has expired. Its hook on_cancel is enqueued when a worker asks for jobs, or when you cancel it.');
     ELSIF v_hook IS NOT NULL THEN
         r := queen._job_wait('hook', CASE (queen._job_status(p_tenant_id, v_hook, NULL)).state
             WHEN 'dead_letter' THEN 'Its cancellation is stuck, because the job of its hook on_cancel is a dead letter. '

@@ -3,7 +3,8 @@
  *
  * Locks:     tries an advisory lock, then as _run_checks. Each wait is limited to 50 ms.
  * Isolation: READ COMMITTED only.
- * Bounds:    p_max_rows children and as many jobs, for about half a second.
+ * Bounds:    p_max_rows each of children, jobs and cancellations, for less than a second. It looks at 10,000 requests for each of the
+ *            last two.
  * Raises:    QN400 for an invalid limit; QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_check_jobs_step_v1(p_max_rows integer DEFAULT 200) RETURNS SETOF queen.step_row
@@ -43,15 +44,23 @@ BEGIN
         (SELECT k.due_at FROM queen.job_checks k WHERE k.item > 0 ORDER BY k.due_at LIMIT 1));
 END $$;
 
+-- Returns the oldest due requests for jobs, as opposed to their children. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._due_job_checks(p_now timestamptz) RETURNS SETOF queen.job_checks
+LANGUAGE sql STABLE AS $$
+    SELECT * FROM queen.job_checks k WHERE k.item = 0 AND k.due_at <= p_now ORDER BY k.due_at LIMIT 10000
+$$;
+
 /*
  * Runs due checks, and returns their number. Jobs have their own share, so that a signal need not wait for the children of
- * another job. They come last, because they lock cursors. With p_separately, a check that fails is delayed, and the others continue.
+ * another job, nor for a bulk cancellation. Jobs and cancellations come last, because they lock cursors. With p_separately, a check
+ * that fails is delayed, and the others continue.
  */
 CREATE OR REPLACE FUNCTION queen._run_checks(p_max_rows integer, p_separately boolean) RETURNS integer
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_now timestamptz := clock_timestamp();
     v_until timestamptz := v_now + interval '250 ms';
+    v_cancels_until timestamptz;
     k queen.job_checks;
     v_parents queen._journal_key[];
     v_count integer := 0;
@@ -62,9 +71,16 @@ BEGIN
          FROM (SELECT * FROM queen.job_checks x WHERE x.item > 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
         UNION ALL
         (SELECT DISTINCT ON (d.partition_id, d."offset", d.name) d.*
-         FROM (SELECT * FROM queen.job_checks x WHERE x.item = 0 AND x.due_at <= v_now ORDER BY x.due_at LIMIT p_max_rows) d)
+         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name <> 'on_cancel' LIMIT p_max_rows) d)
+        UNION ALL
+        (SELECT DISTINCT ON (d.partition_id, d."offset") d.*
+         FROM (SELECT * FROM queen._due_job_checks(v_now) x WHERE x.name = 'on_cancel' LIMIT p_max_rows) d)
     LOOP
-        CONTINUE WHEN v_count > 0 AND clock_timestamp() > v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END;
+        IF k.item = 0 AND k.name = 'on_cancel' THEN
+            v_cancels_until := coalesce(v_cancels_until, clock_timestamp() + interval '250 ms');
+        END IF;
+        CONTINUE WHEN v_count > 0
+            AND clock_timestamp() > coalesce(v_cancels_until, v_until + CASE WHEN k.item = 0 THEN interval '250 ms' ELSE '0' END);
         v_count := v_count + 1;
         v_parents := CASE WHEN k.item > 0 THEN array_append(v_parents, ROW(k.partition_id, k."offset")::queen._journal_key)
             ELSE v_parents END;
