@@ -30,6 +30,7 @@ func TestOperatorCancelsADeadLetterAndForcesItsEnd(t *testing.T) {
 	require.Contains(t, done.Header().Get("HX-Redirect"), "job?")
 	s.runChecks()
 	require.Regexp(t, "Canceling.*Why it is not canceled yet: .*hook", s.text(page))
+	require.Empty(t, s.get(page).elements("data-reveal"), "its journal has nothing to show")
 	require.NotContains(t, s.text(page), "so far", "no worker has it")
 	require.Contains(t, s.follow(s.get(page), "Show the hook's job").text(), "trips.on_cancel")
 

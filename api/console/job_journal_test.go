@@ -72,6 +72,7 @@ func (r run) spawn(name string, children int, reason string, statuses ...string)
 }
 
 // populateJournal creates a job that has a step, a failed child and a wait for a signal, with name as every name and value.
+// It also creates a dead letter and a canceling job.
 func (s site) populateJournal(name string) {
 	r, _ := s.start("steps" + name)
 	r.journal("record", object{"name": name, "value": name})
@@ -82,6 +83,9 @@ func (s site) populateJournal(name string) {
 	failed := r.lease("steps" + name)
 	failed.journal("record", object{"name": name})
 	failed.ack(object{"status": "dlq", "error": name})
+	r.enqueue("steps"+name, object{"payload": 3})
+	r.lease("steps" + name)
+	r.call("jobs/cancel", object{"queue": "steps" + name, "state": "running"})
 }
 
 //test:quick

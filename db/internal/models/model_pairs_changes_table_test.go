@@ -112,6 +112,9 @@ var pairChanges = []pairChange{
 
 	{name: "a redrive", sql: `SELECT queen.redrive_dead_letters_step_v1('q')`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q"}')`, repeats: is("failed"), traits: storesPayload},
+	{name: "a repeated redrive of jobs", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q", "actionId": "a"}') FROM generate_series(1, 2)`,
+		repeats: is("failed"), traits: storesPayload},
+	{name: "a rewind of jobs to a step that they lack", sql: `SELECT queen.redrive_jobs_step_v1('{"queue": "q", "fromStep": "unknown"}')`},
 	{name: "a redrive by reference", sql: `SELECT queen.redrive_job_v1(reference) FROM jobs WHERE name = 'failed'`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by id", sql: `SELECT queen.replay_dead_letter_v1(id) FROM letter`, repeats: is("failed"), traits: storesPayload},
 	{name: "a redrive by message", sql: `SELECT queen.retry_message_v1(partition_id, transaction_id) FROM letter`, repeats: is("failed"), traits: storesPayload},
@@ -122,6 +125,7 @@ var pairChanges = []pairChange{
 		request: "a cancellation", ends: is("retrying", "delayed")},
 	{name: "a cancellation by a filter", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "state": "pending"}')`,
 		request: "a cancellation", ends: func(j *sceneJob) bool { return j.state == "pending" }},
+	{name: "a cancellation of dead letters without a hook", sql: `SELECT queen.cancel_jobs_step_v1('{"queue": "q", "state": "dead_letter"}')`},
 	{name: "deleting a timer", sql: `SELECT queen.cancel_timer_v1(queue, timer_key) FROM queen.log_timers WHERE queue = 'q'`,
 		request: "a cancellation", ends: is("delayed")},
 	{name: "giving up on a job", request: "making a job a dead letter", ends: is("retrying"), traits: mayBeRefused,

@@ -34,7 +34,7 @@ BEGIN
         'hasJournal', (
             SELECT true FROM queen.job_journal e
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
-              AND (e."offset" <> -1 OR e.number = r_journal.number) LIMIT 1),
+              AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind') LIMIT 1),
         'awaiting', queen._wait_document(queen._awaiting(j)),
         'parent', coalesce(r_message.headers, t.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
