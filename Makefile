@@ -83,7 +83,7 @@ test: postgresql ## Run the quick tests; IN=FOLDER runs only some
 test-slow: postgresql ## Run the slow tests, without the quick ones (needs npm and python3)
 	@$(RUNNER) -tiers slow $(IN)
 
-ci: ## Run the checks of every commit, as .ci/run does (needs root, npm and python3)
+ci: ## Run the checks of every commit, as .ci/run does, in up to 35 minutes (needs root, npm and python3)
 	@.ci/run
 
 test-release: ## Run CI and then each further stage once, with fixed seeds; STAGES='...' runs only some (also needs a C compiler and micromamba)
@@ -113,7 +113,7 @@ test-race: postgresql ## Test the server, maintenance and the Go client with the
 	@$(RUNNER) -race -tiers quick,slow -p 1 api/sdk/go
 	@$(RUNNER) -race -tiers quick,slow -run 'TestScenarios|RunsAtLeastOnce/./^Go$$' api/sdk/internal/integration
 
-test-long: postgresql ## Run the long tests: Django, Wagtail, deployments and short soaks
+test-long: postgresql ## Run the long tests: scenarios in the other kinds of worker, Django, Wagtail, deployments and short soaks
 	@REGENT_TEST_LONG=1 $(RUNNER) -tiers long -p 1 $(IN)
 
 test-compat-earlier: postgresql build extension ## Check that the data of every earlier release still opens

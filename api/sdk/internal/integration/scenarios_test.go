@@ -259,20 +259,37 @@ func (f *fixture) requireDelays(want ...int) {
 	}
 }
 
-func TestScenariosQuick(t *testing.T) { runScenarios(t, quick) }
+// A selection tells in which kinds of worker a test runs the scenario of a name.
+type selection func(scenario string, l language) bool
+
+func inEveryWorker(string, language) bool { return true }
+
+// inTwoWorkers is the selection of CI: Go, and one other kind of worker, which the name determines.
+func inTwoWorkers(scenario string, l language) bool {
+	others := languages[1:]
+	return l.name == "Go" || l.name == others[crc32.ChecksumIEEE([]byte(scenario))%uint32(len(others))].name
+}
+
+// inOtherWorkers is the selection that the release check adds.
+func inOtherWorkers(scenario string, l language) bool { return !inTwoWorkers(scenario, l) }
+
+func TestScenariosQuick(t *testing.T) { runScenarios(t, quick, inEveryWorker) }
 
 //test:slow
-func TestScenarios(t *testing.T) {
-	runScenarios(t, slow)
+func TestScenarios(t *testing.T) { runScenarios(t, slow, inTwoWorkers) }
+
+func TestScenariosInOtherWorkers(t *testing.T) {
+	dbtest.Long(t)
+	runScenarios(t, slow, inOtherWorkers)
 }
 
 func TestScenariosLong(t *testing.T) {
 	dbtest.Long(t)
-	runScenarios(t, long)
+	runScenarios(t, long, inEveryWorker)
 }
 
 //test:slow
-func TestGuaranteeAJobRunsAtLeastOnce(t *testing.T) { runScenarios(t, atLeastOnce) }
+func TestGuaranteeAJobRunsAtLeastOnce(t *testing.T) { runScenarios(t, atLeastOnce, inEveryWorker) }
 
 // TestScenariosOnTasks runs each scenario that applies to a task in one language, which its name determines.
 //
@@ -296,12 +313,12 @@ func allScenarios() []scenario {
 		cancelScenarios, leaseAgeScenarios, sharedPushScenarios, queryScenarios, serverScenarios)
 }
 
-func runScenarios(t *testing.T, of tier) {
+func runScenarios(t *testing.T, of tier, selects selection) {
 	prepareLanguages()
 	t.Parallel()
 	for _, s := range allScenarios() {
 		for _, l := range languages {
-			if s.tier == of {
+			if s.tier == of && selects(s.name, l) {
 				s.runIn(t, l, "")
 			}
 		}

@@ -23,7 +23,15 @@ import (
 // call. The effects must be those of some run without replays. A dead letter is then repaired and rewound, and must run afresh.
 //
 //test:slow
-func TestModelOfSteps(t *testing.T) {
+func TestModelOfSteps(t *testing.T) { runDrawnPrograms(t, 1) }
+
+func TestModelOfStepsWithOtherPrograms(t *testing.T) {
+	dbtest.Long(t)
+	runDrawnPrograms(t, 2)
+}
+
+// runDrawnPrograms runs the first or the second program of each language.
+func runDrawnPrograms(t *testing.T, program int) {
 	prepareLanguages()
 	t.Parallel()
 	for n, l := range languages {
@@ -31,19 +39,19 @@ func TestModelOfSteps(t *testing.T) {
 			t.Parallel()
 			requireTools(t, l.tools)
 			env := newStepEnvironment(t, l)
-			for _, seed := range programSeeds(t, n) {
+			for _, seed := range programSeeds(t, 2*n+program) {
 				t.Run(fmt.Sprint(seed), func(t *testing.T) { env.runDrawn(t, drawProgram(seed)) })
 			}
 		})
 	}
 }
 
-// programSeeds gives each language other programs, unless the seeds are new or given.
-func programSeeds(t *testing.T, language int) []uint64 {
+// programSeeds returns the fixed seed, unless the seeds are new or given.
+func programSeeds(t *testing.T, fixed int) []uint64 {
 	if dbtest.IsExploring() || os.Getenv("REGENT_MODEL_SEED") != "" {
 		return modelSeeds(t)
 	}
-	return []uint64{uint64(2*language + 1), uint64(2*language + 2)}
+	return []uint64{uint64(fixed)}
 }
 
 func (env *stepEnvironment) runDrawn(t *testing.T, program statement) {

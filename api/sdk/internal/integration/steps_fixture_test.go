@@ -49,10 +49,17 @@ var sharedTasks = []scriptTask{
 }
 
 //test:slow
-func TestStepScenarios(t *testing.T) {
+func TestStepScenarios(t *testing.T) { runStepScenarios(t, languages, inTwoWorkers) }
+
+func TestStepScenariosInOtherWorkers(t *testing.T) {
+	dbtest.Long(t)
+	runStepScenarios(t, languages[1:], inOtherWorkers)
+}
+
+func runStepScenarios(t *testing.T, workers []language, selects selection) {
 	prepareLanguages()
 	t.Parallel()
-	for _, l := range languages {
+	for _, l := range workers {
 		t.Run(l.name, func(t *testing.T) {
 			t.Parallel()
 			requireTools(t, l.tools)
@@ -61,6 +68,9 @@ func TestStepScenarios(t *testing.T) {
 			cases.SetLimit(12)
 			for _, scenario := range slices.Concat(hookScenarios, childScenarios, stepScenarios, stepErrorScenarios, stepTransactionScenarios, signalScenarios,
 				redriveScenarios, stepFeatureScenarios, misuseScenarios()) {
+				if !selects(scenario.name, l) {
+					continue
+				}
 				cases.Go(func() error {
 					t.Run(scenario.name, func(t *testing.T) { scenario.run(env.newCase(t)) })
 					return nil
