@@ -32,8 +32,9 @@ func TestRewindAndCancelHookOfAnEncryptedTask(t *testing.T) {
 	require.Equal(t, preview, apitest.DecodeOK[wire.RedriveJobResponse](t, ts.Post(job+"/redrive", `{"fromStep":"car"}`)))
 
 	ts.Do("POST", job+"/cancel", "")
-	ts.FireTimers()
-	ts.FireTimers()
+	for range 3 { // closes the journal, enqueues the hook's job, and fires its timer
+		ts.FireTimers()
+	}
 	hook := ts.Take("q.on_cancel", "").Messages[0]
 	require.EqualValues(t, 1, hook.Data)
 	require.Equal(t, 1, int(ts.QueryInt(`SELECT count(*) FROM queen.jobs WHERE task = 'q.on_cancel' AND payload::text IS DISTINCT FROM '1'`)), "it is encrypted")
