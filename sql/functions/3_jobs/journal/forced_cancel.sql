@@ -4,17 +4,21 @@
  * Forces the cancellations of some offsets in the group of their task.
  *
  * Locks:     the cancellations.
- * Bounds:    the offsets.
+ * Bounds:    as _ever_delivered, and the checks that watch the same range.
  */
 CREATE OR REPLACE FUNCTION queen._force_cancellations(p_queue_id uuid, p_partition_id uuid, p_offsets int8multirange) RETURNS void
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_group text := queen._task_group(p_queue_id);
+    -- A message that has ended no longer shows its delivery, but its hook may still be due.
+    v_requested int8multirange := p_offsets * (
+        SELECT coalesce(range_agg(queen._just(w.watched_offset)), '{}')
+        FROM queen._watchers(p_partition_id, lower(p_offsets), upper(p_offsets) - 1) w WHERE w.item = 0 AND w.name = 'on_cancel');
 BEGIN
     WITH forced AS (
         INSERT INTO queen.log_cancellations AS stored (partition_id, "offset", queue_id, consumer_group, canceled_at, mode)
         SELECT p_partition_id, delivered.at, p_queue_id, v_group, canceled.at, 'forced'
-        FROM queen._each_offset(queen._ever_delivered(p_partition_id, v_group, p_offsets)) delivered
+        FROM queen._each_offset(queen._ever_delivered(p_partition_id, v_group, p_offsets) + v_requested) delivered
         CROSS JOIN LATERAL (
             SELECT min(x.canceled_at) FROM queen.log_cancellations x
             WHERE x.partition_id = p_partition_id AND x."offset" = delivered.at AND x.consumer_group IN ('', v_group)) canceled (at)
