@@ -36,7 +36,7 @@ func (j newJob) captured() capture.Job {
 
 // sendCaptured puts a chunk of children in the store of a captured client.
 func (s *spawn[P, R]) sendCaptured(isLast bool) error {
-	chunk := capture.Chunk{Parent: s.run.reference, Name: s.name, Queue: s.task.name, Call: s.run.orderOf(s.call), IsFirst: s.sent == 0, IsLast: isLast}
+	chunk := capture.Chunk{Parent: s.run.reference, Name: s.name, Queue: s.task.name, Call: s.call.order, IsFirst: s.sent == 0, IsLast: isLast}
 	if s.task.handle != nil {
 		chunk.Task = s.task
 	}
@@ -62,10 +62,14 @@ func (c *Client) prepareCaptured(task any, logger *slog.Logger) (prepared []capt
 			defer w.stop()
 			defer w.cancel()
 			d := delivery{newLease([]rest.PoppedMessage{m}, &rest.PopResponse{}, time.Now()), 0, 1, int(m.DeliveryAttempt)}
-			if err := w.handle(ctx, d); err != nil {
+			switch err := w.handle(ctx, d); {
+			case err == nil:
+				return nil, nil
+			case w.isCanceled(d): // which is no failure to report
+				return d.lease.newAck(0, "retry"), err
+			default:
 				return w.failureAck(err, d), err
 			}
-			return nil, nil
 		}
 		prepared = append(prepared, capture.Task{Name: t.Name(), Definition: *r.definition, Steps: r.steps, Call: call})
 	}

@@ -119,9 +119,7 @@ func (r *jobRun) openJournal() error {
 	if err == nil && response.JournalID == uuid.Nil { // the recorded steps would run again
 		return r.stop(errNotRegent)
 	}
-	r.mu.Lock()
 	r.journalID, r.entries, r.retrying = response.JournalID, byKey(response.Entries), byKey(response.Retrying)
-	r.mu.Unlock()
 	if response.PostponeMs > 0 && !response.Canceled { // children that a rewind has forgotten have not ended
 		return r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))
 	}

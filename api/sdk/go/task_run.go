@@ -44,7 +44,7 @@ type jobRun struct {
 	job       *runningJob
 	ctx       context.Context // the handler's
 
-	// open sets the next fields at the first call, with the mutex held. They do not change afterward.
+	// open sets the next fields at the first call. They do not change afterward.
 	open      func() error
 	journalID uuid.UUID
 	// entries has those that have ended, and retrying the steps that have had an error and will run again.
@@ -62,7 +62,7 @@ type jobRun struct {
 	calls    []*runCall         // those in progress
 	failures []receivedFailure  // in the order in which the handler has received them
 
-	unordered []*runCall // those in progress that have no place in the journal's order yet; see orderOf
+	unordered []*runCall // those that have begun, in that order, and wait for the journal to give them a place
 	lastOrder int32      // the highest place that the run has reached
 
 	hasRecordedStep  bool

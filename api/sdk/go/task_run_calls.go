@@ -24,10 +24,9 @@ type runCall struct {
 	isStream bool
 	// isInSpawn means that such a function has made it.
 	isInSpawn bool
-	// branch is the goroutine of a new call, unless that is the handler's own, and order is its place in the journal; see orderOf.
-	branch goroutine
-	order  int32
-	ended  chan struct{}
+	// order is its place in the journal, which lists and rewinds the entries in the order of their calls.
+	order int32
+	ended chan struct{}
 }
 
 // goroutine has the numbers of a goroutine and of the one that has started it.
@@ -51,13 +50,11 @@ func (c *runCall) mayOverlap(other *runCall) bool {
 // enter begins a call. Unless it returns an error, the caller must call leave.
 func (r *jobRun) enter(kind, name string, isStream bool) (*runCall, error) {
 	c := &runCall{kind: kind, name: name, isStream: isStream, ended: make(chan struct{})}
-	if !r.isReplayed(c.entryKey) && innermostCaller() != handlerCaller { // replays must be quick
-		c.branch = currentGoroutine()
-	}
 	if err := r.admit(c); err != nil {
 		return nil, err
 	}
 	err := r.open()
+	r.assignOrders()
 	if err == nil && r.interruption() != nil {
 		err = r.check()
 	}
@@ -97,14 +94,31 @@ func (r *jobRun) admit(c *runCall) error {
 	}
 	r.uses[first]++
 	r.calls = append(r.calls, c)
-	r.addUnordered(c)
+	r.unordered = append(r.unordered, c)
 	return nil
+}
+
+// assignOrders gives each call that has begun the place of its entry, or else the next one. It must follow open.
+func (r *jobRun) assignOrders() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range r.unordered {
+		entry, isKnown := r.entries[c.entryKey]
+		if !isKnown {
+			entry, isKnown = r.retrying[c.entryKey]
+		}
+		c.order = r.lastOrder + 1
+		if isKnown {
+			c.order = orZero(entry.Call)
+		}
+		r.lastOrder = max(r.lastOrder, c.order)
+	}
+	r.unordered = nil
 }
 
 func (r *jobRun) leave(c *runCall) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.assignOrders()
 	r.calls = slices.DeleteFunc(r.calls, func(other *runCall) bool { return other == c })
 	close(c.ended)
 }

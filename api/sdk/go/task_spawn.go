@@ -164,7 +164,7 @@ func (s *spawn[P, R]) send(isLast bool) error {
 			return err
 		}
 		_, err = r.send(ctx, c.SpawnJobsWithBody, map[string]any{
-			"name": s.name, "call": r.orderOf(s.call), "queue": s.task.name, "position": s.sent, "last": isLast, "jobs": jobRequests(s.chunk),
+			"name": s.name, "call": s.call.order, "queue": s.task.name, "position": s.sent, "last": isLast, "jobs": jobRequests(s.chunk),
 		})
 		return err
 	})

@@ -99,7 +99,7 @@ func (s *runningStep) recordError(ctx context.Context, err error) (entry rest.Jo
 	}
 	response, sendErr := r.send(ctx, w.client.RecordResultWithBody, map[string]any{
 		"name": s.name, "error": strings.ToValidUTF8(errorText(err), "\uFFFD"), "errorType": optional(errorType(err)),
-		"call": r.orderOf(s.call), "mayRetry": mayRetry, "retryLimit": s.retryLimit,
+		"call": s.call.order, "mayRetry": mayRetry, "retryLimit": s.retryLimit,
 	})
 	if sendErr != nil {
 		return entry, sendErr

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -200,21 +201,27 @@ func (f stepFixture) cancelHook(t *testing.T) {
 	require.Equal(t, `7 map[own:yes] "hotel"`, <-released)
 }
 
-// The goroutines begin in another order than that of their go statements, and the first step ends last, in a later attempt.
+// As in a pool, the goroutines call their steps in the reverse order of their go statements. The first step ends last, in a later attempt.
 func (f stepFixture) orderOfBranches(t *testing.T) {
 	var hasFailed atomic.Bool
 	names := []string{"flight", "hotel", "car"}
 	job := start(t, f.c, stepTask(t, intOptions{}, func(ctx context.Context, _ regent.Message[int]) (any, error) {
 		regent.Step(ctx, "before", nothing)
-		var running, g sync.WaitGroup
 		isFirstRun := !hasFailed.Swap(true)
-		running.Add(len(names))
-		for _, name := range names {
+		begun := make([]sync.WaitGroup, len(names)+1) // how many steps are running
+		for i := range names {
+			begun[i+1].Add(1)
+		}
+		var g sync.WaitGroup
+		for i, name := range slices.Backward(names) {
 			g.Go(func() {
+				if isFirstRun {
+					begun[i].Wait()
+				}
 				regent.StepPgx(ctx, name, f.Pool, func(context.Context, pgx.Tx) (any, error) {
-					running.Done()
+					begun[i+1].Done()
 					if isFirstRun {
-						running.Wait()
+						begun[len(names)].Wait()
 					}
 					return nil, map[bool]error{true: errDeclined}[isFirstRun && name == "flight"]
 				})

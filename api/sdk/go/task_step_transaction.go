@@ -135,7 +135,7 @@ func (s *runningStep) recordIn(ctx context.Context, tx *stepTransaction, f func(
 	canceled := false
 	if err = tx.query(ctx, swapRoleStatement, role).Scan(&ownRole, new(string)); err == nil {
 		query := tx.query.forValue(value, "step", partition)
-		err = query(ctx, finishStepStatement, partition, offset, m.LeaseID, s.name, string(value), s.run.orderOf(s.call), m.ConsumerGroup, ownRole).
+		err = query(ctx, finishStepStatement, partition, offset, m.LeaseID, s.name, string(value), s.call.order, m.ConsumerGroup, ownRole).
 			Scan(&canceled, new(string))
 	}
 	if canceled {

@@ -83,7 +83,7 @@ func (r *jobRun) wait(ctx context.Context, kind, name string, timeout *time.Dura
 
 func (r *jobRun) await(ctx context.Context, c *runCall, timeout *time.Duration) (rest.JournalEntry, error) {
 	members := c.members()
-	members["call"] = r.orderOf(c)
+	members["call"] = c.order
 	if timeout != nil {
 		members["timeoutMs"] = max(wholeMilliseconds(*timeout), 0)
 	}

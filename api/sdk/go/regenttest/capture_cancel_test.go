@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -115,6 +117,30 @@ func TestCaptureInterruptsAJobWithAHookOnlyByForce(t *testing.T) {
 	}
 }
 
+// loggingTest keeps what is written to its output.
+type loggingTest struct {
+	testing.TB
+	log strings.Builder
+}
+
+func (l *loggingTest) Output() io.Writer { return &l.log }
+
+func TestCaptureLogsNoFailureForACanceledJob(t *testing.T) {
+	t.Parallel()
+	var log bookings
+	for _, o := range []regent.TaskOptions[int]{withSteps, log.options("free")} {
+		c, jobs := regenttest.Capture(t)
+		task := regent.NewTask("seat", o, func(ctx context.Context, m regent.Message[int]) error {
+			must(c.CancelJob(t.Context(), m.Reference(), ""))
+			return log.step(ctx, "never")
+		})
+		job, output := must(task.Enqueue(t.Context(), c, 0)), &loggingTest{TB: t}
+		jobs.Run(output, task)
+		require.Equal(t, rest.JobCanceled, stateOf(t, job))
+		require.Empty(t, output.log.String())
+	}
+}
+
 func TestCaptureCancelsADeadLetterAndWaitsForAHookThatIsOne(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -172,6 +198,7 @@ func TestCaptureKeepsAChildThatAnEnqueueHasRepeated(t *testing.T) {
 	must(job.Cancel(t.Context()))
 	jobs.Run(t, parent)
 	require.Equal(t, []rest.JobState{rest.JobCanceled, regent.JobPostponed}, []rest.JobState{stateOf(t, job), stateOf(t, same)})
+	require.EqualValues(t, rest.JobCanceled, must(job.Children(t.Context(), "part"))[0].State, "the parent records it as canceled")
 }
 
 func TestCaptureRewindsOnlyAfterTheForgottenChildrenHaveEnded(t *testing.T) {

@@ -71,7 +71,9 @@ type job struct {
 	// awaitsKey means that it is a child whose unique key another job has had so far.
 	awaitsKey bool
 	// isShared means that it is a child of which an enqueue was a duplicate, so that it does not end with its parent.
-	isShared     bool
+	isShared bool
+	// isReleased means that it has outlasted its parent's cancellation in that way, so that the parent counts it as canceled.
+	isReleased   bool
 	cancellation cancellation
 	// hasCancelHook means that it has been started, and that its task had OnCancel in the latest run.
 	hasCancelHook bool

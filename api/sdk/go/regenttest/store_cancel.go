@@ -100,6 +100,11 @@ func (j *job) ownChildren() []*job {
 }
 
 func (s *store) cancelChildren(j *job) {
+	for _, sp := range j.spawns {
+		for _, child := range sp.children {
+			child.isReleased = child.isReleased || child.isShared && !child.hasEnded()
+		}
+	}
 	for _, child := range j.ownChildren() {
 		s.cancel(child, j.cancellation == forced)
 	}

@@ -108,7 +108,10 @@ func (sp *spawn) ownChildren() []*job {
 // firstError returns the error of the first child that has failed, or nil.
 func (sp *spawn) firstError() *string {
 	for _, child := range sp.children {
-		if child.hasEnded() && child.status.State != rest.JobCompleted {
+		switch {
+		case child.isReleased:
+			return new("it was canceled")
+		case child.hasEnded() && child.status.State != rest.JobCompleted:
 			return cmp.Or(child.status.LastError, new("it was canceled"))
 		}
 	}
@@ -119,6 +122,8 @@ func (sp *spawn) counts() rest.ChildCounts {
 	n := rest.ChildCounts{Task: sp.task, Total: int64(len(sp.children))}
 	for _, child := range sp.children {
 		switch {
+		case child.isReleased:
+			n.Failed++
 		case !child.hasEnded():
 			n.Unfinished++
 		case child.status.State == rest.JobCompleted:
@@ -135,6 +140,8 @@ func (sp *spawn) outcomes() []rest.Child {
 	for i, child := range sp.children {
 		o := rest.Child{Index: int32(i), Reference: child.status.Reference, State: string(child.state())}
 		switch {
+		case child.isReleased:
+			o.State = string(rest.JobCanceled)
 		case !child.hasEnded():
 			o.State = string(regent.JobUnfinished)
 		case child.status.State != rest.JobCompleted:

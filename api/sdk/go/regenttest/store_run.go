@@ -281,7 +281,7 @@ func (r *run) record(j *job, ack *rest.AckItem) (failed bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer r.settleFrom(j)
-	j.interrupt, j.isPostponed = nil, ack != nil && ack.Error == nil
+	j.interrupt, j.isPostponed = nil, ack != nil && ack.Error == nil && j.status.State != rest.JobCanceling
 	if !j.isPostponed {
 		j.awaiting = nil
 	}
