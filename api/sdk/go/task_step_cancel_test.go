@@ -22,6 +22,7 @@ func TestCancellationOfATaskWithAHook(t *testing.T) {
 	runStepTests(t, func(f stepFixture) map[string]func(*testing.T) {
 		return map[string]func(*testing.T){
 			"running steps": f.canceledBesideAStep, "running child": f.canceledWithAChild, "force": f.forcedCancel, "outcomes": f.jobChildren,
+			"step that gives up": f.stepThatGivesUp,
 		}
 	})
 }
@@ -62,6 +63,22 @@ func (f stepFixture) canceledBesideAStep(t *testing.T) {
 	require.Equal(t, rest.JobCanceling, must(job.Cancel(t.Context())).State)
 	requireFailure(t, job, rest.JobCanceled, "")
 	require.Equal(t, []string{"canceling[step seat completed]"}, undone.all())
+}
+
+func (f stepFixture) stepThatGivesUp(t *testing.T) {
+	started := make(chan struct{})
+	o := intOptions{OnCancel: func(context.Context, regent.Cancellation[int]) error { return nil }}
+	job := start(t, f.c, stepTask(t, o, func(ctx context.Context, _ regent.Message[int]) (any, error) {
+		return regent.Step(ctx, "seat", func(ctx context.Context) (any, error) {
+			close(started)
+			awaitCancellation(ctx)
+			return nil, errDeclined
+		}, regent.StepRetryLimit(0))
+	}))
+	<-started
+	must(job.Cancel(t.Context()))
+	requireFailure(t, job, rest.JobCanceled, "")
+	require.Equal(t, []string{"step seat failed"}, course(t, job))
 }
 
 func (f stepFixture) canceledWithAChild(t *testing.T) {

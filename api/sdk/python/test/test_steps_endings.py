@@ -283,6 +283,16 @@ class Timeouts(EndingsCase):
                 job.wait(PATIENCE)
         self.assertEqual(self.ran, ["late"] * 2)
 
+    def test_a_function_that_returns_after_a_late_step_runs_again_without_an_attempt(self) -> None:
+        def body(_: int) -> str:
+            step("slow", self.returns_late)
+            return "cut short" if canceled() else "whole"
+
+        job = self.task(body, timeout=TIMEOUT, retry_limit=0).enqueue(1)
+        with self.working():
+            self.assertEqual(job.wait(PATIENCE), "whole")
+        self.assertEqual(self.ran, ["late"])
+
     def test_a_timeout_outside_a_step_fails_the_attempt(self) -> None:
         async def body(_: int) -> None:
             await astep("a", int)

@@ -234,6 +234,15 @@ await describe('cancellations', { concurrency: 6, timeout: 300_000 }, () => {
     };
   });
 
+  both("no further step begins, although the worker has not yet asked for the job's cancellation", (regent) => {
+    const ran: string[] = [];
+    const task = regent.task(randomUUID(), { ...STEPS, onCancel: () => ran.push('free') }, async (_: void, m) => {
+      await m.step('reserve', async () => void (await regent.job(m.reference).cancel()));
+      await m.step('mail', () => ran.push('mail'));
+    });
+    return async () => assert.deepEqual([await ending(await task.enqueue()), ran], ['canceled', ['free']]);
+  });
+
   both('the hook sees the output of a child that was running, and no children of a spawn that was not reached', (regent) => {
     let seen: unknown;
     const [started, noteStart] = gate();
