@@ -77,7 +77,8 @@ await describe('a run that ends', { concurrency: 4, timeout: 300_000 }, () => {
 
   void test('is collected, although a step has left a timer behind, and middleware sees its outcome', async () => {
     setFlagsFromString('--expose-gc');
-    const collect = runInNewContext('gc') as () => void;
+    const gc = runInNewContext('gc') as (options: object) => void;
+    const collect = () => gc({ type: 'major', execution: 'sync', flavor: 'last-resort' }); // an ordinary collection sometimes keeps the object
     const [outcomes, held] = [[] as unknown[], [] as WeakRef<object>[]];
     const regent = client({ handlerMiddleware: [(_, next) => next().catch((error: unknown) => void outcomes.push(error instanceof Postpone))] });
     let timer: NodeJS.Timeout | undefined;
