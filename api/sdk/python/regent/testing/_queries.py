@@ -33,7 +33,7 @@ def applies_to(action: str, job: CapturedJob, row: Row, request: Row) -> bool:
     if row["state"] not in CHANGED_STATES[action] or (row["state"] == only_if_named and "state" not in request):
         return False
     if action == "cancel" and _is_hook(job):
-        return request.get("task") == row["queue"]
+        return bool(request.get("task") == row["queue"])
     if action == "cancel" and "task" not in request and any(map(_is_hook, job._ancestors())):
         return False
     return not job._replaced_by
