@@ -55,7 +55,7 @@ func (r *statesRun) claim(group, mode string) bool {
 	r.note("%s of %s pops in mode %s", worker, group, mode)
 	for _, p := range r.readLetters() {
 		r.note("  %s has crashed too often, or would start too late", p)
-		isLate := r.hasPassed(p.expires) && p.starts > 0
+		isLate := r.isLate(p) && p.starts > 0
 		require.True(r.t, p.ending == nil && (p.lease != nil || isLate) && !r.isLeased(p), "%s became a dead letter without an expired lease", p)
 		e := r.end(p, "dead_letter", r.isConflated(p))
 		e.lastError = map[bool]string{false: "maxDeliveries"}[isLate]
@@ -86,7 +86,7 @@ func (r *statesRun) claim(group, mode string) bool {
 func (r *statesRun) receive(p *progress, l *heldLease, attempt int) {
 	r.note("  receive %s, attempt %d, lease %s", p, attempt, l.id)
 	require.True(r.t, r.isUnfinished(p) && !r.isLeased(p), "%s was delivered: %+v", p, *p)
-	require.False(r.t, r.hasPassed(p.expires), "%s was delivered after its expiry", p)
+	require.False(r.t, r.isLate(p), "%s was delivered after its expiry", p)
 	if p.lease != nil {
 		p.lastError = "" // the expiry of its lease may have replaced it
 	}
@@ -159,7 +159,7 @@ func (r *statesRun) readLetters() (added []*progress) {
 func (r *statesRun) readLateJobs(group string) {
 	for _, m := range r.messages() {
 		p := m.in(group)
-		if p.starts == 0 || p.ending != nil || p.deleted || r.isLeased(p) || r.isCanceled(p) || !r.hasPassed(p.expires) {
+		if p.starts == 0 || p.ending != nil || p.deleted || r.isLeased(p) || r.isCanceled(p) || !r.isLate(p) {
 			continue
 		}
 		var state string

@@ -322,12 +322,17 @@ func (r *statesRun) checkRedrivenKey(key, result string, moved *storedMessage) {
 func (r *statesRun) expireJobs() {
 	for _, m := range r.messages() {
 		for group := range r.groups {
-			if p := m.in(group); r.hasPassed(m.expires) && p.expiredAt == 0 && p.starts == 0 && p.ending == nil {
+			if p := m.in(group); r.isLate(p) && p.expiredAt == 0 && p.starts == 0 && p.ending == nil {
 				r.events++
 				p.expiredAt = r.events
 			}
 		}
 	}
+}
+
+// isLate reports whether a message's expiry has passed and applies to the group: on a task, only to that of the workers.
+func (r *statesRun) isLate(p *progress) bool {
+	return r.hasPassed(p.expires) && (!r.isTask || p.group == r.main)
 }
 
 func (h *jobHistory) hasPassed(expiry time.Duration) bool { return expiry != 0 && expiry < h.now }

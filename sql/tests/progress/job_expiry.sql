@@ -83,4 +83,36 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.take('plain', 1), '0', 'plain'), pg_temp.end_job('plain', 0), pg_temp.is(pg_temp.take('plain', 1), '2', 'plain');
     PERFORM pg_temp.end_job('plain', 2), pg_temp.is(pg_temp.take('plain'), '4', 'a batch');
 END $$;
+
+-- Only the task's group obeys an expiry. On a log, every group does.
+DO $$
+DECLARE
+    q text;
+    e jsonb := '{"partition": "p", "expiresMs": 60000}';
+    r queen.job_row_v2;
+    m record;
+BEGIN
+    FOREACH q IN ARRAY ARRAY['{"retryLimit": 5}', '{"retryLimit": 5, "ordered": true}', '{"retryLimit": 5, "ordered": true, "conflation": true}'] LOOP
+        PERFORM queen.define_job_queue_v1(q, q::jsonb), pg_temp.enqueue(q, 0, jsonb_build_array(e)), pg_temp.run_all(q);
+        PERFORM pg_temp.enqueue(q, 1, jsonb_build_array(e, e)), pg_temp.pass('2 minutes');
+        PERFORM pg_temp.is(pg_temp.job_states(q), 'completed expired expired', q);
+
+        SELECT * INTO m FROM queen.pop_v2(q, 1, 'audit', p_subscription_mode => 'all');
+        PERFORM pg_temp.is(m.payload::text, '0', 'another group receives the completed job of ' || q);
+        PERFORM queen.nack_v1(m.partition_id, ARRAY[m.transaction_id], m.lease_id, 'audit', p_retry_after_ms => 60000);
+        r := queen.get_job_v2((pg_temp.job(q, 0)).reference, 'audit');
+        ASSERT r.state = 'retrying' AND r.expires_at IS NULL, r;
+        PERFORM pg_temp.is((queen.get_job_v2((pg_temp.job(q, 1)).reference, 'audit')).state, 'pending', q);
+        PERFORM queen.cancel_job_v1((pg_temp.job(q, 1)).reference, 'audit');
+        PERFORM pg_temp.is((queen.get_job_v2((pg_temp.job(q, 1)).reference, 'audit')).expired, false, 'canceled in another group of ' || q);
+        PERFORM pg_temp.is(queen.list_jobs_v1(q, 'canceled', 'audit') #>> '{jobs,0,expired}', 'false', 'its list in ' || q);
+
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(q, 9, 'batch', p_subscription_mode => 'all')), 3::bigint, 'one batch of ' || q);
+        PERFORM queen.detach_task_v1(q);
+        PERFORM pg_temp.is((SELECT count(*) FROM queen.pop_v2(q, 9, 'late', p_subscription_mode => 'all')), 3::bigint, 'detached ' || q);
+
+        PERFORM pg_temp.enqueue(q, 3, jsonb_build_array(e)), pg_temp.pass('2 minutes');
+        PERFORM pg_temp.is((queen.get_job_v2((pg_temp.job(q, 3)).reference, 'late')).expired, true, 'a log');
+    END LOOP;
+END $$;
 ROLLBACK;

@@ -63,7 +63,7 @@ var uniqueCases = []jobCase{
 }
 
 var expiryCases = []jobCase{
-	{"expired", nil, func(q *jobQueue) func() {
+	{"expired", isTask, func(q *jobQueue) func() {
 		longAgo := jobOptions{"expiresAt": "2001-02-03T04:05:06Z", "unique": true}
 		passed := q.enqueue("passed", longAgo)
 		q.run(q.push("completed"))
@@ -77,7 +77,7 @@ var expiryCases = []jobCase{
 			q.run(q.enqueue(ahead.name, byPayload))
 		}
 	}},
-	{"expiring later", nil, func(q *jobQueue) func() {
+	{"expiring later", isTask, func(q *jobQueue) func() {
 		at := time.Now().Add(48 * time.Hour).Truncate(time.Second)
 		pending := q.enqueue("pending", jobOptions{"expiresAt": at})
 		scheduled := q.enqueue("scheduled", jobOptions{"deliverAt": at.Add(-24 * time.Hour), "expiresMs": dayMs})

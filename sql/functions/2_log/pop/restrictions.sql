@@ -56,6 +56,9 @@ BEGIN
         p_first := greatest(r_batch.committed + 1, r_batch.log_start);
     ELSIF r_batch.kind IS NULL AND r_pop.auto_ack IS NOT TRUE THEN
         v_next := queen._first_expiring(r_batch.partition_id, p_first + 1, r_batch.last_offset);
+        IF v_next IS NOT NULL AND queen._ignores_expiry(r_batch.partition_id, r_pop.consumer_group) THEN
+            RETURN NULL;
+        END IF;
     END IF;
     RETURN coalesce(queen._first_expired(r_batch.partition_id, r_pop.consumer_group, p_first, coalesce(v_next - 1, r_batch.last_offset),
         queen._started(r_batch.attempt_offset, r_batch.attempt_end, r_batch.attempt_count)), v_next);

@@ -39,7 +39,7 @@ BEGIN
     r.retry_at := CASE WHEN r_decision.released AND NOT r_decision.finished AND NOT r_decision.canceled
         THEN queen._retry_time(r_ack, v_item, r_decision.backoff_ms) END;
     IF r.retry_at IS NOT NULL THEN
-        r.retry_at := queen._postponed_until(r.partition_id, r_decision.stop_offset, r.retry_at, clock_timestamp());
+        r.retry_at := queen._postponed_until(r.partition_id, r.consumer_group, r_decision.stop_offset, r.retry_at, clock_timestamp());
     END IF;
     IF r_decision.released THEN
         r := queen._without_lease(r);

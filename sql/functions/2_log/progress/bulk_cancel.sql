@@ -154,7 +154,7 @@ BEGIN
             c.skipped := queen._unreported(c, r.log_start);
             c := queen._after_offset(c, upper(v_run) - 1);
             PERFORM queen._store_cursor(c);
-            IF queen._is_canceled(c.partition_id, v_group, upper(v_run)) OR queen._expiry_of(c.partition_id, upper(v_run)) <= v_now THEN
+            IF queen._is_canceled(c.partition_id, v_group, upper(v_run)) OR queen._is_too_late(c.partition_id, v_group, upper(v_run), v_now) THEN
                 PERFORM queen._pass_canceled(c, p_open_before => NULL);
             END IF;
         END IF;

@@ -1,6 +1,6 @@
 -- The expiry of a job is a row in log_cancellations that is stored with its message. Pops already look for the rows of
--- that table, so a queue without either kind pays nothing. The job is canceled from the time in the row on, in each group
--- that has not started it. Nothing happens at that time; a later pop passes the message as it does a canceled one.
+-- that table, so a queue without either kind pays nothing. The job is canceled from the time in the row on, unless
+-- it has started; _ignores_expiry tells in which groups. Nothing happens at that time; a later pop passes the message as it does a canceled one.
 -- late_attempts.sql keeps a job that has started from starting again after that time.
 --
 -- A pop that begins just before that time may commit after it. It therefore updates the row before it reads the clock,
@@ -12,12 +12,14 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT E'\x1f'
 $$;
 
--- Reports whether a group is the feed of a partition's queue, which copies a message whether or not its expiry has passed.
--- The function is inlined.
+-- Reports whether a group receives a message even after its expiry. On a task, all groups do but the one that runs the jobs. On a
+-- log, only the feed does. Ask only after an expiry has been found, because this takes several lookups.
 CREATE OR REPLACE FUNCTION queen._ignores_expiry(p_partition_id uuid, p_group text) RETURNS boolean
-LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN starts_with(p_group, queen._feed_group('')) THEN p_group = queen._feed_group_of(p_partition_id) ELSE false END
-$$;
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce(p_group <> (SELECT queen._task_group(p.queue_id) FROM queen.log_partitions p WHERE p.id = p_partition_id),
+        p_group = queen._feed_group_of(p_partition_id), false);
+END $$;
 
 -- Returns the offsets after a cursor that have started. One with an expiry is always the first of its lease, unless a
 -- conflated delivery covers it. The function is inlined.
@@ -48,12 +50,29 @@ BEGIN
         WHERE x.partition_id = p_partition_id AND x."offset" = p_offset AND x.consumer_group = queen._expiry_group());
 END $$;
 
+-- Returns the same as it applies to a group.
+CREATE OR REPLACE FUNCTION queen._expiry_in(p_partition_id uuid, p_group text, p_offset bigint) RETURNS timestamptz
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_at timestamptz := queen._expiry_of(p_partition_id, p_offset);
+BEGIN
+    RETURN CASE WHEN v_at IS NOT NULL AND NOT queen._ignores_expiry(p_partition_id, p_group) THEN v_at END;
+END $$;
+
+-- Deletes the expiries of a task that becomes a log, because they would then apply to the groups that have ignored them.
+CREATE OR REPLACE FUNCTION queen._forget_expiries(p_queue_id uuid) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    DELETE FROM queen.log_cancellations x WHERE x.queue_id = p_queue_id AND x.expires_at IS NOT NULL;
+END $$;
+
 -- Returns when a message that has been released with a delay is due. That is at its expiry at the latest, so that a pop then
 -- ends it, and neither the next job of its key nor retention waits for a job that will not run. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._postponed_until(p_partition_id uuid, p_offset bigint, p_until timestamptz, p_now timestamptz)
+CREATE OR REPLACE FUNCTION queen._postponed_until(p_partition_id uuid, p_group text, p_offset bigint, p_until timestamptz, p_now timestamptz)
 RETURNS timestamptz
 LANGUAGE sql STABLE AS $$
-    SELECT CASE WHEN p_until > p_now THEN greatest(least(p_until, queen._expiry_of(p_partition_id, p_offset)), p_now) ELSE p_until END
+    SELECT CASE WHEN p_until > p_now THEN greatest(least(p_until, queen._expiry_in(p_partition_id, p_group, p_offset)), p_now)
+        ELSE p_until END
 $$;
 
 -- Returns the first offset in a range that has an expiry, or NULL.
@@ -114,16 +133,18 @@ $$;
 CREATE OR REPLACE FUNCTION queen._expired_offsets(c queen.log_consumers, p_unfinished int8multirange, p_now timestamptz)
 RETURNS int8multirange
 LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_expired int8multirange;
 BEGIN
-    RETURN (
+    v_expired := (
         SELECT coalesce(range_agg(queen._just(x."offset")), '{}') FROM queen.log_cancellations x
         WHERE x.partition_id = c.partition_id AND x."offset" >= lower(p_unfinished) AND x."offset" < upper(p_unfinished)
           AND x.expires_at <= p_now AND x."offset" <@ p_unfinished AND queen._is_newest(x.xmin, x.xmax)
-          AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
           AND CASE WHEN x."offset" > c.committed THEN NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
             ELSE (
                 SELECT m.attempts = 0 FROM queen.log_open_messages m
                 WHERE m.partition_id = c.partition_id AND m.consumer_group = c.consumer_group AND m."offset" = x."offset") END);
+    RETURN CASE WHEN isempty(v_expired) OR queen._ignores_expiry(c.partition_id, c.consumer_group) THEN '{}' ELSE v_expired END;
 END $$;
 
 -- Cancels the expired messages from a locked cursor up to an offset as of their expiry, so that they do not share the
@@ -136,7 +157,7 @@ BEGIN
     WHERE x.partition_id = c.partition_id AND x."offset" BETWEEN c.committed + 1 AND p_last AND x.expires_at <= clock_timestamp()
       AND NOT x."offset" <@ queen._started(c.attempt_offset, c.attempt_end, c.attempt_count)
       AND NOT queen._is_canceled(c.partition_id, c.consumer_group, x."offset")
-      AND NOT queen._ignores_expiry(c.partition_id, c.consumer_group)
+      AND NOT queen._ignores_expiry(x.partition_id, c.consumer_group)
       AND NOT queen._is_being_canceled(x.queue_id, c.partition_id, x."offset") -- the insert would wait for that transaction
     ON CONFLICT DO NOTHING;
 END $$;

@@ -5,7 +5,7 @@
 CREATE OR REPLACE FUNCTION queen._is_too_late(p_partition_id uuid, p_group text, p_offset bigint, p_at timestamptz) RETURNS boolean
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN (queen._expiry_of(p_partition_id, p_offset) <= p_at) IS TRUE AND NOT queen._ignores_expiry(p_partition_id, p_group);
+    RETURN (queen._expiry_in(p_partition_id, p_group, p_offset) <= p_at) IS TRUE;
 END $$;
 
 /*

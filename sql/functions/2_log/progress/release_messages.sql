@@ -17,7 +17,7 @@ BEGIN
                 OR queen._is_too_late(u.partition_id, u.consumer_group, u."offset", w.due_at))) AS ends,
             u.status = 'dlq' OR queen._keeps_dead_letters(x.queue) AS keeps,
             CASE WHEN u.status = 'failed' THEN w.due_at
-                ELSE queen._postponed_until(u.partition_id, u."offset", w.due_at, v_now) END AS due_at
+                ELSE queen._postponed_until(u.partition_id, u.consumer_group, u."offset", w.due_at, v_now) END AS due_at
         FROM unnest(p_releases) u
         CROSS JOIN LATERAL (
             SELECT y.ctid, y AS message FROM queen.log_open_messages y

@@ -107,7 +107,8 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT coalesce(x.expires_at, x.canceled_at) AS ended_at, x.expires_at IS NOT NULL AS expired FROM queen.log_cancellations x
                 WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = o.at
-                  AND (x.consumer_group IN ('', p_group) OR x.expires_at <= coalesce(e.finished_at, f.as_of))
+                  AND (x.consumer_group IN ('', p_group)
+                    OR x.expires_at <= coalesce(e.finished_at, f.as_of) AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
                 ORDER BY 1, 2 DESC LIMIT 1) k ON true
         ) j
         WHERE (f.error IS NULL OR queen._error_contains(j.error, f.error))

@@ -14,7 +14,7 @@ DECLARE
 BEGIN
     r.consumer_group := p_group;
     r.limited := false;
-    r.expires_at := queen._expiry_of(r_part.id, p_offset);
+    r.expires_at := queen._expiry_in(r_part.id, p_group, p_offset);
     r.state := (SELECT s.state FROM queen._states(r_part.id, p_group, p_offset, p_offset, p_now) s);
     IF r.state IN ('pending', 'queued', 'running', 'retrying', 'canceling', 'canceled') THEN
         r := queen._delivery_status(r, r_part, p_offset, p_now);

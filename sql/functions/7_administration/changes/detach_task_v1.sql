@@ -4,7 +4,7 @@
  * Locks:     as _kafka_evict, and the (tenant, group) advisory lock; the queue row FOR NO KEY UPDATE; the definition and its
  *            schedules; then as delete_consumer_group_v1. Waits up to 5 s for each.
  * Isolation: READ COMMITTED only.
- * Bounds:    as _kind_change and delete_consumer_group_v1; the tenant's workers.
+ * Bounds:    as _kind_change and delete_consumer_group_v1; the tenant's workers; the queue's cancellations and expiries.
  * Raises:    QN404; QN409 if the task has a worker; 55P03.
  */
 CREATE OR REPLACE FUNCTION queen.detach_task_v1(
@@ -34,7 +34,7 @@ BEGIN
     IF r_queue.kind = 'task' AND p_dry_run IS NOT TRUE THEN
         UPDATE queen.queues q SET kind = 'log', records_completions = false, awaits_task = false WHERE q.id = r_queue.id;
         DELETE FROM queen.queue_definitions d WHERE d.tenant_id = v_tenant AND d.queue = r_queue.name;
-        PERFORM queen._apply_task_schedules(r_queue, NULL);
+        PERFORM queen._apply_task_schedules(r_queue, NULL), queen._forget_expiries(r_queue.id);
         PERFORM queen.delete_consumer_group_v1(v_result ->> 'consumerGroup', r_queue.name, true, v_tenant);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
