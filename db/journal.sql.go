@@ -333,11 +333,12 @@ SELECT queen.log_spawn_jobs_v1(
     p_payloads => $9::text[],
     p_options => $10::jsonb,
     p_items => $11::text[],
-    p_keyed => $12::boolean,
-    p_sealed => $13::boolean,
-    p_producer_sub => $14::text,
-    p_group => $15::text,
-    p_tenant_id => $16::uuid)
+    p_keyless_items => $12::text[],
+    p_keyed => $13::boolean,
+    p_sealed => $14::boolean,
+    p_producer_sub => $15::text,
+    p_group => $16::text,
+    p_tenant_id => $17::uuid)
 `
 
 type SpawnJobsParams struct {
@@ -352,6 +353,7 @@ type SpawnJobsParams struct {
 	Payloads      []string
 	Options       json.RawMessage
 	Items         []string
+	KeylessItems  []string
 	Keyed         bool
 	Sealed        bool
 	ProducerSub   *string
@@ -373,6 +375,7 @@ func (q *Queries) SpawnJobs(ctx context.Context, arg SpawnJobsParams) ([]byte, e
 		arg.Payloads,
 		arg.Options,
 		arg.Items,
+		arg.KeylessItems,
 		arg.Keyed,
 		arg.Sealed,
 		arg.ProducerSub,

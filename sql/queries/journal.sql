@@ -73,6 +73,7 @@ SELECT queen.log_spawn_jobs_v1(
     p_payloads => @payloads::text[],
     p_options => @options::jsonb,
     p_items => @items::text[],
+    p_keyless_items => @keyless_items::text[],
     p_keyed => @keyed::boolean,
     p_sealed => @sealed::boolean,
     p_producer_sub => sqlc.narg('producer_sub')::text,

@@ -109,6 +109,19 @@ func TestSpawnRecognizesItemsAndObeysQuotas(t *testing.T) {
 	require.Len(t, childrenOf(ts, reference), 4, "only the job with another partition is new")
 }
 
+func TestSpawnRecognizesItemsWhoseTaskHasGainedAKey(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	reference, m := startJob(ts)
+	const spawn = `,"name":"parts","queue":"child","position":0,"jobs":`
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+`[{"payload":1},{"payload":2,"transactionId":"i"}]`))
+	ackJob(ts, m, `"status":"failed"`)
+	m = ts.Take("q", "").Messages[0]
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+
+		`[{"payload":1,"partition":"a"},{"payload":2,"transactionId":"i","partition":"b"},{"payload":3,"partition":"c"}]`))
+	require.Len(t, childrenOf(ts, reference), 3)
+}
+
 func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))

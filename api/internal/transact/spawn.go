@@ -65,8 +65,8 @@ func (c *Committer) Spawn(ctx context.Context, tenant, partition uuid.UUID, chun
 	return result.Canceled, err
 }
 
-func (c *Committer) storeChunk(ctx context.Context, queue ident.QueueKey, args db.SpawnJobsParams, items []string) (result spawned, err error) {
-	args.Items = items
+func (c *Committer) storeChunk(ctx context.Context, queue ident.QueueKey, args db.SpawnJobsParams, items []spawnItem) (result spawned, err error) {
+	hash := func(item string) string { return item }
 	if args.Keyed {
 		if err := c.keyring.RequireKey(); err != nil {
 			return result, err
@@ -75,10 +75,11 @@ func (c *Committer) storeChunk(ctx context.Context, queue ident.QueueKey, args d
 		if err != nil {
 			return result, err
 		}
-		args.Items = make([]string, len(items))
-		for i, item := range items {
-			args.Items[i] = hasher.Hash(item)
-		}
+		hash = hasher.Hash
+	}
+	args.Items, args.KeylessItems = make([]string, len(items)), make([]string, len(items))
+	for i, item := range items {
+		args.Items[i], args.KeylessItems[i] = hash(item.withKey), hash(item.keyless)
 	}
 	err = c.pool.Write(ctx, func(ctx context.Context, q db.Querier) error {
 		document, err := q.SpawnJobs(ctx, args)
@@ -95,13 +96,16 @@ func hasItem(items []json.RawMessage, i int) bool {
 	return i < len(items) && len(items[i]) > 0 && string(items[i]) != "null"
 }
 
-// itemKeys returns the hash by which a later run recognizes each job: that of its partition together with its item, its
-// id or its payload. Equal JSON values have equal hashes, whatever the order of their members.
-func itemKeys(chunk *wire.SpawnRequest) ([]string, error) {
+// spawnItem has the hashes by which a later run recognizes a job, with and without its partition key.
+type spawnItem struct{ withKey, keyless string }
+
+// itemKeys returns the hashes of each job's item, or else of its id or its payload.
+// Equal JSON values have equal hashes, whatever the order of their members.
+func itemKeys(chunk *wire.SpawnRequest) ([]spawnItem, error) {
 	if len(chunk.Items) > 0 && len(chunk.Items) != len(chunk.Jobs) {
 		return nil, wire.BadField("items", "must have one element for each job")
 	}
-	keys := make([]string, len(chunk.Jobs))
+	keys := make([]spawnItem, len(chunk.Jobs))
 	var excessDigits int64
 	for i, job := range chunk.Jobs {
 		field, value := fmt.Sprintf("jobs[%d].payload", i), job.Payload
@@ -123,9 +127,12 @@ func itemKeys(chunk *wire.SpawnRequest) ([]string, error) {
 	return keys, nil
 }
 
-func itemKey(job wire.NewJob, kind, identity string) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %s", codec.Deref(job.Partition), kind, identity))
-	return hex.EncodeToString(sum[:])
+func itemKey(job wire.NewJob, kind, identity string) spawnItem {
+	hash := func(partition string) string {
+		sum := sha256.Sum256(fmt.Appendf(nil, "%q %s %s", partition, kind, identity))
+		return hex.EncodeToString(sum[:])
+	}
+	return spawnItem{hash(codec.Deref(job.Partition)), hash("")}
 }
 
 // markGeneratedIDs adds the option generatedId to the jobs that have an item.

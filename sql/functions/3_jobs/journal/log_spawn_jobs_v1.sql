@@ -1,13 +1,15 @@
 /*
  * Enqueues a chunk of a job's children for a server, after p_position items of the same lease. p_items identifies each job, and
  * p_keyed tells whether by keyed hashes. That must stay the same for a whole spawn, even if the queue's encryption changes.
+ * p_keyless_items is the same as if no job had a partition key; see _item_identities.
  * p_payloads, p_options, p_sealed and p_producer_sub are as in log_enqueue_v2, except that an option generatedId marks a job
  * whose id is unique already.
  *
  * Locks:     as _leased_job and _free_spawn_name, the spawn and its items, then as _store_jobs.
  * Isolation: READ COMMITTED.
  * Bounds:    1,000 jobs, and 100 ancestors.
- * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; as _leased_job, _add_entry and log_enqueue_v2.
+ * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; QN503 if the spawn needs
+ *            p_keyless_items; as _leased_job, _add_entry and log_enqueue_v2.
  */
 CREATE OR REPLACE FUNCTION queen.log_spawn_jobs_v1(
     p_partition_id uuid,
@@ -25,7 +27,8 @@ CREATE OR REPLACE FUNCTION queen.log_spawn_jobs_v1(
     p_producer_sub text DEFAULT NULL,
     p_group text DEFAULT NULL,
     p_tenant_id uuid DEFAULT NULL,
-    p_call integer DEFAULT 0
+    p_call integer DEFAULT 0,
+    p_keyless_items text[] DEFAULT NULL
 ) RETURNS json
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
@@ -34,12 +37,14 @@ DECLARE
     j queen._held_job;
     v_jobs queen._new_job[];
     s queen.job_spawns;
+    v_computes_keys boolean;
     v_keys uuid[];
     v_stored queen.enqueued_job_v2[];
 BEGIN
-    IF NOT (queen._is_list(p_payloads) AND queen._is_list(p_items)) THEN
+    IF NOT (queen._is_list(p_payloads) AND queen._is_list(p_items) AND queen._is_list(coalesce(p_keyless_items, '{}'))) THEN
         PERFORM queen._raise('QN400', 'every array must have one dimension and begin at 1', 'p_items');
-    ELSIF (cardinality(array_remove(p_items, NULL)) = cardinality(p_payloads)) IS NOT TRUE THEN
+    ELSIF (cardinality(array_remove(p_items, NULL)) = cardinality(p_payloads)) IS NOT TRUE
+        OR cardinality(array_remove(p_keyless_items, NULL)) <> cardinality(p_payloads) THEN
         PERFORM queen._raise('QN400', 'items must have one element for each job', 'items');
     END IF;
     j := queen._leased_job(p_partition_id, p_offset, p_lease_id, p_group, p_tenant_id);
@@ -48,10 +53,13 @@ BEGIN
         v_jobs := NULL; -- the request has been repeated
     ELSIF (p_position = s.items) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', format('position must be %s, the number of items that this lease has sent', s.items), 'position');
+    ELSIF s.ignores_keys AND s.pass > 1 AND p_keyless_items IS NULL THEN
+        PERFORM queen._raise('QN503', 'a newer server has begun this spawn, and only such a server can resume it');
     ELSE
+        v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(j.tenant_id, p_queue) ? 'needsPartition';
         v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options), NULL, 1000);
         SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs
-        FROM queen._new_items(s, p_items) n;
+        FROM queen._new_items(s, queen._item_identities(s, p_items, p_keyless_items, v_computes_keys)) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;
         END LOOP;
@@ -62,7 +70,7 @@ BEGIN
         END IF;
         UPDATE queen.job_spawns x
         SET pass = s.pass, lease_id = p_lease_id, queue = p_queue, keyed = s.keyed, items = s.items + cardinality(p_items),
-            children = s.children + coalesce(cardinality(v_keys), 0)
+            children = s.children + coalesce(cardinality(v_keys), 0), ignores_keys = s.ignores_keys OR v_computes_keys IS TRUE
         WHERE x.partition_id = s.partition_id AND x."offset" = s."offset" AND x.name = s.name;
         UPDATE queen.job_journal e SET state = 'completed', ended_at = clock_timestamp()
         WHERE p_last AND e.partition_id = s.partition_id AND e."offset" = s."offset" AND e.kind = 'spawn'
@@ -75,5 +83,5 @@ BEGIN
         FROM unnest(v_stored) e WHERE NOT e.duplicate);
 END $$;
 COMMENT ON FUNCTION queen.log_spawn_jobs_v1(uuid, bigint, text, text, integer, boolean, text, text[], jsonb, text[],
-    boolean, boolean, text, text, uuid, integer) IS
+    boolean, boolean, text, text, uuid, integer, text[]) IS
 'Enqueues up to 1,000 children of a leased job. A repeated call has no effect, and an item of an interrupted spawn gets no second child.';

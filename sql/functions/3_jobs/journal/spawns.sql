@@ -70,14 +70,57 @@ BEGIN
     RETURN s;
 END $$;
 
+-- Returns the key of an item in job_child_keys. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._item_key(s queen.job_spawns, p_item text) RETURNS uuid
+LANGUAGE sql STABLE AS $$
+    SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, p_item))
+$$;
+
+-- Returns how many children of earlier passes have an item that this pass has not yet matched.
+CREATE OR REPLACE FUNCTION queen._unmatched_children(s queen.job_spawns, p_item text) RETURNS integer
+LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN coalesce((
+        SELECT greatest(k.children, k.seen) - CASE WHEN k.pass = s.pass THEN k.seen ELSE 0 END
+        FROM queen.job_child_keys k WHERE k.key = queen._item_key(s, p_item)), 0);
+END $$;
+
+/*
+ * Returns what identifies each job of a chunk: its element of p_items, which includes the partition key, or that of p_keyless.
+ *
+ * A key that the caller gives to a job tells it from an otherwise equal one. A key that the task computes does not, and a deployment
+ * can add, change or remove it between two passes. So a job first matches a child with its key, and then one that is recorded
+ * without a key. A new one is recorded without its key if p_computes_keys.
+ */
+CREATE OR REPLACE FUNCTION queen._item_identities(s queen.job_spawns, p_items text[], p_keyless text[], p_computes_keys boolean)
+RETURNS text[]
+LANGUAGE plpgsql STABLE
+SET enable_sort = on AS $$
+BEGIN
+    IF (p_items <> p_keyless) IS NOT TRUE THEN
+        RETURN p_items;
+    ELSIF s.pass = 1 THEN
+        RETURN CASE WHEN p_computes_keys THEN p_keyless ELSE p_items END;
+    END IF;
+    RETURN ARRAY(
+        SELECT CASE WHEN j.is_matched THEN j.item
+            WHEN p_computes_keys OR row_number() OVER (PARTITION BY j.keyless COLLATE "C", j.is_matched ORDER BY j.item <> j.keyless, j.i)
+                <= queen._unmatched_children(s, j.keyless) THEN j.keyless
+            ELSE j.item END
+        FROM (
+            SELECT u.*, u.item <> u.keyless
+                AND row_number() OVER (PARTITION BY u.item COLLATE "C" ORDER BY u.i) <= queen._unmatched_children(s, u.item) AS is_matched
+            FROM unnest(p_items, p_keyless) WITH ORDINALITY u (item, keyless, i)) j
+        ORDER BY j.i);
+END $$;
+
 -- Counts the items of a chunk, and returns those that need a child. Each child of an earlier pass stands for one equal item.
 CREATE OR REPLACE FUNCTION queen._new_items(s queen.job_spawns, p_items text[]) RETURNS TABLE (item integer, key uuid)
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     RETURN QUERY
     WITH items AS MATERIALIZED (
-        SELECT queen._hash_uuid(concat_ws(E'\x1f', s.partition_id, s."offset", s.name, u.item)) AS key,
-            array_agg(u.i::integer ORDER BY u.i) AS positions
+        SELECT queen._item_key(s, u.item) AS key, array_agg(u.i::integer ORDER BY u.i) AS positions
         FROM unnest(p_items) WITH ORDINALITY u (item, i) GROUP BY 1
     ), counted AS (
         INSERT INTO queen.job_child_keys AS k (key, pass, seen, children)
