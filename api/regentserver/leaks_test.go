@@ -2,7 +2,6 @@ package regentserver
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/md5"
 	"crypto/sha256"
@@ -283,8 +282,11 @@ func useSteps(v *vault) {
 			return result, nil
 		})
 	}
-	// A plain task stores its own output as plaintext, so that cannot be the secret.
-	encrypted, plain := child("page", secret), child("lookup", canary)
+	encrypted, plain := child("page", secret), child("lookup", secret)
+	careless := regent.NewTaskWithOutput("careless", regent.TaskOptions[string]{Steps: true}, func(ctx context.Context, m regent.Message[string]) (string, error) {
+		_, err := plain.Spawn(ctx, "lookup", m.Value)
+		return "", err
+	})
 	parent := regent.NewTaskWithOutput("order", regent.TaskOptions[string]{Steps: true}, func(ctx context.Context, m regent.Message[string]) ([]string, error) {
 		result, err := regent.Step(ctx, "copy", func(context.Context) (string, error) { return m.Value, nil })
 		if err != nil {
@@ -297,13 +299,6 @@ func useSteps(v *vault) {
 		signal, err := regent.WaitForSignal[string](ctx, "approved", time.Hour)
 		if err != nil {
 			return nil, err
-		}
-		lookup, err := plain.Spawn(ctx, "lookup", "")
-		if err != nil {
-			return nil, err
-		}
-		if output, err := lookup.Result(ctx, 0); output != canary {
-			return nil, cmp.Or(err, errors.New("the output of the plain child is "+output))
 		}
 		results := []string{result, fmt.Sprint(failure), signal}
 		for i, payload := range []string{m.Value, "fail"} {
@@ -320,8 +315,8 @@ func useSteps(v *vault) {
 		}
 		return results, nil
 	})
-	v.encrypt("order", "page")
-	defer v.work(parent, encrypted, plain)()
+	v.encrypt("order", "page", "careless")
+	defer v.work(parent, careless, encrypted, plain)()
 	job, err := parent.Enqueue(v.ctx, v.client, secret)
 	require.NoError(v, err)
 	v.succeeds(job.SendSignal(v.ctx, "approved", secret))
@@ -331,10 +326,11 @@ func useSteps(v *vault) {
 		require.Contains(v, result, secret)
 	}
 	require.Contains(v, v.call("GET", "/api/v1/jobs/"+job.Reference()+"/children?name=child1", ""), `"error":"`+secret)
-	var journal []byte
-	require.NoError(v, v.pool.QueryRow(v.ctx, `
-		SELECT (SELECT string_agg(c::text, '') FROM queen.job_children c) || (SELECT string_agg(e::text, '') FROM queen.job_journal e)`).Scan(&journal))
-	assert.Empty(v, search(journal, canary), "the journal has the output of the plain child")
+
+	refused, err := careless.Enqueue(v.ctx, v.client, secret)
+	require.NoError(v, err)
+	_, err = refused.Wait(v.ctx)
+	require.ErrorContains(v, err, "regent queue configure lookup --encryption-enabled")
 }
 
 // useEvents publishes in every way, and has a handler and a client of Queen MQ's routes fail.

@@ -7,12 +7,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/google/uuid"
 	"github.com/stretchr/testify/require"
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/apitest"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
+	"regent.local/regent/workers"
 )
 
 // startJob enqueues a job of the task q, and leases it.
@@ -165,6 +169,30 @@ func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	}
 	require.True(t, apitest.DecodeOK[wire.JournalPage](t, keyless.Get("/api/v1/jobs/"+reference+"/journal")).Entries[1].Encrypted)
 	require.Empty(t, apitest.DecodeOK[wire.AwaitResponse](t, postJournal(keyless, "await", m, awaitChildren)).Entry.Outputs, "a worker gets no envelope")
+}
+
+func TestPlainChildFromBeforeTheEncryptionOfItsParentContinues(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t, apitest.WithKeys(apitest.KeyA, ""))
+	reference, m := startJob(ts)
+	const spawn = `,"name":"parts","queue":"child","position":0,"jobs":[{"payload":1}`
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+`]`))
+	ackJob(ts, m, `"status":"failed"`)
+	m = ts.Take("q", "").Messages[0]
+	ts.SetEncryption("q", true)
+	require.Equal(t, "queue", postJournal(ts, "spawn", m, spawn+`,{"payload":2}]`).Failure(t).Invalid)
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+`],"last":true`))
+
+	child := ts.Take("child", "").Messages[0]
+	require.Equal(t, http.StatusNoContent, postOutput(ts, child, `"secret"`).Status)
+	ackJob(ts, child, `"status":"completed"`)
+	ts.FireTimers()
+	encrypt := func(tenant uuid.UUID, output string) string { return ts.Keyring.For(tenant).Encrypt(output) }
+	_, err := workers.ChildOutputs(db.New(ts.Pool.Pgx()), time.Second, encrypt, apitest.Log()).Step(t.Context())
+	require.NoError(t, err)
+	ts.FireTimers()
+	require.Equal(t, `"secret"`, string(childrenOf(ts, reference)[0].Output))
+	require.Zero(t, ts.QueryInt(`SELECT count(*) FROM queen.job_children WHERE output LIKE '%secret%'`))
 }
 
 func TestJournalKeepsTheOrderOfCallsAndPostponesARewoundJob(t *testing.T) {

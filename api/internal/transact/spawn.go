@@ -33,13 +33,21 @@ func (c *Committer) Spawn(ctx context.Context, tenant, partition uuid.UUID, chun
 	if err != nil {
 		return false, err
 	}
+	// The database refuses new children of a plain task for an encrypted parent. Their payloads must not reach it as plaintext either.
+	parents, err := c.keyring.EncryptedPartitions(ctx, tenant, []uuid.UUID{partition})
+	if err == nil && parents[partition] {
+		err = c.keyring.RequireKey()
+	}
+	if err != nil {
+		return false, err
+	}
 	refund, err := c.admitJobs(ctx, tenant, chunk.Jobs)
 	if err != nil {
 		return false, err
 	}
 	var result spawned
 	err = c.withEncryption(ctx, tenant, []string{queue.Queue}, func(encrypted encryption.Encrypted[string]) error {
-		jobs, err := c.jobArguments(ctx, queue, chunk.Jobs, subject, encrypted[queue.Queue], false)
+		jobs, err := c.jobArguments(ctx, queue, chunk.Jobs, subject, encrypted[queue.Queue] || parents[partition], false)
 		if err != nil {
 			return err
 		}

@@ -146,7 +146,6 @@ func (f stepFixture) misusedTransactions(t *testing.T) {
 func (f stepFixture) encryptedSteps(t *testing.T) {
 	answer := func(_ context.Context, m regent.Message[string]) (string, error) { return m.Value + " output", nil }
 	child := regent.NewTaskWithOutput(t.Name()+" child", regent.TaskOptions[string]{}, answer)
-	plain := regent.NewTaskWithOutput(t.Name()+" plain", regent.TaskOptions[string]{}, answer)
 	task := stepTask(t, intOptions{}, func(ctx context.Context, m regent.Message[int]) ([]string, error) {
 		var ran trail
 		value, _ := ran.step(ctx, "a", nil)
@@ -160,24 +159,17 @@ func (f stepFixture) encryptedSteps(t *testing.T) {
 			return nil, err
 		}
 		output, err := c.Result(ctx, 0)
-		if err == nil {
-			c, err = plain.Spawn(ctx, "plain", "secret")
-		}
-		if err != nil {
-			return nil, err
-		}
-		plainOutput, err := c.Result(ctx, 0)
-		return []string{value, hidden, signal, output, plainOutput}, err
+		return []string{value, hidden, signal, output}, err
 	})
 	must(must(child.EnqueueWith(t.Context(), f.c, "", regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
 	must(must(task.EnqueueWith(t.Context(), f.c, 0, regent.EnqueueOptions{Delay: time.Hour})).Cancel(t.Context()))
 	for _, queue := range []string{task.Name(), child.Name()} {
 		must(regent.NewQueue(f.c, queue).Configure(t.Context(), rest.ConfigureOptions{EncryptionEnabled: new(true)}))
 	}
-	job := start(t, f.c, task, child, plain)
+	job := start(t, f.c, task, child)
 	awaitEntry(t, job, "go")
 	must(job.SendSignal(t.Context(), "go", "secret signal"))
-	require.Equal(t, []string{"a", "secret result", "secret signal", "secret output", "secret output"}, must(wait(t, job)))
+	require.Equal(t, []string{"a", "secret result", "secret signal", "secret output"}, must(wait(t, job)))
 	require.NotContains(t, f.query(t, `SELECT queen.get_journal_v1($1)::text`, job.Reference()), "secret")
 	require.Equal(t, "0", f.query(t, `SELECT count(*)::text FROM queen.job_children WHERE output LIKE '%secret%'`))
 

@@ -9,7 +9,7 @@
  * Isolation: READ COMMITTED.
  * Bounds:    1,000 jobs, and 100 ancestors.
  * Raises:    QN400 if a chunk is missing, and as _watch_children; QN409 with detail p_keyed; QN503 if the spawn needs
- *            p_keyless_items; as _leased_job, _add_entry and log_enqueue_v2.
+ *            p_keyless_items; as _leased_job, _add_entry, _require_encrypted_children and log_enqueue_v2.
  */
 CREATE OR REPLACE FUNCTION queen.log_spawn_jobs_v1(
     p_partition_id uuid,
@@ -64,6 +64,7 @@ BEGIN
             v_jobs[i].item := i;
         END LOOP;
         IF v_jobs IS NOT NULL THEN
+            PERFORM queen._require_encrypted_children(j, s);
             v_stored := ARRAY(SELECT e FROM queen._store_jobs(j.tenant_id, p_queue, v_jobs, p_sealed IS TRUE, p_producer_sub,
                 p_finds_canceling => false, p_awaits_keys => true) e);
             PERFORM queen._watch_children(j, s, v_jobs, v_keys, v_stored);

@@ -70,6 +70,18 @@ BEGIN
     RETURN s;
 END $$;
 
+-- Raises QN400 if a job of an encrypted task is about to get a child whose payload and output would be plaintext.
+CREATE OR REPLACE FUNCTION queen._require_encrypted_children(j queen._held_job, s queen.job_spawns) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._raise('QN400', format('task %s is encrypted, so spawn %s cannot have children of task %s, which is not; run: '
+        'regent queue configure %s --encryption-enabled, and redrive this job', to_json(q.name), to_json(s.name), to_json(s.queue), s.queue),
+        'queue')
+    FROM queen.queues q
+    WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = j.partition_id)
+      AND CASE WHEN q.encryption_enabled THEN NOT queen._is_encrypted(j.tenant_id, s.queue) END;
+END $$;
+
 -- Returns the key of an item in job_child_keys. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._item_key(s queen.job_spawns, p_item text) RETURNS uuid
 LANGUAGE sql STABLE AS $$
