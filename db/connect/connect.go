@@ -65,7 +65,7 @@ func Parse(dsn string, o Options) (*pgxpool.Config, error) {
 // configure does the work of Parse after the driver's, and returns the setup that it has given each session.
 func configure(pool *pgxpool.Config, o Options) (setup, error) {
 	config := &pool.ConnConfig.Config
-	if err := applyLibpqKeywords(config); err != nil {
+	if err := errors.Join(applyLibpqKeywords(config), checkRequireSSL(pool.ConnString())); err != nil {
 		return setup{}, err
 	}
 	chosen := config.ValidateConnect != nil || strings.Contains(pool.ConnString(), "target_session_attrs") ||

@@ -112,6 +112,31 @@ func TestLibpqKeywords(t *testing.T) {
 	}
 }
 
+func TestLibpqVariablesCountAsTheirKeywords(t *testing.T) {
+	for _, c := range []struct{ variable, value, override string }{
+		{"PGGSSENCMODE", "require", "gssencmode=disable"}, {"PGSSLCRL", "file", "sslcrl=''"}, {"PGSSLCRLDIR", "folder", "sslcrldir=''"},
+		{"PGREQUIREPEER", "postgres", "requirepeer=''"}, {"PGHOSTADDR", "name", "hostaddr=''"}, {"PGREQUIRESSL", "1", "sslmode=require"},
+		{"PGSSLMINPROTOCOLVERSION", "2", "ssl_min_protocol_version=TLSv1.2"}, {"PGSSLMAXPROTOCOLVERSION", "2", "ssl_max_protocol_version=TLSv1.3"},
+	} {
+		t.Run(c.variable, func(t *testing.T) {
+			t.Setenv("PGSSLMODE", "")
+			t.Setenv(c.variable, c.value)
+			_, err := connect.Parse("host=db", connect.Options{})
+			require.ErrorContains(t, err, c.variable)
+			_, err = connect.Parse("host=db "+c.override, connect.Options{})
+			require.NoError(t, err)
+		})
+	}
+	t.Setenv("PGSSLMINPROTOCOLVERSION", "TLSv1.3")
+	t.Setenv("PGHOSTADDR", "127.0.0.1")
+	pool, err := connect.Parse("host=db sslmode=require", connect.Options{})
+	require.NoError(t, err)
+	require.EqualValues(t, tls.VersionTLS13, pool.ConnConfig.TLSConfig.MinVersion)
+	addresses, err := pool.ConnConfig.LookupFunc(t.Context(), "db")
+	require.NoError(t, err)
+	require.Equal(t, []string{"127.0.0.1"}, addresses)
+}
+
 // A frozen server accepts connections and never responds. No connect_timeout is set.
 func TestUnresponsiveFirstHostIsSkipped(t *testing.T) {
 	d := dbtest.NewEmpty(t)

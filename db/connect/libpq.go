@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"net"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -21,11 +22,44 @@ type KeywordError struct{ Keyword, Reason string }
 // Error implements error.
 func (e *KeywordError) Error() string { return e.Keyword + " " + e.Reason }
 
-// take removes a keyword that pgx would send to the server as a setting, and returns its value.
+// variables has libpq's environment variable for each keyword that matters here and that pgx does not know.
+var variables = map[string]string{
+	"gssencmode": "PGGSSENCMODE", "sslcrl": "PGSSLCRL", "sslcrldir": "PGSSLCRLDIR", "requirepeer": "PGREQUIREPEER", "hostaddr": "PGHOSTADDR",
+	"ssl_min_protocol_version": "PGSSLMINPROTOCOLVERSION", "ssl_max_protocol_version": "PGSSLMAXPROTOCOLVERSION",
+}
+
+// UnsetVariables removes those variables from the environment of a process that uses only a private database. They describe another.
+func UnsetVariables() {
+	for _, variable := range variables {
+		_ = os.Unsetenv(variable)
+	}
+}
+
+// take removes a keyword that pgx would send to the server as a setting, and returns its value. As in libpq, its variable
+// applies only if the keyword is absent, so an empty value overrides it.
 func take(config *pgconn.Config, keyword string) string {
-	value := config.RuntimeParams[keyword]
+	value, given := config.RuntimeParams[keyword]
 	delete(config.RuntimeParams, keyword)
+	if variable := variables[keyword]; !given && variable != "" {
+		return os.Getenv(variable)
+	}
 	return value
+}
+
+// refuse returns the error for a keyword. It also names the keyword's variable if that is set.
+func refuse(keyword, reason string) error {
+	if variable := variables[keyword]; variable != "" && os.Getenv(variable) != "" {
+		reason = "(or " + variable + ") " + reason
+	}
+	return &KeywordError{keyword, reason}
+}
+
+// checkRequireSSL refuses libpq's former way to demand TLS, which pgx ignores, unless an sslmode overrides it.
+func checkRequireSSL(dsn string) error {
+	if strings.HasPrefix(os.Getenv("PGREQUIRESSL"), "1") && os.Getenv("PGSSLMODE") == "" && !strings.Contains(dsn, "sslmode") {
+		return &KeywordError{"PGREQUIRESSL", "is not supported; set PGSSLMODE=require"}
+	}
+	return nil
 }
 
 // applyLibpqKeywords handles the keywords that pgx does not know. One that demands
@@ -36,11 +70,11 @@ func applyLibpqKeywords(config *pgconn.Config) error {
 	}
 	for _, keyword := range []string{"sslcrl", "sslcrldir", "requirepeer"} {
 		if take(config, keyword) != "" {
-			return &KeywordError{keyword, "is not supported"}
+			return refuse(keyword, "is not supported")
 		}
 	}
 	if !slices.Contains([]string{"", "disable", "prefer"}, take(config, "gssencmode")) {
-		return &KeywordError{"gssencmode", "must be disable or prefer; use sslmode for encryption"}
+		return refuse("gssencmode", "must be disable or prefer; use sslmode for encryption")
 	}
 	if name := take(config, "fallback_application_name"); name != "" && config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = name
@@ -58,7 +92,7 @@ func applyHostAddr(config *pgconn.Config) error {
 		return nil
 	}
 	if net.ParseIP(addr) == nil || filepath.IsAbs(config.Host) || severalHosts(config) {
-		return &KeywordError{"hostaddr", "must be one IP address, given together with one host name"}
+		return refuse("hostaddr", "must be one IP address, given together with one host name")
 	}
 	config.LookupFunc = func(context.Context, string) ([]string, error) { return []string{addr}, nil }
 	return nil
@@ -70,7 +104,7 @@ func applyKeepalives(config *pgconn.Config) error {
 		if text := take(config, keyword); text != "" {
 			n, err := strconv.ParseUint(text, 10, 31)
 			if err != nil {
-				return &KeywordError{keyword, "must be a whole number"}
+				return refuse(keyword, "must be a whole number")
 			}
 			values[keyword] = int(n)
 		}
@@ -95,7 +129,7 @@ func applyTLSVersions(config *pgconn.Config) error {
 	for i, keyword := range []string{"ssl_min_protocol_version", "ssl_max_protocol_version"} {
 		var ok bool
 		if bounds[i], ok = versions[strings.ToLower(take(config, keyword))]; !ok {
-			return &KeywordError{keyword, "must be a version such as TLSv1.3"}
+			return refuse(keyword, "must be a version such as TLSv1.3")
 		}
 	}
 	for _, host := range append([]*pgconn.FallbackConfig{{TLSConfig: config.TLSConfig}}, config.Fallbacks...) {

@@ -19,6 +19,7 @@ import (
 	"regent.local/regent/api"
 	"regent.local/regent/api/regentserver"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/connect"
 	"regent.local/regent/db/embedded"
 	"regent.local/regent/db/migrate"
 )
@@ -78,6 +79,7 @@ func Dev(cmd *cobra.Command, cfg api.Config, o DevOptions) error {
 	if err != nil {
 		return fmt.Errorf("resolve --data-dir: %w", err)
 	}
+	connect.UnsetVariables()
 	d := newDatabase(embedded.Options{
 		DataDir: dataDir, BinDir: o.BinDir, Port: o.DatabasePort, Durable: true, Install: true, TCP: true, Log: log})
 	err = d.serve(cmd.Context(), cfg, func(ctx context.Context, at Addresses) error {
