@@ -1,6 +1,15 @@
 -- A queue is undecided until a definition or an enqueue makes it a task, or a push, numbering or compaction makes it a log
 -- (_decide_logs). After that, only adopt_task_v1 and detach_task_v1 change its kind.
 
+-- Returns the tasks of all tenants, including those that no definition has reached yet. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._tasks() RETURNS TABLE (queue_id uuid, tenant_id uuid, queue text, consumer_group text)
+LANGUAGE sql STABLE AS $$
+    SELECT q.id, q.tenant_id, q.name, queen._definition_group(d.definition)
+    FROM queen.queues q
+    LEFT JOIN queen.queue_definitions d ON d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id
+    WHERE q.kind = 'task' AND q.deleted_at IS NULL
+$$;
+
 /*
  * Makes a queue a task if it is undecided, as an enqueue does. Creates a missing queue, and leaves a log as it is.
  *

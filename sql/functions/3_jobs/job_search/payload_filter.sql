@@ -62,7 +62,7 @@ BEGIN
     END IF;
     RETURN (
         SELECT min(q.name) FROM queen.queues q
-        WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled AND (q.records_completions OR NOT f.is_strict));
+        WHERE q.tenant_id = f.tenant_id AND q.deleted_at IS NULL AND q.encryption_enabled AND (q.kind = 'task' OR NOT f.is_strict));
 END $$;
 
 -- Always raises QN400. It is IMMUTABLE so that _payload_matches can be inlined.

@@ -104,14 +104,17 @@ DECLARE
     v_task_group text;
     r record;
 BEGIN
-    IF (f.django_task IS NOT NULL OR f.only_tasks) AND NOT r_queue.records_completions
+    IF (f.django_task IS NOT NULL OR f.only_tasks) AND r_queue.kind <> 'task'
        OR r_queue.records_completions AND queen._skips_hook(f, r_queue.name) THEN
         RETURN '{}';
     ELSIF f.queue IS NOT NULL AND f.consumer_group IS NOT NULL AND NOT f.only_tasks THEN
         RETURN ARRAY[f.consumer_group];
     END IF;
-    SELECT queen._definition_group(d.definition) INTO v_task_group FROM queen.queue_definitions d
-    WHERE d.tenant_id = f.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL;
+    IF r_queue.kind = 'task' THEN
+        v_task_group := queen._definition_group((
+            SELECT d.definition FROM queen.queue_definitions d
+            WHERE d.tenant_id = f.tenant_id AND d.queue = r_queue.name AND d.expires_at IS NULL));
+    END IF;
     IF v_task_group = coalesce(f.consumer_group, v_task_group) THEN
         RETURN ARRAY[v_task_group];
     ELSIF f.only_tasks THEN

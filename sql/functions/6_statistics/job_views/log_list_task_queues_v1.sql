@@ -13,8 +13,6 @@ DECLARE
     v_now timestamptz := clock_timestamp();
 BEGIN
     RETURN QUERY
-    SELECT d.queue COLLATE "default", v_now FROM queen.queue_definitions d
-    WHERE d.tenant_id = v_tenant AND d.expires_at IS NULL AND EXISTS (SELECT FROM queen._named_queue(v_tenant, d.queue))
-    ORDER BY d.queue;
+    SELECT d.queue COLLATE "default", v_now FROM queen._tasks() d WHERE d.tenant_id = v_tenant ORDER BY d.queue;
 END $$;
 COMMENT ON FUNCTION queen.log_list_task_queues_v1() IS 'Lists the queues of tasks for the view jobs.';

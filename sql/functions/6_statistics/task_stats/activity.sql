@@ -73,21 +73,21 @@ BEGIN
             LIMIT 1) IS NULL AND (SELECT c.due > 0 FROM queen.task_counts c WHERE c.queue_id = t.id) IS NOT FALSE,
         t.pending, t.lag_seconds * sign(t.pending)::integer, t.dead_letters, t.counted_at
     FROM (
-        SELECT q.id, q.name, queen._definition_group(d.definition) AS consumer_group,
+        SELECT q.id, q.name, d.consumer_group,
             q.paused_at IS NOT NULL OR q.has_controls AND (
-                SELECT c.paused_at FROM queen._controls(q.id, queen._definition_group(d.definition)) c) IS NOT NULL AS paused,
+                SELECT c.paused_at FROM queen._controls(q.id, d.consumer_group) c) IS NOT NULL AS paused,
             coalesce(w.workers, 0) AS workers, coalesce(w.running, 0) AS running, coalesce(g.leases, 0) AS leases,
             -- A group that is new or deleted has no stored counts.
             greatest(coalesce(g.lag, s.total_messages) - CASE WHEN w.workers IS NULL
                 AND coalesce(g.lag, s.total_messages) BETWEEN 1 AND 1000
-                THEN queen._count_canceled(q.id, queen._definition_group(d.definition)) ELSE 0 END, 0) AS pending,
+                THEN queen._count_canceled(q.id, d.consumer_group) ELSE 0 END, 0) AS pending,
             queen._lag_seconds(CASE WHEN g.lag IS NULL THEN s.oldest_pending_at ELSE g.oldest_pending_at END,
                 s.last_computed_at) AS lag_seconds,
             coalesce(s.dead_letter_messages, 0) AS dead_letters, s.last_computed_at AS counted_at
-        FROM queen.queue_definitions d
-        JOIN queen.queues q ON q.id = d.queue_id AND q.deleted_at IS NULL
+        FROM queen._tasks() d
+        JOIN queen.queues q ON q.id = d.queue_id
         LEFT JOIN queen.stats s ON s.queue_id = q.id
-        LEFT JOIN queen.group_stats g ON g.queue_id = q.id AND g.consumer_group = queen._definition_group(d.definition)
+        LEFT JOIN queen.group_stats g ON g.queue_id = q.id AND g.consumer_group = d.consumer_group
         LEFT JOIN (
             SELECT x.tenant_id, r.queue, count(DISTINCT x.id) AS workers, sum(r.running) AS running
             FROM queen.workers x, jsonb_to_recordset(x.tasks) r (queue text, running integer)

@@ -15,12 +15,12 @@ DECLARE
 BEGIN
     RETURN (
         WITH task AS MATERIALIZED (
-            SELECT d.queue, d.queue_id, queen._definition_group(d.definition) AS consumer_group, s.dead_letter_messages, s.last_computed_at,
+            SELECT d.queue, d.queue_id, d.consumer_group, s.dead_letter_messages, s.last_computed_at,
                 sum(z.size) OVER (ORDER BY z.size, d.queue) <= c_max_partitions AS is_small
-            FROM queen.queue_definitions d
+            FROM queen._tasks() d
             LEFT JOIN LATERAL (SELECT * FROM queen.stats x WHERE x.queue_id = d.queue_id OFFSET 0) s ON true
             CROSS JOIN LATERAL (SELECT 5 + coalesce(s.child_count + (s.total_messages + s.dead_letter_messages) / 10, 0)) z (size)
-            WHERE d.tenant_id = v_tenant AND d.expires_at IS NULL AND (p_queue IS NULL OR d.queue = p_queue)
+            WHERE d.tenant_id = v_tenant AND (p_queue IS NULL OR d.queue = p_queue)
         ), scheduled AS MATERIALIZED (
             SELECT count(*) AS jobs FROM (
                 SELECT FROM task t, LATERAL (SELECT FROM queen.log_timers x WHERE x.tenant_id = v_tenant AND x.queue = t.queue OFFSET 0) y

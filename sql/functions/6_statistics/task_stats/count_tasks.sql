@@ -8,16 +8,15 @@ CREATE OR REPLACE FUNCTION queen._store_task_counts(p_at timestamptz) RETURNS vo
 LANGUAGE plpgsql VOLATILE AS $$
 BEGIN
     DELETE FROM queen.task_counts c
-    WHERE NOT EXISTS (SELECT FROM queen.queue_definitions d WHERE d.queue_id = c.queue_id AND d.expires_at IS NULL);
+    WHERE NOT EXISTS (SELECT FROM queen._tasks() d WHERE d.queue_id = c.queue_id);
     INSERT INTO queen.task_counts
     SELECT (t.counts).*
     FROM (
-        SELECT queen._count_task(d.queue_id, queen._definition_group(d.definition), queen._max_counted_partitions(), p_at) AS counts,
-            c AS stored
-        FROM queen.queue_definitions d
+        SELECT queen._count_task(d.queue_id, d.consumer_group, queen._max_counted_partitions(), p_at) AS counts, c AS stored
+        FROM queen._tasks() d
         JOIN queen.stats s ON s.queue_id = d.queue_id
         LEFT JOIN queen.task_counts c ON c.queue_id = d.queue_id
-        WHERE d.expires_at IS NULL AND (s.counted_at = p_at OR c.consumer_group IS DISTINCT FROM queen._definition_group(d.definition))
+        WHERE s.counted_at = p_at OR c.consumer_group IS DISTINCT FROM d.consumer_group
         OFFSET 0
     ) t
     WHERE t.counts IS DISTINCT FROM t.stored

@@ -35,9 +35,9 @@ LANGUAGE sql STABLE AS $$
     ) g
     CROSS JOIN LATERAL (
         SELECT q.id, q.tenant_id, q.ordered, make_interval(secs => greatest(q.delayed_processing, 0)) FROM queen.queues q
-        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = g.partition_id) AND g.consumer_group = (
-            SELECT queen._definition_group(d.definition) FROM queen.queue_definitions d
-            WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id)
+        WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = g.partition_id)
+          AND g.consumer_group = CASE WHEN q.kind = 'task' THEN queen._definition_group((
+            SELECT d.definition FROM queen.queue_definitions d WHERE d.tenant_id = q.tenant_id AND d.queue = q.name AND d.queue_id = q.id)) END
         OFFSET 0
     ) t
 $$;

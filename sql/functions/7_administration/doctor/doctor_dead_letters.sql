@@ -15,6 +15,6 @@ LANGUAGE sql VOLATILE AS $$
     CROSS JOIN LATERAL (SELECT coalesce(q.dead_letter_retention_seconds, 0) <= 0) k (for_ever)
     CROSS JOIN LATERAL (SELECT d.failed_at FROM queen.log_dlq d WHERE d.queue_id = q.id ORDER BY d.failed_at LIMIT 1) l
     WHERE s.stat_type = 'queue' AND s.dead_letter_messages > 0
-      AND q.records_completions AND q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
+      AND q.kind = 'task' AND q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
       AND (s.dead_letter_messages >= 1000 OR k.for_ever AND l.failed_at < clock_timestamp() - interval '30 days')
 $$;

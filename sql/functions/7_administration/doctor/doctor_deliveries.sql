@@ -37,7 +37,7 @@ LANGUAGE sql VOLATILE AS $$
         WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
           AND queen._stuck_reason(c, greatest(c.committed, p.log_start - 1), statement_timestamp()) = 'deliveries'
           AND (SELECT k.paused_at FROM queen._controls(q.id, c.consumer_group) k) IS NULL
-          AND NOT (q.records_completions AND queen._is_healthy_task(q.id, c.consumer_group))
+          AND NOT (q.kind = 'task' AND queen._is_healthy_task(q.id, c.consumer_group))
         ORDER BY c.attempt_count DESC, c.partition_id, c.consumer_group
         LIMIT 100
     ) s

@@ -31,6 +31,6 @@ LANGUAGE sql VOLATILE AS $$
         WHERE s.created_at < t.cutoff AND queen._id_at(h.id, h.log_start, f.at) IS NOT NULL
         ORDER BY s.created_at LIMIT 1
     ) j
-    WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.records_completions
+    WHERE q.deleted_at IS NULL AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id) AND q.kind = 'task'
       AND queen._deletes_completed(q)
 $$;

@@ -28,9 +28,9 @@ $$;
 CREATE OR REPLACE FUNCTION queen._doctor_interrupted_jobs(p_tenant_id uuid) RETURNS SETOF queen.doctor_row
 LANGUAGE sql VOLATILE AS $$
     WITH tasks AS (
-        SELECT q.id, q AS queue, queen._definition_group(d.definition) AS consumer_group
-        FROM queen.queue_definitions d JOIN queen.queues q ON q.id = d.queue_id
-        WHERE q.deleted_at IS NULL AND q.max_deliveries > 0 AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
+        SELECT q.id, q AS queue, d.consumer_group
+        FROM queen._tasks() d JOIN queen.queues q ON q.id = d.queue_id
+        WHERE q.max_deliveries > 0 AND (p_tenant_id IS NULL OR q.tenant_id = p_tenant_id)
     ), running (partition_id, consumer_group, at, interruptions) AS (
         SELECT m.partition_id, m.consumer_group, m."offset", m.attempts - 1 - m.failures - m.expiries
         FROM queen.log_open_messages m WHERE m.lease_id IS NOT NULL

@@ -41,6 +41,6 @@ $$;
 CREATE OR REPLACE FUNCTION queen._detail_severity(r_queue queen.queues, p_group text) RETURNS text
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
-    RETURN CASE WHEN r_queue.records_completions AND queen._affected_jobs(r_queue.id, p_group) > 0
+    RETURN CASE WHEN r_queue.kind = 'task' AND queen._affected_jobs(r_queue.id, p_group) > 0
         AND queen._restriction(r_queue.id, p_group) IS DISTINCT FROM 'paused' THEN 'note' ELSE 'warning' END;
 END $$;
