@@ -1,11 +1,13 @@
 /*
  * Returns the text that is stored for a message's headers, or NULL if there are none.
  *
- * Raises:    QN400 unless they are an object of strings with at most 128 members and 16 KiB of names and values.
+ * Raises:    QN400 unless they are an object of strings with at most 128 members and 16 KiB of names and values. Those that
+ *            Regent adds to a job do not count, so that headers which are valid for one job are so for any.
  */
 CREATE OR REPLACE FUNCTION queen._headers_text(p_headers jsonb) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
+    c_added CONSTANT text[] := '{regent-deduplicate,regent-expires-at,regent-expires-ms,regent-parent,regent-priority,regent-unique-key}';
     v_text text;
     v_problem text := 'must be an object of strings';
 BEGIN
@@ -27,7 +29,8 @@ BEGIN
                 THEN octet_length(h.value #>> '{}') END) > 16384 THEN 'has more than 16384 bytes of names and values'
             END
         INTO v_problem
-        FROM jsonb_each(p_headers) h;
+        FROM jsonb_each(p_headers) h
+        WHERE CASE WHEN h.key = ANY (c_added) AND jsonb_typeof(h.value) = 'string' THEN octet_length(h.value #>> '{}') > 2000 ELSE true END;
     END IF;
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'headers ' || v_problem, 'headers');
