@@ -102,10 +102,11 @@ test-packages: ## Install the three clients into empty projects and run their ex
 
 ## Further stages of test-release
 
-test-matrix: ## Run the quick tests, migrations and costs on PostgreSQL 18, and the stored functions on 16 and 17
+test-matrix: ## Run the quick tests, migrations and costs on PostgreSQL 18, and the stored functions on 16, 17 and 19
 	@.tools/test/with-postgresql 18 $(RUNNER) -tiers quick .
 	@.tools/test/with-postgresql 18 $(RUNNER) -tiers slow db/migrate db/internal/cost
 	@.tools/test/with-postgresql '16 17' $(RUNNER) -tiers quick db/internal/engine db/internal/races
+	@CI= .tools/test/with-postgresql 19 $(RUNNER) -tiers quick db/internal/engine db/internal/races
 
 # In the next two stages the clients' tests run alone, because they depend on real leases.
 test-race: postgresql ## Test the server, maintenance and the Go client with the race detector

@@ -34,6 +34,33 @@ func TestEveryRelationCanBeMoved(t *testing.T) {
 		SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary AND i.indimmediate))`))
 }
 
+// After REPACK (CONCURRENTLY), a table looks empty to older snapshots. Earlier versions lack the command, and pay nothing for it.
+func TestConcurrentRepackIsRefused(t *testing.T) {
+	t.Parallel()
+	db := dbtest.New(t)
+	conn, other := db.Conn(t), db.Conn(t)
+	const unprotected = `SELECT c.oid::regclass::text FROM pg_class c
+		WHERE c.relnamespace IN ('queen'::regnamespace, 'queen_streams'::regnamespace) AND c.relkind = 'r' AND c.relreplident <> 'f'`
+	const maintain = `CALL queen.run_maintenance_v1()`
+	if queryTexts(t, conn, `SELECT current_setting('server_version_num')`)[0] < "190000" {
+		enginetest.ExecAll(t, conn, maintain)
+		require.Contains(t, queryTexts(t, conn, unprotected), "queen.log_segments")
+		return
+	}
+	require.Empty(t, queryTexts(t, conn, unprotected))
+	_, err := conn.Exec(t.Context(), `REPACK (CONCURRENTLY) queen.log_open_messages`)
+	require.ErrorContains(t, err, "cannot")
+
+	// An upgrade of PostgreSQL keeps the former identities.
+	enginetest.ExecAll(t, conn, `ALTER TABLE queen.kv REPLICA IDENTITY DEFAULT`, `ALTER TABLE queen.log_dlq REPLICA IDENTITY DEFAULT`)
+	enginetest.ExecAll(t, other, `BEGIN`, `SELECT FROM queen.log_dlq`)
+	enginetest.ExecAll(t, conn, `SELECT queen.log_forget_groups_step_v1()`, `SELECT queen.log_forget_groups_step_v1()`)
+	require.Equal(t, []string{"queen.log_dlq"}, queryTexts(t, conn, unprotected), "a busy table is left for later")
+	enginetest.ExecAll(t, other, `COMMIT`)
+	enginetest.ExecAll(t, conn, maintain)
+	require.Empty(t, queryTexts(t, conn, unprotected))
+}
+
 // Sessions keep versions in reserve, and the newest version may belong to a deleted key. Neither may come again.
 func TestRepairedKeyVersionsAreNew(t *testing.T) {
 	const put = `SELECT version FROM queen.kv_put_v1('n', 'k', '1')`

@@ -3,8 +3,9 @@
  * expired former_subscriptions and deleted_groups, of which there are few, expired queue_definitions and
  * log_timer_outcomes, and the unused rows of workers, unique_keys, job_ids and kafka_producers.
  * _kafka_sweep removes expired Kafka members and empty Kafka groups, and _kafka_sweep_transactions ends transactions.
+ * A step that has work for _forbid_concurrent_repack does nothing else, so that it releases that table at once.
  *
- * Locks:     rows of group_activity, SKIP LOCKED, and as the two sweeps.
+ * Locks:     rows of group_activity, SKIP LOCKED, and as the two sweeps; or as _forbid_concurrent_repack.
  * Isolation: READ COMMITTED only.
  * Bounds:    deletes p_max_rows rows (1 to 10000); two scans of the table, which has about one row per group and
  *            queue.
@@ -22,6 +23,12 @@ DECLARE
 BEGIN
     PERFORM queen._require_whole_server();
     PERFORM queen._require_read_committed();
+    IF queen._forbid_concurrent_repack(p_max_tables => 1, p_wait => '100ms') > 0 THEN
+        r_out.worked := 1;
+        r_out.done := false;
+        RETURN NEXT r_out;
+        RETURN;
+    END IF;
     -- The candidates are found by scans, because a lookup for each row would read fifty times as much.
     DELETE FROM queen.group_activity a
     WHERE a.ctid = ANY (ARRAY(
