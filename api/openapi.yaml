@@ -2040,7 +2040,7 @@ components:
     EnqueuedJob:
       properties:
         canceling:
-          description: It repeats the id of a running job that has been canceled, so its work will not be done.
+          description: It repeats the id of a job that is canceled or has expired, so its work will not be done.
           type: boolean
         duplicate:
           description: Whether its id or unique key was taken. reference and transactionId are then those of the first job.

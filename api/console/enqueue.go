@@ -93,7 +93,7 @@ func enqueue(r *request) (outcome, error) {
 	}
 	stored := result.Jobs[0]
 	if stored.Canceling {
-		return outcome{}, conflict("Nothing was enqueued, because the running job with this id is being canceled. Enter another id.")
+		return outcome{}, conflict("Nothing was enqueued, because the job with this id has been canceled. Enter another id or a time.")
 	}
 	return outcome{summary: enqueueSummary(r, stored), location: link("job", "reference", stored.Reference)}, nil
 }

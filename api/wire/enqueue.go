@@ -47,5 +47,5 @@ type EnqueuedJob struct {
 	Reference     string `json:"reference" doc:"Identifies the job in later calls."`
 	Duplicate     bool   `json:"duplicate" doc:"Whether its id or unique key was taken. reference and transactionId are then those of the first job."`
 	TransactionID string `json:"transactionId" example:"welcome-7"`
-	Canceling     bool   `json:"canceling,omitempty" doc:"It repeats the id of a running job that has been canceled, so its work will not be done."`
+	Canceling     bool   `json:"canceling,omitempty" doc:"It repeats the id of a job that is canceled or has expired, so its work will not be done."`
 }

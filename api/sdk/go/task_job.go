@@ -112,7 +112,7 @@ func (j *Job[R]) Reference() string { return j.reference }
 // Duplicate reports whether the enqueue found its ID, unique key or debounce key taken. The job is then the earlier one.
 func (j *Job[R]) Duplicate() bool { return j.duplicate }
 
-// Canceling reports whether the job repeats the ID of one that is canceling, so that its work will not be done.
+// Canceling reports whether the job repeats the ID of one that is canceled or has expired, so that its work will not be done.
 func (j *Job[R]) Canceling() bool { return j.canceling }
 
 // Status returns the job's state, attempts, last error, progress and output.

@@ -90,7 +90,7 @@ func (c *Client) sendJobs(ctx context.Context, jobs []newJob, send func(context.
 		return err
 	})
 	if slices.ContainsFunc(handles, func(h jobHandle) bool { return h.canceling }) {
-		slog.Warn("regent: job was not enqueued: the running job with its id is being canceled; give it another id", "task", jobs[0].queue)
+		slog.Warn("regent: job was not enqueued: the job with its id has been canceled; give it another id or a time", "task", jobs[0].queue)
 	}
 	return handles, err
 }
@@ -145,6 +145,9 @@ func (c *Client) pushJob(ctx context.Context, jobs []newJob) ([]jobHandle, error
 		return nil, err
 	}
 	handle := jobHandle{client: c, reference: results[0].Reference, duplicate: !j.generatedID && results[0].Status == "duplicate"}
+	if handle.duplicate { // only an enqueue can take the ID of a canceled job, or report the cancellation
+		return c.postJobs(ctx, jobs)
+	}
 	if results[0].Status == "buffered" { // the server stores it when its database is back, however late that is
 		handle.unseenFor = math.MaxInt64
 	}

@@ -70,7 +70,7 @@ a key from the payload, give that key with --partition or --unique-key.`,
 			return fmt.Errorf("enqueue task %q: %w", args[0], err)
 		}
 		if stored.Canceling {
-			return term.NothingToDo("the running job with its id is being canceled; give it another id")
+			return term.NothingToDo("the job with its id has been canceled; give it another id or a time")
 		}
 		return format.Print(cmd, stored, func() term.Table {
 			if stored.Duplicate {

@@ -36,7 +36,7 @@ func TestModelPairs(t *testing.T) {
 				r := &pairsRun{way: pairWays[c.way], values: map[*enqueued]string{}, requestedAt: map[*enqueued]int{}, startedAt: map[*progress]int{},
 					journals: map[*enqueued]*jobJournal{}}
 				r.statesRun = &statesRun{modelRun: m, clock: db.clock, other: db.other, began: db.clock.Now(), jobHistory: newJobHistory(),
-					starts: map[string][]time.Duration{}}
+					starts: map[string][]time.Duration{}, payloadOf: func(j *enqueued) string { return r.values[j] }}
 				r.run(c)
 			})
 		}

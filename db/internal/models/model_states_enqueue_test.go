@@ -82,6 +82,11 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 	r.exec(`DELETE FROM queen.log_timers WHERE repeated_job IS NOT NULL AND key_role <> 'repeats_child'`)
 	// The timer of a child's duplicate lasts until a check has marked the child.
 	r.exec(`SELECT queen._share_child(k, k.timer_reference) FROM queen.job_checks k WHERE k.item > 0 AND k.timer_reference IS NOT NULL`)
+	for i, j := range jobs {
+		if inCall, _ := r.findID(j, jobs[:i]); inCall < 0 {
+			r.releaseIDs(j)
+		}
+	}
 	var stored []*enqueued
 	replaced := r.releaseReplaced(jobs)
 	holders := map[string]*enqueued{}
@@ -129,6 +134,25 @@ func (r *statesRun) recordEnqueued(jobs []*enqueued, rows []generated.EnqueuedJo
 	}
 }
 
+// releaseIDs frees a job's id from canceled jobs if it has a time or another payload. It must wait for one that is still canceling.
+func (r *statesRun) releaseIDs(j *enqueued) {
+	mustWait := false
+	for _, m := range r.messages() {
+		if !r.isTask || !r.sharesID(j, m.id, m.job.partition) {
+			continue
+		}
+		state := r.expect(&enqueued{message: m}, r.main).states[0]
+		differs := !m.deleted && (r.payloadOf == nil || r.payloadOf(j) != r.payloadOf(m.job))
+		if (state == "canceled" || state == "canceling") && (j.due != 0 && !j.awaitsID || differs) {
+			m.releasedID = true
+		}
+		mustWait = mustWait || m.releasedID && state == "canceling"
+	}
+	if mustWait && j.due == 0 {
+		j.due, j.deduplicates, j.awaitsID, j.follows = r.now-time.Second, true, true, j.key != ""
+	}
+}
+
 // findID returns the positions of the earlier job of a call and of the message that a job repeats by its id, or -1.
 func (r *statesRun) findID(j *enqueued, earlier []*enqueued) (inCall, stored int) {
 	inCall = slices.IndexFunc(earlier, func(e *enqueued) bool { return j.id != "" && e.id == j.id && e.partition == j.partition })
@@ -140,7 +164,7 @@ func (r *statesRun) findID(j *enqueued, earlier []*enqueued) (inCall, stored int
 // followerWithID returns the job that waits for its predecessor and has the id of a unique or delayed one, or nil.
 func (r *statesRun) followerWithID(j *enqueued) *enqueued {
 	for _, earlier := range r.jobs {
-		if (j.key != "" || j.due != 0) && earlier.follows && earlier.isScheduled() && r.sharesID(j, earlier.id, earlier.partition) {
+		if (j.key != "" || j.due != 0) && (earlier.follows || earlier.awaitsID) && earlier.isScheduled() && r.sharesID(j, earlier.id, earlier.partition) {
 			return earlier
 		}
 	}
@@ -269,12 +293,18 @@ func (r *statesRun) takesKey(j, holder *enqueued, call []*enqueued, isDuplicate 
 	})
 }
 
-// isHeldBack reports whether a due job stays scheduled, because the job from which it took its unique key is unfinished.
+// isHeldBack reports whether a due job stays scheduled, because the job from which it took its unique key or its id is unfinished.
 // Once it has been held back, Regent may take a minute to look again.
 func (r *statesRun) isHeldBack(j *enqueued) bool {
 	if holder := r.holders[j.key]; holder != nil && holder.latest() == j && r.holdsKey(r.predecessors[j.key]) {
 		require.Nil(r.t, j.message, "%s was stored while %s is unfinished", j, r.predecessors[j.key])
 		j.heldAt = r.now
+	}
+	for _, m := range r.messages() {
+		if m.releasedID && j.deduplicates && r.sharesID(j, m.id, m.job.partition) && r.holdsKey(&enqueued{message: m}) {
+			require.Nil(r.t, j.message, "%s was stored while %s is canceling", j, m)
+			j.heldAt = r.now
+		}
 	}
 	return j.heldAt == r.now && j.heldAt != 0 && j.message == nil
 }

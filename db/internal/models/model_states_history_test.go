@@ -41,6 +41,7 @@ type enqueued struct {
 	replacedBy               *enqueued     // a later timer with its id, or the job of which it is a duplicate
 	message                  *storedMessage
 	follows                  bool // it is a timer only because its predecessor is running
+	awaitsID                 bool // it is a timer only because the job from which it took its id is canceling
 	isShared                 bool // another job has been its duplicate by key, so a parent does not cancel it
 	followsLater             bool // it is debounced or follows, and its message is that of the later request which has replaced it
 }
@@ -56,6 +57,7 @@ type storedMessage struct {
 	expires       time.Duration
 	onlyGroup     string
 	deleted       bool
+	releasedID    bool
 	lettersFiled  int
 	canceled      map[string]int              // the number of the event by group, where "" stands for all
 	redrivenTo    map[string][]*storedMessage // by group, in order

@@ -62,6 +62,8 @@ type statesRun struct {
 	starts map[string][]time.Duration // its deliveries from each partition that were not returned unstarted
 	// checkDelivery, if set, judges each delivery to the main group.
 	checkDelivery func(*progress)
+	// payloadOf, if set, returns the payload of a job. Otherwise all payloads differ.
+	payloadOf func(*enqueued) string
 }
 
 func newStatesRun(t *testing.T, seed uint64) *statesRun {
@@ -183,9 +185,15 @@ func (r *statesRun) drawJob() *enqueued {
 func (r *statesRun) enqueueSome() {
 	for range 1 + r.rng.IntN(3) {
 		j := r.drawJob()
-		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT queen.enqueue_v1('q', to_json($1::integer), $2, nullif($3, ''))`,
-			j.number, j.partition, j.id).Scan(&j.reference))
+		var isDuplicate bool
+		require.NoError(r.t, r.conn.QueryRow(r.ctx, `SELECT reference, duplicate FROM queen.enqueue_v2('q', to_json($1::integer),
+			jsonb_strip_nulls(jsonb_build_object('partition', $2::text, 'transactionId', nullif($3, ''))))`,
+			j.number, j.partition, j.id).Scan(&j.reference, &isDuplicate))
 		r.note("enqueue %s", j)
+		if r.releaseIDs(j); j.awaitsID {
+			r.recordEnqueued([]*enqueued{j}, []generated.EnqueuedJobV2{{Reference: j.reference, Duplicate: isDuplicate}})
+			continue
+		}
 		r.readLog(j.partition)
 		if j.message != nil {
 			r.replaceTimer(j)
@@ -254,7 +262,7 @@ func (r *statesRun) findOriginal(j *enqueued) {
 
 // repeatsID reports whether a job has the id of a message within the deduplication window, or of a task's unfinished job.
 func (r *statesRun) repeatsID(j *enqueued, m *storedMessage) bool {
-	return r.sharesID(j, m.id, m.job.partition) && m.storedAt == r.now || r.repeatsUnfinished(j, m)
+	return r.sharesID(j, m.id, m.job.partition) && m.storedAt == r.now && !m.releasedID || r.repeatsUnfinished(j, m)
 }
 
 func (r *statesRun) sharesID(j *enqueued, id, partition string) bool {
@@ -264,7 +272,7 @@ func (r *statesRun) sharesID(j *enqueued, id, partition string) bool {
 // repeatsUnfinished reports whether a job has the id of the last message with that id, and the task has yet to end that one's job.
 func (r *statesRun) repeatsUnfinished(j *enqueued, m *storedMessage) bool {
 	isLast := !slices.ContainsFunc(r.logs[m.partition][m.offset+1:], func(later *storedMessage) bool { return later.id == m.id })
-	return r.isTask && r.sharesID(j, m.id, m.job.partition) && isLast && r.holdsKey(&enqueued{message: m})
+	return r.isTask && r.sharesID(j, m.id, m.job.partition) && isLast && !m.releasedID && r.holdsKey(&enqueued{message: m})
 }
 
 // readLogs calls readLog for the partitions that have grown.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/big"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,6 +45,8 @@ const idWindow = time.Hour
 
 type job struct {
 	capture.Job
+	releasedID bool // it is canceled, and a later job has taken its ID
+
 	options regent.EnqueueOptions
 	key     [2]string // in byKey
 	offset  int64
@@ -94,7 +97,12 @@ func (s *store) Enqueue(c capture.Job) (reference string, duplicate, canceling b
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	j, duplicate := s.enqueue(c)
-	return j.status.Reference, duplicate, j.status.State == rest.JobCanceling
+	return j.status.Reference, duplicate, duplicate && j.isCanceled()
+}
+
+func (j *job) isCanceled() bool {
+	state := j.state()
+	return state == rest.JobCanceling || state == rest.JobCanceled
 }
 
 func uniqueKey(c capture.Job) [2]string {
@@ -111,7 +119,7 @@ func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
 	wanted, isTimer := &job{key: uniqueKey(c)}, o.Delay != 0 || !o.At.IsZero()
 	wanted.schedule(c, o)
 	n := name{c.Task, c.Partition, o.ID, c.DebounceKey}
-	first, replaced := s.earlier(n, wanted)
+	first, replaced := s.earlier(n, wanted, isTimer)
 	if replaced != nil {
 		replaced.end(rest.JobCanceled)
 	}
@@ -136,9 +144,16 @@ func (s *store) enqueue(c capture.Job) (_ *job, duplicate bool) {
 	return j, replaced != nil && isTimer
 }
 
-// earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces.
-func (s *store) earlier(n name, wanted *job) (first, replaced *job) {
+// earlier returns the job that a new one repeats by its ID, or else the scheduled one that it replaces. A canceled job releases
+// its ID for a job with a time or another payload.
+func (s *store) earlier(n name, wanted *job, isTimer bool) (first, replaced *job) {
 	for _, j := range s.byName[n] {
+		if n.id != "" && j.isCanceled() && (isTimer || !reflect.DeepEqual(exactNumbers(parse(j.Payload)), exactNumbers(parse(wanted.Payload)))) {
+			j.releasedID = true
+		}
+		if j.releasedID {
+			continue
+		}
 		if j.state() == rest.JobScheduled {
 			replaced = j
 		} else if n.id != "" && !j.wasTimer && (!j.hasEnded() || j.place.Sub(wanted.place).Abs() < idWindow) {
@@ -146,6 +161,13 @@ func (s *store) earlier(n name, wanted *job) (first, replaced *job) {
 		}
 	}
 	return nil, replaced
+}
+
+// awaitsID reports whether the job whose ID this one has taken is still canceling.
+func (s *store) awaitsID(j *job) bool {
+	return slices.ContainsFunc(s.byName[name{j.Task, j.Partition, j.status.TransactionID, j.DebounceKey}], func(other *job) bool {
+		return other != j && other.releasedID && !other.hasEnded()
+	})
 }
 
 // mayFollow reports whether a new job takes its unique key from a running or canceling one, and starts when that has ended.

@@ -190,7 +190,7 @@ func (r *run) isHeldBack(j *job) bool {
 	if j.awaitsKey {
 		r.claimKey(j)
 	}
-	if p := r.predecessors[j.key]; j.awaitsKey || p != j && p.holds(j.key) {
+	if p := r.predecessors[j.key]; j.awaitsKey || p != j && p.holds(j.key) || r.awaitsID(j) {
 		return true
 	}
 	isOrdered := r.tasks[j.Task].Definition.Ordered

@@ -2208,7 +2208,7 @@ type EnqueueResponse struct {
 
 // EnqueuedJob defines model for EnqueuedJob.
 type EnqueuedJob struct {
-	// Canceling It repeats the id of a running job that has been canceled, so its work will not be done.
+	// Canceling It repeats the id of a job that is canceled or has expired, so its work will not be done.
 	Canceling *bool `json:"canceling,omitempty"`
 
 	// Duplicate Whether its id or unique key was taken. reference and transactionId are then those of the first job.

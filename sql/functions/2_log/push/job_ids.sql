@@ -17,6 +17,9 @@
  *   partition is asked too, because it also has the ids from before the queue recorded them.
  * - It finds a job by its id alone. The hash leaves out the scope, so the newest job is the row with the latest stored_at. A row
  *   stays as long as its job, and a redrive needs none, because log_redrives leads on from the original.
+ *
+ * A canceled job can give up its id before the window ends; see 3_jobs/jobs/released_ids.sql. The index of its partition still has
+ * the id then, so only the row counts from then on.
  */
 
 -- Different ids must never be taken for the same, even if someone chooses them for that. The function is inlined.
@@ -39,11 +42,12 @@ $$;
 
 /*
  * Returns the job that one with an id would repeat: it was stored from p_since on, or is unfinished. A deleted partition forgets
- * its ids. The function is inlined.
+ * its ids. A job that has released its id counts only while it is unfinished, and not at all with p_can_wait. The function is inlined.
  *
  * Bounds:    four index lookups, or in the scope 0 the rows of the id up to the first such job; a status for each before p_since.
  */
-CREATE OR REPLACE FUNCTION queen._id_holder(p_hash uuid, p_scope bigint, p_since timestamptz) RETURNS TABLE (partition_id uuid, at bigint)
+CREATE OR REPLACE FUNCTION queen._id_holder(p_hash uuid, p_scope bigint, p_since timestamptz, p_can_wait boolean DEFAULT false)
+RETURNS TABLE (partition_id uuid, at bigint)
 LANGUAGE sql STABLE AS $$
     SELECT k.partition_id, k."offset"
     FROM (
@@ -52,7 +56,9 @@ LANGUAGE sql STABLE AS $$
         SELECT * FROM queen.job_ids x WHERE p_scope <> 0 AND x.hash = p_hash AND x.scope = ANY (ARRAY[p_scope, 0, 3000, 6000])
         OFFSET 0
     ) k
-    WHERE CASE WHEN k.stored_at >= p_since THEN (SELECT true FROM queen.log_partitions p WHERE p.id = k.partition_id)
+    WHERE CASE WHEN k.stored_at = k.released_at
+            THEN p_since IS NOT NULL AND NOT p_can_wait AND queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset")
+        WHEN k.stored_at >= p_since THEN (SELECT true FROM queen.log_partitions p WHERE p.id = k.partition_id)
         WHEN k.stored_at < p_since THEN queen._is_unfinished_job(k.queue_id, k.partition_id, k."offset") END
     LIMIT 1
 $$;
@@ -212,6 +218,15 @@ BEGIN
         v_offsets[r_group.grp] := r_group.next_offset;
         v_stamps[r_group.grp] := r_group.next_stamp;
     END LOOP;
+    IF p_stored IS NOT NULL THEN
+        FOR r IN
+            SELECT v_first_items[u.grp] + u.position AS item FROM unnest(p_own) u
+            WHERE CASE WHEN p_stored[v_first_items[u.grp] + u.position] IS NOT NULL
+                THEN (SELECT k.released_at IS NOT NULL FROM queen.job_ids k WHERE k.hash = u.hash AND k.scope = u.scope) END
+        LOOP
+            p_stored[r.item] := NULL;
+        END LOOP;
+    END IF;
     p_own := ARRAY(
         SELECT ROW(u.grp, u.position, u.queue_id, u.hash, u.scope, u.since, v_stamps[u.grp], v_partition_ids[u.grp],
             v_offsets[u.grp] + u.position, u.id, u.partition)::queen._own_id

@@ -50,13 +50,15 @@ BEGIN
             EXIT short_path WHEN r.at IS NOT NULL;
         END IF;
         r_job := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
+        IF r_job.duplicate THEN
+            r_job := CASE WHEN NOT queen._is_canceled_job(v_tenant, r_job.reference) THEN r_job END; -- _store_jobs may release its id
+        END IF;
     END;
     IF r.at IS NOT NULL THEN
         RETURN NEXT ROW(0, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
             r.transaction_id, false)::queen.enqueued_job_v2;
     ELSIF r_job.reference IS NOT NULL THEN
-        RETURN NEXT ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id,
-            CASE WHEN r_job.duplicate THEN queen._is_canceling(v_tenant, r_job.reference) ELSE false END)::queen.enqueued_job_v2;
+        RETURN NEXT ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
     ELSIF v_queue_id IS NOT NULL THEN
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
             queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), NULL, 1), NULL, NULL);

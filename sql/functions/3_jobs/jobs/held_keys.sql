@@ -6,6 +6,7 @@
  * - follows. The holder cannot do the new job's work. Either it has expired between two attempts, or it is running and has been
  *   canceled, or it is running and the new job is debounced or has one_run_per. The new job takes the key at once, and the holder
  *   becomes its predecessor. No timer fires while the predecessor of its key is unfinished, so a delayed job needs no role.
+ *   A job that takes the id of a canceling one has this role too; see released_ids.sql.
  * - awaits. The caller wants a job of its own, as a parent does. Any number of such jobs wait for the key, and take it in turn.
  *   Only the first looks at the key often.
  * - repeats_waiting and repeats_running. The job is a duplicate in an application's transaction, but the holder may start before
@@ -79,7 +80,7 @@ BEGIN
     r.key_role := p_role;
     IF r.deliver_at IS NULL THEN
         r.deliver_at := clock_timestamp();
-        r.headers := (r.headers::jsonb || '{"regent-deduplicate": "true"}')::text;
+        r.headers := (coalesce(r.headers::jsonb, '{}') || '{"regent-deduplicate": "true"}')::text;
         r.timer_key := coalesce(r.timer_key,
             queen._timer_key_prefix(nullif(r.partition, 'Default')) || coalesce(r.id, gen_random_uuid()::text));
         r.timer_key := CASE WHEN octet_length(r.timer_key) > 1024 THEN gen_random_uuid()::text ELSE r.timer_key END;

@@ -5,7 +5,7 @@
  * canceling may be wrongly false, which saves a status for each duplicate id. With p_awaits_keys, a job whose unique key is held is no
  * duplicate, but starts when the key is free; see held_keys.sql.
  *
- * Locks:     as _decide_task, _release_replaced_jobs, _decide_keys and _claim_delayed_ids, then the timers in key order,
+ * Locks:     as _decide_task, _release_ids, _release_replaced_jobs, _decide_keys and _claim_delayed_ids, then the timers in key order,
  *            then as push_many_v2.
  * Raises:    QN409 if the encryption does not match the queue's.
  */
@@ -31,6 +31,7 @@ DECLARE
     v_rest queen._new_job[];
     v_moved integer[]; -- the jobs that have replaced a timer with another key
     v_replaced text[]; -- timer keys
+    v_item integer;
     v_has_ids boolean := false;
     v_has_own_ids boolean := false;
     v_has_keys boolean := false;
@@ -75,6 +76,13 @@ BEGIN
             FROM unnest(p_jobs) j WHERE j.id IS NOT NULL
         LOOP
             v_same[r.item] := nullif(r.first, r.item);
+        END LOOP;
+    END IF;
+    IF v_has_own_ids AND NOT p_awaits_keys THEN -- the items of a spawn that have the same id share one child
+        FOREACH v_item IN ARRAY coalesce(queen._release_ids(p_tenant_id, p_queue, p_jobs, v_same), '{}') LOOP
+            p_jobs[v_item] := queen._as_key_timer(p_jobs[v_item], 'follows');
+            v_delayed := v_delayed + 1;
+            v_may_replace := true;
         END LOOP;
     END IF;
     IF v_has_own_ids AND v_has_keys AND v_delayed < v_count THEN -- without keys, the push replaces the timers by itself
@@ -166,6 +174,6 @@ BEGIN
         v_results[i] := r_out;
         RETURN NEXT ROW(i - 1, r_out.reference, r_out.duplicate, r_out.transaction_id,
             CASE WHEN r_out.duplicate AND p_finds_canceling AND NOT v_repeats_key[coalesce(v_same[i], i)]
-                THEN queen._is_canceling(p_tenant_id, r_out.reference) ELSE false END)::queen.enqueued_job_v2;
+                THEN queen._is_canceled_job(p_tenant_id, r_out.reference) ELSE false END)::queen.enqueued_job_v2;
     END LOOP;
 END $$;

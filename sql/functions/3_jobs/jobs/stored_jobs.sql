@@ -26,7 +26,9 @@ BEGIN
         SELECT p.id, queen._find_hashed(p.id, (SELECT x.log_start FROM queen.log_partitions x WHERE x.id = p.id), j.id) AS at
         FROM queen._named_partition(q.id, t.name) p OFFSET 0) f
     WHERE f.at IS NOT NULL AND greatest(j.deliver_at, clock_timestamp())
-        <= (SELECT s.created_at FROM queen._segment_at(f.id, f.at) s) + make_interval(secs => q.dedup_window_seconds);
+        <= (SELECT s.created_at FROM queen._segment_at(f.id, f.at) s) + make_interval(secs => q.dedup_window_seconds)
+      AND CASE WHEN f.at IS NOT NULL THEN (
+        SELECT true FROM queen._id_rows(q.id, j.partition, j.id) k WHERE k.released_at IS NOT NULL LIMIT 1) IS NULL END;
     -- Most of these jobs have a generated id, and then the last statement is not started.
     FOREACH r_job IN ARRAY p_jobs LOOP
         CONTINUE WHEN r_job.id IS NULL OR num_nonnulls(r_job.deliver_at, r_job.unique_key, r_job.timer_key) = 0;
@@ -51,7 +53,7 @@ BEGIN
                     ELSE coalesce((SELECT queen._id_seed(p.id) FROM queen._named_partition(q.id, j.partition) p), -1) END AS scope,
                 queen._window_start(q.dedup_window_seconds) + greatest(j.deliver_at - clock_timestamp(), '0') AS since
             OFFSET 0) i
-        CROSS JOIN LATERAL queen._id_holder(i.hash, i.scope, i.since) k
+        CROSS JOIN LATERAL queen._id_holder(i.hash, i.scope, i.since, p_can_wait => true) k
         WHERE queen._message_key(j.headers) IS NULL
         OFFSET 0
     ) f (reference);

@@ -66,10 +66,10 @@ BEGIN
         SELECT FROM queen._states(r.partition_id, r.consumer_group, r."offset", r."offset", clock_timestamp()) s WHERE s.state = 'queued');
 END $$;
 
--- Reports whether a job is running and canceled, so that it will not do the work of a duplicate. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._is_canceling(p_tenant_id uuid, p_reference text) RETURNS boolean
+-- Reports whether a job is canceled or has expired, so that it will not do the work of a duplicate. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._is_canceled_job(p_tenant_id uuid, p_reference text) RETURNS boolean
 LANGUAGE sql STABLE AS $$
-    SELECT queen._holder_state(p_tenant_id, p_reference) IS NOT DISTINCT FROM 'canceling'
+    SELECT (queen._holder_state(p_tenant_id, p_reference) = ANY ('{canceling,canceled}')) IS TRUE
 $$;
 
 -- Reports whether a job with this _holder_state can only end, because it is canceled or because its next attempt would be too late.

@@ -17,13 +17,18 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_timers tid[];
     v_fired tid[];
+    v_has_ids boolean;
+    v_has_keys boolean;
     r_group record;
     r_out queen.timer_fire_row;
 BEGIN
     SELECT d.timers, d.more INTO v_timers, r_out.more FROM queen._lock_due_timers(p_tenant_id, p_limit, p_now) d;
-    IF EXISTS (
-        SELECT FROM queen.log_timers t
-        WHERE t.ctid = ANY (v_timers) AND (queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)) THEN
+    SELECT bool_or(queen._has_own_id(t)), bool_or(queen._is_debounced(t.timer_key) OR strpos(t.headers, '"regent-unique-key"') > 0)
+    INTO v_has_ids, v_has_keys FROM queen.log_timers t WHERE t.ctid = ANY (v_timers);
+    IF v_has_ids THEN
+        v_timers := queen._await_released_ids(p_tenant_id, v_timers, p_now);
+    END IF;
+    IF v_has_keys AND v_timers IS NOT NULL THEN
         v_timers := queen._settle_debounced(p_tenant_id, queen._settle_held_keys(p_tenant_id, v_timers, p_now), p_now);
     END IF;
     IF v_timers IS NULL THEN

@@ -97,7 +97,8 @@ BEGIN
             THEN p_now ELSE q.ids_recorded_from END
     WHERE greatest(q.created_at, q.deleted_at,
         CASE WHEN q.records_completions THEN coalesce(q.ids_recorded_from, queen._ids_upgraded_at()) END) > p_now;
-    UPDATE queen.job_ids k SET stored_at = CASE WHEN k.stored_at > p_now THEN p_now ELSE k.stored_at END, checked_at = p_now
+    UPDATE queen.job_ids k SET stored_at = CASE WHEN k.stored_at > p_now THEN p_now ELSE k.stored_at END, checked_at = p_now,
+        released_at = CASE WHEN k.released_at = k.stored_at THEN least(k.stored_at, p_now) ELSE k.released_at END
     WHERE k.checked_at > p_now; -- which is never before stored_at
     UPDATE queen.log_dlq d SET failed_at = p_now WHERE d.failed_at > p_now;
     -- The row does not show whether its time is that of a repetition, and an early check does no harm.

@@ -148,8 +148,9 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
         pending = None if (yield from _definition.ensure(client, queue, definition, for_push=True)) else definition
         of_task = members(applyDefinition=False, ordered=definition.get("ordered") or None, definition=pending)
         [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue), of_task)
-        unseen_for, duplicate = math.inf if pushed.status == "buffered" else 0, pushed.status == "duplicate"
-        return [Enqueued(require_reference(pushed.reference), unseen_for, duplicate and bool(item.id))]
+        # Only an enqueue can take the id of a canceled job, or report the cancellation.
+        if not (item.id and pushed.status == "duplicate"):
+            return [Enqueued(require_reference(pushed.reference), math.inf if pushed.status == "buffered" else 0)]
     yield from _definition.ensure(client, queue, definition)
     messages = as_messages(queue, jobs)
     generate = grouped_id if many else job_id

@@ -48,7 +48,9 @@ State = Literal[
 ]
 
 _FIRST_POLL, _MAX_POLL = 0.02, 1
-_CANCELING = "regent: job was not enqueued: the running job with its id is being canceled; give it another id (task=%r)"
+_CANCELING = (
+    "regent: job was not enqueued: the job with its id has been canceled; give it another id or a time (task=%r)"
+)
 
 
 @dataclass(frozen=True)
@@ -124,7 +126,7 @@ class _Handle(Generic[R]):
     duplicate: bool
     """Whether the id or the unique key was taken when it was enqueued. The handle then refers to the first job."""
     canceling: bool
-    """Whether it repeats the id of a running job that has been canceled, so that the work may not be done."""
+    """Whether it repeats the id of a job that is canceled or has expired, so that the work may not be done."""
 
     _mismatch: TypeError | None = None  # of the output in the latest status
 

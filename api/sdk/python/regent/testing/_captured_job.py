@@ -127,6 +127,9 @@ class CapturedJob:
     def _is_unfinished(self) -> bool:
         return self._is_waiting() or self.state in ("running", "canceling")
 
+    def _is_canceled(self) -> bool:
+        return self.state == "canceling" or self._status()["state"] == "canceled"
+
     def _is_scheduled(self) -> bool:
         return self._is_waiting() and self.state == "scheduled" and self._due > datetime.now(UTC)
 

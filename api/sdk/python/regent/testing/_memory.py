@@ -41,6 +41,7 @@ class Memory:
         self.jobs: list[CapturedJob] = []  # each at its offset
         self.running: set[CapturedJob] = set()
         self._ids: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
+        self._released: set[CapturedJob] = set()  # canceled jobs whose id a later one has taken
         self._debounced: dict[tuple[str, str, str], list[CapturedJob]] = collections.defaultdict(list)
         self._keys: dict[tuple[str, str | None], CapturedJob] = {}
         # The running or canceling job from which another took each key. It holds the key too, and must end first.
@@ -65,8 +66,12 @@ class Memory:
         job, debounce = CapturedJob(task, new, sent, len(self.jobs), self._call_hook), sent.get("debounceKey")
         namesakes = (self._debounced if debounce else self._ids)[task.name, job._partition, debounce or job._id]
         stored = [j for j in namesakes if not debounce and not j._is_scheduled() and not j._was_timer]
+        for other in stored:
+            if other._is_canceled() and (new.is_timer or json.loads(other._text) != json.loads(job._text)):
+                self._released.add(other)
+        stored = [j for j in stored if j not in self._released]
         if first := next((j for j in stored if j._is_unfinished() or job._place[0] - j._place[0] < _ID_WINDOW), None):
-            return Enqueued(first.reference, duplicate=True, canceling=first.state == "canceling")
+            return Enqueued(first.reference, duplicate=True, canceling=first._is_canceled())
         if replaced := next((j for j in namesakes if j._is_scheduled()), None):
             replaced._end("canceled")
         holder = self._holder(job)
@@ -131,7 +136,7 @@ class Memory:
                 predecessor = self._predecessors.get((job._source.name, job._key))
                 if predecessor and predecessor is not job and predecessor._is_unfinished():
                     continue
-                if job._awaits_key and self._holder(job):
+                if (job._awaits_key and self._holder(job)) or self._canceling_namesakes(job):
                     continue
                 if later := self._finished_later_request(job):
                     job.state, job._replaced_by = "completed", later
@@ -175,9 +180,15 @@ class Memory:
         )
 
     def may_precede(self, job: CapturedJob) -> list[CapturedJob]:
-        """Return the jobs of same_key, and a canceling job that still has the unique key."""
+        """Return the jobs of same_key, and a canceling job that still has the unique key or the id."""
         predecessor = self._predecessors.get((job._source.name, job._key))
-        return self.same_key(job) + ([predecessor] if predecessor and predecessor.state == "canceling" else [])
+        holders = [predecessor] if predecessor and predecessor.state == "canceling" else []
+        return self.same_key(job) + holders + self._canceling_namesakes(job)
+
+    def _canceling_namesakes(self, job: CapturedJob) -> list[CapturedJob]:
+        """Return the jobs whose id this one has taken, and which must end before it starts."""
+        namesakes = self._ids.get((job._source.name, job._partition, job._id), [])
+        return [j for j in namesakes if j is not job and j in self._released and j.state == "canceling"]
 
     @contextlib.contextmanager
     def attempt(self, job: CapturedJob) -> Iterator[Message]:

@@ -1225,7 +1225,7 @@ export type EnqueueResponse = {
 
 export type EnqueuedJob = {
     /**
-     * It repeats the id of a running job that has been canceled, so its work will not be done.
+     * It repeats the id of a job that is canceled or has expired, so its work will not be done.
      */
     canceling?: boolean;
     /**

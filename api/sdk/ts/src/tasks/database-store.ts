@@ -41,7 +41,11 @@ export class DatabaseStore implements JobStore {
       const rows = await throughMiddleware(caller, messages, () => transaction.enqueueMany(queue, payloads, members()));
       return rows.map((row) => ({ ...row, unseenForMs: COMMIT_MS }));
     }
-    if (isSingle && fitsPush(jobs[0])) return [await this.push(jobs[0])];
+    if (isSingle && fitsPush(jobs[0])) {
+      const pushed = await this.push(jobs[0]);
+      // Only an enqueue can take the id of a canceled job, or report the cancellation.
+      if (!pushed.duplicate) return [pushed];
+    }
     await this.ensureQueue();
     // An id makes it safe to repeat a request. In a transaction it would select a partition, for which others then wait.
     for (const message of messages) message.transactionId ??= isSingle ? jobId(queue) : groupedId(queue);

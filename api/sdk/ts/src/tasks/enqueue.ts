@@ -16,7 +16,7 @@ import { encodeTaskValue, NO_PAYLOAD } from './values.js';
 export type DebounceOptions = Omit<EnqueueOptions, 'id'>;
 
 const OPTIONS = ['delayMs', 'at', 'id', 'uniqueKey', 'expiresMs', 'expiresAt', 'priority', 'headers', 'within'];
-const NOT_ENQUEUED = 'job was not enqueued: the running job with its id is being canceled; give it another id';
+const NOT_ENQUEUED = 'job was not enqueued: the job with its id has been canceled; give it another id or a time';
 
 /** Enqueues and finds the jobs of one task. */
 export class Enqueuer<T, R> {

@@ -119,7 +119,7 @@ export class TaskJob<R> {
     return this.#duplicate;
   }
 
-  /** Whether it repeats the id of a running job that has been canceled, so that its work is not done. */
+  /** Whether it repeats the id of a job that is canceled or has expired, so that its work is not done. */
   get canceling(): boolean {
     return this.#canceling;
   }

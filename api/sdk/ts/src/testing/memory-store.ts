@@ -56,6 +56,10 @@ export class MemoryJob {
   dueAt: number;
   /** It has ended before it was due, which leaves its id free. */
   wasTimer = false;
+  /** It is canceled, and a later job has taken its id. */
+  hasReleasedId = false;
+  /** The jobs whose id this one has taken. They must end first. */
+  namesakes: MemoryJob[] = [];
   status: Status = { state: 'scheduled', attempts: 0 };
   /** The attempts that count toward the retry limit. */
   failures = 0;
@@ -141,6 +145,10 @@ export class MemoryJob {
 
   get isCanceling(): boolean {
     return this.status.state === 'canceling';
+  }
+
+  get isCanceled(): boolean {
+    return this.isCanceling || this.stateAt(Date.now()) === 'canceled';
   }
 
   get hasEnded(): boolean {
@@ -385,7 +393,7 @@ export class MemoryStore implements JobStore {
   private blockers(job: MemoryJob): MemoryJob[] {
     const earlier = this.isOrdered ? this.sameKey(job).filter((other) => other.isCanceling && byPlace(other, job) < 0) : [];
     const holder = job.earlierHolder;
-    return [...earlier, ...(holder?.isCanceling ? [holder] : []), ...unfinishedAmong(job.forgotten)];
+    return [...earlier, ...(holder?.isCanceling ? [holder] : []), ...unfinishedAmong([...job.forgotten, ...job.namesakes])];
   }
 
   /** As in queen._enqueue, a job is a duplicate first by its id and then by its unique key. A child waits for that key instead. */
@@ -396,9 +404,12 @@ export class MemoryStore implements JobStore {
     const wanted = new MemoryJob(this, encoded, payload, this.all.length);
     const name = JSON.stringify([partition, transactionId, debounceKey]);
     const namesakes = this.byName.get(name) ?? [];
-    const isTaken = (other: MemoryJob) => other.holdsKey || wanted.placedAt - other.placedAt < ID_WINDOW_MS;
+    for (const other of namesakes) {
+      if (transactionId && other.isCanceled && (isTimer || canonical(other.encoded.text) !== canonical(encoded.text))) other.hasReleasedId = true;
+    }
+    const isTaken = (other: MemoryJob) => !other.hasReleasedId && (other.holdsKey || wanted.placedAt - other.placedAt < ID_WINDOW_MS);
     const first = namesakes.find((other) => transactionId && !other.isScheduled && !other.wasTimer && isTaken(other));
-    if (first) return { reference: first.reference, duplicate: true, canceling: first.status.state === 'canceling', unseenForMs: 0 };
+    if (first) return { reference: first.reference, duplicate: true, canceling: first.isCanceled, unseenForMs: 0 };
     const replaced = namesakes.find((other) => other.isScheduled);
     replaced?.end({ state: 'canceled' }); // this frees its unique key
     const holder = this.holder(key, wanted);
@@ -409,6 +420,7 @@ export class MemoryStore implements JobStore {
     }
     const job = replaced ? new MemoryJob(this, encoded, payload, replaced.offset, replaced.id) : wanted;
     job.predecessor = holder;
+    job.namesakes = namesakes.filter((other) => other.hasReleasedId);
     if (replaced) job.journal.takeSignals(replaced.journal);
     this.all[job.offset] = job;
     this.byReference.set(job.reference, job);

@@ -19,7 +19,7 @@ class EnqueuedJob:
             first job.
         reference (str): Identifies the job in later calls.
         transaction_id (str):
-        canceling (bool | Unset): It repeats the id of a running job that has been canceled, so its work will not be
+        canceling (bool | Unset): It repeats the id of a job that is canceled or has expired, so its work will not be
             done.
     """
 
