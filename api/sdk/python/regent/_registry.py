@@ -23,6 +23,7 @@ from ._tasks import _definition
 from ._tasks._handler import task_handler
 from ._tasks._journal_step import note_worker
 from ._tasks._task import BaseTask
+from ._worker._advice import refuse_repeated_main
 from ._worker._calls import Calls
 from ._worker._lifetime import Lifetime
 from ._worker._options import HandleOptions, Options, WorkOptions, whole
@@ -176,6 +177,7 @@ class _Registry:
     @contextlib.contextmanager
     def _run(self, max_running: float | None) -> Iterator[list[Consumer]]:
         """Complete the options only now: the process may have forked, and annotations can name later definitions."""
+        refuse_repeated_main("start a worker")
         if not self._handlers:
             raise ValueError("the worker has no handlers")
         consumers = []

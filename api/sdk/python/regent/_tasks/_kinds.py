@@ -6,6 +6,7 @@ from typing import Annotated, Any, Generic, ParamSpec, TypeVar, Unpack, overload
 
 from .._core._exchange import drive, drive_async, run, run_async
 from .._sql import _first_use
+from .._worker._advice import refuse_repeated_main
 from ..rest.models.periodic_schedule import PeriodicSchedule
 from . import _enqueue, _query, _schedule
 from ._arguments import ArgumentFunction
@@ -176,6 +177,7 @@ class BlockingTask(BaseTask[V, R]):
         return run(self.client, _schedule.set_schedule(self, name, cron, options))
 
     def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[JobHandle[R]]:
+        _refuse_repeats(jobs)
         client, arguments = self.client, (self.name, self._settings.definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
@@ -290,6 +292,7 @@ class _Awaitable(BaseTask[V, R]):
         return await run_async(self.client, _schedule.set_schedule(self, name, cron, options))
 
     async def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[AsyncJobHandle[R]]:
+        _refuse_repeats(jobs)
         client, arguments = self.client, (self.name, self._settings.definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
@@ -343,3 +346,9 @@ class AsyncArgumentTask(_Arguments[P, R], _Awaitable[Any, R], Generic[P, R]):
     ) -> list[AsyncJobHandle[R]]:
         """Do the same as ArgumentTask.enqueue_many."""
         return await self._store_many(jobs)
+
+
+def _refuse_repeats(jobs: list[NewJob]) -> None:
+    """If each process of a job's pool enqueued a further job, they would multiply. A duplicate does no harm."""
+    if not all(job.unique or "id" in job.options for job in jobs):
+        refuse_repeated_main("enqueue a job")

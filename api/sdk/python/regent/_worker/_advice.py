@@ -10,6 +10,18 @@ _FULL_POOLER = (
     "PgBouncer has no free session. In session mode, each connection of a job or of Regent's server keeps one. Raise "
     "default_pool_size, lower the worker's max_running, or use pool_mode = transaction."
 )
+_IMPORTED = (
+    "multiprocessing is importing this program to start a process, so the program would {action} once more. Put that "
+    'call under if __name__ == "__main__":'
+)
+
+
+def refuse_repeated_main(action: str) -> None:
+    """Raise RuntimeError while a new process, such as one of a job's pool, imports the program that has started it."""
+    process = sys.modules.get("multiprocessing.process")
+    # multiprocessing has no public test for this. It reads the same attribute before it starts a process.
+    if process and getattr(process.current_process(), "_inheriting", False):
+        raise RuntimeError(_IMPORTED.format(action=action))
 
 
 def refuse_greenlets() -> None:

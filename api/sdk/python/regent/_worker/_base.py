@@ -18,7 +18,7 @@ from .._core._waiting import Interrupted, Interrupter
 from .._django_support._django import AsyncRequests
 from .._transport._requests import Requests
 from ..rest.models.popped_message import PoppedMessage
-from ._advice import refuse_greenlets
+from ._advice import refuse_greenlets, refuse_repeated_main
 from ._alone import process_gate
 from ._exits import ends_consume
 from ._idle import IdleTasks
@@ -73,6 +73,7 @@ class WorkerBase:
 
     def __init__(self, options: Options, requests: Requests, batches: bool):
         refuse_greenlets()
+        refuse_repeated_main("start a consumer")
         self.options = options
         self.batches = batches  # a call may have a whole lease
         self.lease_seconds = int(options.lease)
