@@ -2,7 +2,7 @@
 
 import math
 import urllib.request
-from typing import Any, cast
+from typing import Any, Self, cast
 
 import httpx
 
@@ -19,13 +19,45 @@ def _timeout(timeout: float) -> httpx.Timeout:
     return httpx.Timeout(None if timeout == math.inf else timeout)
 
 
+def _require(kind: type, client: object) -> None:
+    """Refuse a client of the other kind, or of httpx2, which has its own classes for timeouts, URLs and errors."""
+    packages = {base.__module__.partition(".")[0] for base in type(client).__mro__}
+    if packages & {"httpx", "httpx2"} and not isinstance(client, kind):
+        given = f"{type(client).__module__}.{type(client).__name__}"
+        remedy = "; to use httpx2, call its alias_httpx() before importing regent" if "httpx2" in packages else ""
+        raise TypeError(f"the client must be an httpx.{kind.__name__}, not {given}{remedy}")
+
+
+class _CheckedSetters:
+    _client: httpx.Client | None
+    _async_client: httpx.AsyncClient | None
+
+    def set_httpx_client(self, client: httpx.Client) -> Self:
+        _require(httpx.Client, client)
+        self._client = client
+        return self
+
+    def set_async_httpx_client(self, async_client: httpx.AsyncClient) -> Self:
+        _require(httpx.AsyncClient, async_client)
+        self._async_client = async_client
+        return self
+
+
+class _Rest(_CheckedSetters, generated.Client):
+    pass
+
+
+class _AuthenticatedRest(_CheckedSetters, generated.AuthenticatedClient):
+    pass
+
+
 def new_client(url: str, token: str | None, timeout: float) -> generated.AuthenticatedClient:
     """Return a client for the generated functions."""
     arguments: dict[str, Any] = {"base_url": url, "timeout": _timeout(timeout), "httpx_args": {"limits": LIMITS}}
     if token:
-        return generated.AuthenticatedClient(token=str(token).strip(), **arguments)
+        return _AuthenticatedRest(token=str(token).strip(), **arguments)
     # The generated functions are annotated with AuthenticatedClient, but work with either class.
-    return cast(generated.AuthenticatedClient, generated.Client(**arguments))
+    return cast(generated.AuthenticatedClient, _Rest(**arguments))
 
 
 def settings(url: str, token: str | None, timeout: float) -> dict[str, Any]:

@@ -4,7 +4,7 @@ import logging
 
 import httpx
 
-_httpx_log = logging.getLogger("httpx")
+_httpx_log = logging.getLogger(httpx.__name__)  # which is httpx2 after its alias_httpx
 _prefixes: set[str] = set()
 
 
