@@ -55,6 +55,18 @@ class Terminator(socketserver.ThreadingTCPServer):
                 (server if source is client else client).sendall(data)
 
 
+def first_hop(client: httpx.Client) -> str:
+    def trace(_: str, details: dict[str, Any]) -> None:
+        raise LookupError(details["host"])  # before anything is looked up or sent
+
+    with client:
+        try:
+            client.get("/", extensions={"trace": trace})
+        except LookupError as error:
+            return str(error)
+    raise AssertionError("the request has not been traced")
+
+
 class Routes(unittest.TestCase):
     def setUp(self) -> None:
         without_proxies = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
@@ -79,6 +91,7 @@ class Routes(unittest.TestCase):
         """Yield the URL of a proxy that requires a password, and its log."""
         port, directory = reserve_port(self), self.enterContext(tempfile.TemporaryDirectory())
         log = Path(directory, "log")
+        self.enterContext(mock.patch("regent._transport._clients._is_loopback", return_value=False))
         options = f"--hostname 127.0.0.1 --port {port} --threaded --num-acceptors 1 --basic-auth a:b --log-file {log}"
         with subprocess.Popen([sys.executable, "-m", "proxy", *options.split(), "--data-dir", directory]) as process:
             try:
@@ -99,24 +112,34 @@ class Routes(unittest.TestCase):
                         eventually(lambda: line in log.read_text())  # noqa: B023
 
     def test_the_proxy_variables_mean_what_they_do_in_httpx(self) -> None:
-        def first_hop(client: httpx.Client) -> str:
-            def trace(_: str, details: dict[str, Any]) -> None:
-                raise LookupError(details["host"])  # before anything is looked up or sent
-
-            with client, self.assertRaises(LookupError) as raised:
-                client.get("/", extensions={"trace": trace})
-            return str(raised.exception)
-
         self.trust()  # one certificate loads faster than all
-        urls = "http://a.shop.invalid:81", "https://shop.invalid", "http://127.0.0.1:81", "http://[::1]:81"
+        urls = "http://a.shop.invalid:81", "https://shop.invalid", "http://192.0.2.1:81", "http://[2001:db8::1]:81"
         entries = "x, *", "SHOP.invalid", ".shop.invalid", "hop.invalid", "shop.invalid:81", "shop.invalid:82"
-        exempt = [{"NO_PROXY": entry} for entry in (*entries, "127.0.0.1,::1", "https://shop.invalid", "localhost")]
+        exempt = [{"NO_PROXY": entry} for entry in (*entries, "192.0.2.1,2001:db8::1", "https://shop.invalid")]
         for variables in {}, {"HTTP_PROXY": "plain:1"}, {"https_proxy": "http://secure:1"}, *exempt:
             for url in urls:
                 with self.subTest(url, **variables), mock.patch.dict(os.environ, variables, ALL_PROXY="http://all:1"):
                     self.assertEqual(
                         first_hop(Regent(url).rest.get_httpx_client()), first_hop(httpx.Client(base_url=url))
                     )
+
+    def test_loopback_and_the_networks_of_no_proxy_are_reached_as_by_the_command_line(self) -> None:
+        self.trust()
+        for host, entries, is_direct in (
+            ("localhost:81", "", True),
+            ("127.0.0.2", "", True),
+            ("[::1]:81", "", True),
+            ("192.0.2.1:81", "", False),
+            ("192.0.2.1:81", "shop.invalid, 192.0.2.0/24", True),
+            ("192.0.2.1:81", "192.0.2.9/24", True),
+            ("192.0.2.1:81", "192.0.2.128/25,2001:db8::/32,192.0.2.1:82,.2.1", False),
+            ("[2001:db8::1]:81", "2001:db8::/32", True),
+            ("[2001:db8::1]:81", "[2001:db8:0::1]:81", True),
+            ("a.shop.invalid", "shop.invalid:80", True),
+            ("shop.invalid", "192.0.2.0/24", False),
+        ):
+            with self.subTest(host, entries=entries), mock.patch.dict(os.environ, NO_PROXY=entries, HTTP_PROXY="p:1"):
+                self.assertEqual(first_hop(Regent(f"http://{host}").rest.get_httpx_client()) != "p", is_direct)
 
     def test_a_certificate_must_be_trusted_and_name_the_host(self) -> None:
         url = self.serve_tls()

@@ -77,6 +77,7 @@ class Connections(unittest.IsolatedAsyncioTestCase):
         self.use(self.url.replace("//", "//a:b@"))
         self.assertIn(b"Basic YTpi", await self.exchange())
         os.environ["http_proxy"] = self.url
+        self.enterContext(mock.patch("regent._transport._clients._is_loopback", return_value=False))
         self.use(self.url)
         self.assertIn(f"GET {self.url}/api".encode(), await self.exchange())
 

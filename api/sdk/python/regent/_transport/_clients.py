@@ -1,5 +1,7 @@
 """The clients of httpx that a client of Regent has, unless the application replaces them."""
 
+import contextlib
+import ipaddress
 import math
 import urllib.request
 from typing import Any, Self, cast
@@ -71,17 +73,34 @@ def _route(base_url: httpx.URL | str) -> dict[str, Any]:
     url, proxies = httpx.URL(base_url), urllib.request.getproxies()
     proxy = proxies.get(url.scheme) or proxies.get("all")
     options: dict[str, Any] = {"verify": httpx.create_ssl_context()}  # each transport would load the certificates again
-    if proxy and not any(_is_exempt(url, entry) for entry in proxies.get("no", "").split(",")):
+    if proxy and not (_is_loopback(url) or any(_is_exempt(url, entry) for entry in proxies.get("no", "").split(","))):
         options["proxy"] = httpx.Proxy(proxy if "://" in proxy else f"http://{proxy}")
     return options
 
 
+def _is_loopback(url: httpx.URL) -> bool:
+    """A proxy would reach its own machine under such a name."""
+    return url.host == "localhost" or any(_is_in(url.host, network) for network in ("127.0.0.0/8", "::1"))
+
+
+def _is_in(host: str, network: str) -> bool:
+    with contextlib.suppress(ValueError):  # either is a name
+        address = ipaddress.ip_address(host)
+        return (getattr(address, "ipv4_mapped", None) or address) in ipaddress.ip_network(network, strict=False)
+    return False
+
+
 def _is_exempt(url: httpx.URL, entry: str) -> bool:
-    """Report whether an entry of NO_PROXY names a server or one of its domains."""
+    """Report whether an entry of NO_PROXY names a server, its network or its domain, as for the command line."""
     scheme, _, name = entry.strip().lower().rpartition("://")
-    suffix = "." + name.lstrip("*.")
-    is_named = any(own == name or own.endswith(suffix) for own in (url.host, url.netloc.decode()))
-    return name == "*" or (scheme in ("", "all", url.scheme) and is_named)
+    port = url.port or (443 if url.scheme == "https" else 80)
+    host = name.removesuffix(f":{port}").strip("[]")
+    is_named = _is_in(url.host, name) or _is_in(url.host, host) or url.host == host
+    return name == "*" or (scheme in ("", "all", url.scheme) and (is_named or _is_below(url.host, host)))
+
+
+def _is_below(host: str, domain: str) -> bool:
+    return host.endswith("." + domain.lstrip("*.")) and bool(domain) and not _is_in(host, host)
 
 
 class Client(httpx.Client):
