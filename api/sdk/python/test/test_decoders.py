@@ -46,6 +46,18 @@ class Sparse(typing_extensions.TypedDict, Generic[T], total=False):
     note: str
 
 
+class Holidays(TypedDict, extra_items="date"):  # type: ignore[call-arg]
+    year: int
+
+
+class Inherited(Holidays):
+    pass
+
+
+class Extras[E](TypedDict, extra_items=E):  # type: ignore[call-arg, misc]
+    year: int
+
+
 class Point(NamedTuple):
     day: date
     size: int = 0
@@ -116,6 +128,29 @@ class Decoders(unittest.TestCase):
             with self.subTest(kind):
                 self.assertEqual(repr(self.arrival(kind, value)), repr(value))
                 self.assertEqual(encode_typed(value), msgspec.json.encode(value))
+
+    def test_a_frozendict_arrives(self) -> None:
+        cases: list[tuple[Any, Any]] = [
+            (frozendict, frozendict(a=1)),
+            (frozendict[UUID, date], frozendict({UUID(int=1): DAY})),
+            (set[frozendict[str, int]], {frozendict(a=1)}),
+        ]
+        for kind, value in cases:
+            self.assertEqual(repr(self.arrival(kind, value)), repr(value))
+
+    def test_extra_items_are_kept_and_checked(self) -> None:
+        for kind in Holidays, Inherited, Extras[date]:
+            value = {"year": 2030, "secret": DAY}
+            self.assertEqual(self.arrival(kind, value), value)
+            self.assertRaisesRegex(ValueError, "^an extra item: expected str", decoder(kind), {"year": 1, "secret": 2})
+
+    def test_a_function_can_have_type_parameters(self) -> None:
+        def run[D: date](days: list[D]) -> D:
+            return days[0]
+
+        with Regent(os.environ["REGENT_URL"]) as regent, capture(regent):
+            task: Any = regent.task("t")(run)
+            self.assertEqual(task.enqueue([DAY]).wait(), DAY)
 
     def test_both_accept_the_same_data(self) -> None:
         texts = {encode_typed(value) for _, value in CASES} | {b"{}", b"[]", b"null", b'{"note":"a"}'}

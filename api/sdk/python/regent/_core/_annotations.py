@@ -34,7 +34,8 @@ def evaluate(function: Any, annotation: Any) -> Any:
     holder = types.SimpleNamespace(__annotations__={"value": annotation})
     function = inspect.unwrap(getattr(function, "func", function))
     names = getattr(function, "__globals__", None) or getattr(inspect.getmodule(function), "__dict__", {})
-    return typing.get_type_hints(holder, names)["value"]
+    variables = {variable.__name__: variable for variable in getattr(function, "__type_params__", ())}
+    return typing.get_type_hints(holder, names, variables)["value"]
 
 
 def qualifiers(annotation: Any) -> tuple[Any, set[str]]:
@@ -72,6 +73,19 @@ def stands_for(annotation: Any) -> Any:
 def is_typed_dict(annotation: Any) -> bool:
     """Unlike typing.is_typeddict, also recognize a generic one, and that of typing_extensions."""
     return hasattr(typing.get_origin(annotation) or annotation, "__required_keys__")
+
+
+def extra_type(annotation: Any) -> Any:
+    """Return the extra_items that a TypedDict declares or inherits, or None. It can raise NameError."""
+    kind = typing.get_origin(annotation) or annotation
+    if not is_typed_dict(kind) or getattr(kind, "__closed__", None):
+        return None
+    extra = getattr(kind, "__extra_items__", typing.NoExtraItems)
+    if "NoExtraItems" in repr(extra):  # typing_extensions may have its own
+        extra = next(filter(None, map(extra_type, getattr(kind, "__orig_bases__", ()))), None)
+    else:
+        extra = evaluate(kind, extra)
+    return None if extra in (None, typing.Never, typing.NoReturn) else _substitute(extra, _variables(annotation))
 
 
 def is_named_tuple(kind: Any) -> bool:

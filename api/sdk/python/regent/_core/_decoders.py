@@ -21,7 +21,16 @@ from collections import abc
 from collections.abc import Callable, Sequence
 from typing import Any
 
-from ._annotations import evaluate, field_types, is_named_tuple, is_typed_dict, qualifiers, read_signature, stands_for
+from ._annotations import (
+    evaluate,
+    extra_type,
+    field_types,
+    is_named_tuple,
+    is_typed_dict,
+    qualifiers,
+    read_signature,
+    stands_for,
+)
 from ._encoding import encode_json, encode_typed
 from ._types import Message
 
@@ -32,7 +41,7 @@ MISMATCH = (ValueError, TypeError, ArithmeticError)
 
 LISTS = (list, Sequence, abc.MutableSequence, abc.Collection, abc.Iterable)
 SETS = (set, frozenset, abc.Set, abc.MutableSet)
-DICTS = (dict, abc.Mapping, abc.MutableMapping)
+DICTS = (dict, frozendict, abc.Mapping, abc.MutableMapping)
 
 
 def handler_value_type(handle: Callable[..., object]) -> Any:
@@ -97,9 +106,10 @@ def _generic(target: Any, records: dict[Any, Decoder]) -> Decoder:
     if origin not in DICTS:
         collect: Decoder = origin if origin in (tuple, frozenset) else list if origin in LISTS else set
         return lambda data: collect(map(parts[0], _expect(data, list)))
+    mapping: Decoder = frozendict if origin is frozendict else dict
     if parts[1] is _as_it_is and arguments[:1] in ((), (str,), (Any,)):
-        return lambda data: dict(_expect(data, dict))
-    return lambda data: {_key(name, parts[0]): parts[1](value) for name, value in _expect(data, dict).items()}
+        return lambda data: mapping(_expect(data, dict))
+    return lambda data: mapping((_key(name, parts[0]), parts[1](value)) for name, value in _expect(data, dict).items())
 
 
 def _key(name: str, decode: Decoder) -> Any:
@@ -114,25 +124,27 @@ def _key(name: str, decode: Decoder) -> Any:
 
 
 def _record(target: Any, records: dict[Any, Decoder]) -> Decoder:
-    """Return the decoder of a dataclass, a TypedDict or a NamedTuple. It ignores the unknown members of an object."""
+    """Return the decoder of a dataclass, a TypedDict or a NamedTuple. Only extra_items keeps unknown members."""
     kind: Any = typing.get_origin(target) or target
     try:
-        hints = field_types(target)
+        hints, extra = field_types(target), extra_type(target)
     except NameError as error:
         raise TypeError(f"the annotations of {kind.__name__} cannot be evaluated: {error}") from error
     names, is_tuple = _fields(kind, hints), is_named_tuple(kind)
     fields = {name: decoder(hints.get(name, Any), records) for name in names}
     required = {name for name in names if names[name]}
+    decode_extra = None if extra is None else decoder(extra, records)
 
     def decode(data: Any) -> Any:
         if is_tuple:
             data = dict(zip(fields, _elements(data, 0, len(fields)), strict=False))
         values = {}
-        for name in filter(fields.__contains__, _expect(data, dict)):
+        for name, member in _expect(data, dict).items():
             try:
-                values[name] = fields[name](data[name])
+                if decode_member := fields.get(name, decode_extra):
+                    values[name] = decode_member(member)
             except MISMATCH as error:
-                raise ValueError(f"{name}: {error}") from error
+                raise ValueError(f"{name if name in fields else 'an extra item'}: {error}") from error
         if missing := required - values.keys():
             raise ValueError(f"{min(missing)} is missing")
         return _build(kind, kind, **values)

@@ -107,7 +107,7 @@ def _parts(value: Any, data: Any) -> Iterable[tuple[Any, Any]]:
 
 def _with_text_keys(value: Any) -> Any:
     """Convert the keys that json does not know, such as UUIDs, dates and members of enums."""
-    if isinstance(value, dict):
+    if isinstance(value, dict | frozendict):
         pairs = [(_with_text_keys(key), _with_text_keys(member)) for key, member in value.items()]
         if any(isinstance(key, dict | list) for key, _ in pairs):
             raise TypeError("the keys of a dict must be single values, such as strings, numbers, UUIDs or dates")

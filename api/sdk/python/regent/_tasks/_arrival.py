@@ -9,7 +9,7 @@ import typing
 from collections.abc import Mapping
 from typing import Any
 
-from .._core._annotations import alternatives, field_types, is_named_tuple, is_typed_dict
+from .._core._annotations import alternatives, extra_type, field_types, is_named_tuple, is_typed_dict
 from .._core._decoders import DICTS, LISTS, SETS
 from .._core._encoding import _plain, in_stored_order
 
@@ -87,14 +87,16 @@ def _check_mapping(sent: Any, got: Mapping[Any, Any], declared: list[Any], path:
     if not isinstance(sent, Mapping):  # a record with a JSON form of its own
         return
     pairs = [args for option in declared if _origin(option) in DICTS if (args := typing.get_args(option))]
-    names = list(got) if len(sent) == len(got) and not any(map(is_typed_dict, declared)) else []
+    records = list(filter(is_typed_dict, declared))
+    names = list(got) if len(sent) == len(got) and not records else []
     for i, (key, value) in enumerate(sent.items()):
         # JSON has only text for keys, and keeps their order.
         name = names[i] if key not in got and names else key
         if type(name) is not type(key) and type(key) in alternatives([pair[0] for pair in pairs]):
             raise ValueError(f"{path}: a key of type {type(key).__name__} would be decoded as {type(name).__name__}")
-        hints = [_hints(option).get(key, Any) for option in declared if is_typed_dict(option)]
-        where = f"{path}[{key!r}]" if hints and not pairs else f"{path}[...]"  # the key of a dict may be a secret
+        hints = [_hints(option).get(key, extra_type(option) or Any) for option in records]
+        is_field = records and not pairs and all(key in _hints(option) or not extra_type(option) for option in records)
+        where = f"{path}[{key!r}]" if is_field else f"{path}[...]"  # the key of a dict may be a secret
         _check_member(value, got, name, hints + [pair[-1] for pair in pairs], where)
 
 
