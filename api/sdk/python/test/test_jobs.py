@@ -34,6 +34,15 @@ class Jobs(unittest.IsolatedAsyncioTestCase):
         limits = [controls.to_dict()[name] for name in ("partitionConcurrency", "partitionRate")]
         self.assertEqual(limits, [2, {"messages": 3, "perSeconds": 4}])
 
+    async def test_the_longest_id_works_in_every_call(self) -> None:
+        with Regent(URL) as regent:
+            job = regent.task(self.id(), steps=True)(lambda number: number).enqueue(1, id="é" * 32767 + "x")
+            self.assertEqual((job.status().state, job.retry().state), ("pending", "pending"))
+            self.assertFalse(job.send_signal("go"))
+            self.assertEqual((len(job.journal()), job.children("none")), (1, []))
+        async with AsyncRegent(URL) as other:
+            self.assertEqual((await other.job(job.reference).cancel(force=True)).state, "canceled")
+
     async def test_asyncio(self) -> None:
         async with AsyncRegent(URL) as regent:
             [pushed] = await regent.push("async-jobs", Item(1))

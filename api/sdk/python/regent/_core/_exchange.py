@@ -23,6 +23,8 @@ from ._event_loops import running_loop
 from ._middleware import Middleware
 from ._types import RegentError
 
+_MAX_PARSED_PATH = 60_000  # httpx allows 65,536 characters, including the server's URL and the query
+
 
 @dataclass
 class Request:
@@ -51,7 +53,13 @@ class Request:
             options["timeout"] = _http.after_wait(http.timeout, self.wait)
         elif self.timeout:
             options["timeout"] = self.timeout
-        return http.build_request(method, _http.absolute_url(http.base_url, self.path), **options)
+        if len(self.path) <= _MAX_PARSED_PATH:
+            return http.build_request(method, _http.absolute_url(http.base_url, self.path), **options)
+        longest = max(self.path.split("/"), key=len)
+        short = _http.absolute_url(http.base_url, self.path.replace(longest, _http.OMITTED, 1))
+        request = http.build_request(method, short, **options)
+        request.url = _http.LongURL(request.url, longest)
+        return request
 
     def attempt(self, http: httpx.Client, number: int) -> Any:
         """Return the decoded response. Attempts are numbered from 1."""

@@ -16,6 +16,9 @@ from ._types import RegentError
 
 PUSH_TRIES = 8
 
+OMITTED = "~omitted~"
+"""Stands for the long segment in a LongURL."""
+
 
 def attempt_limit(tries: int | None) -> int | None:
     """Check the argument tries of a client, and return it as at least 1."""
@@ -27,6 +30,21 @@ def attempt_limit(tries: int | None) -> int | None:
 def absolute_url(base: httpx.URL, path: str) -> httpx.URL:
     """Join them as httpx would for each request, which takes longer than all else in building one."""
     return base.copy_with(raw_path=base.raw_path + httpx.URL(path).raw_path.lstrip(b"/"))
+
+
+class LongURL(httpx.URL):
+    """A URL whose path is longer than httpx parses, as with the reference of a job that has a long id.
+
+    Transports send raw_path. All else, such as the log, sees a shorter path, which has no reference.
+    """
+
+    def __init__(self, short: httpx.URL, segment: str):
+        super().__init__(short)
+        self._segment = segment.encode()
+
+    @property
+    def raw_path(self) -> bytes:
+        return super().raw_path.replace(OMITTED.encode(), self._segment, 1)
 
 
 def after_wait(timeout: httpx.Timeout, wait: float) -> httpx.Timeout:
