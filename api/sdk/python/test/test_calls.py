@@ -280,14 +280,20 @@ class Calls(unittest.TestCase):
         def declared(user: int, message: Message[int] | None = None, language: str = "en") -> Any:
             return message and [message.attempt, language]
 
-        def implied(user, message, language="en"):  # type: ignore[no-untyped-def]
-            return [message.attempt, language]
-
         wrapped = functools.wraps(declared)(functools.partial(declared))
-        for i, function in enumerate(list[Function]([declared, implied, wrapped])):
+        for i, function in enumerate(list[Function]([declared, wrapped])):
             task = self.regent.task(str(i), supplied=[] if function is wrapped else None)(function)
             jobs = task.enqueue(1), task.enqueue(user=1), task.enqueue(1, language="de")
             self.assertEqual([job.wait() for job in jobs], [[1, "en"], [1, "en"], [1, "de"]])
+
+    def test_a_second_parameter_without_an_annotation_is_an_argument(self) -> None:
+        send = self.regent.task("t", order_by=lambda first: first)(lambda user, subject: [user, subject])
+        self.assertRaisesRegex(TypeError, "missing .* 'subject'.*annotate it as Message", send.enqueue, 7)
+        self.assertEqual(send.enqueue(7, "Hi", id="a").wait(), [7, "Hi"])
+        self.assertRaisesRegex(ValueError, "subject has no default.*as Message", send._function.read, 7, {})
+        self.assertRaisesRegex(ValueError, "subject is missing", send._function.read, {"user": 7}, {})
+        self.assertEqual(send._function.read({"user": 7, "subject": "Hi"}, {}), {"user": 7, "subject": "Hi"})
+        self.assertRaisesRegex(TypeError, "cron", self.regent.task("c", cron="@daily"), lambda _, message: None)
 
     def test_a_wrapper_with_parameters_of_its_own(self) -> None:
         def run(thread: threading.Thread, day: date) -> str:

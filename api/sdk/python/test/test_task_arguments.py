@@ -54,7 +54,7 @@ class Arguments(Case):
         def with_message(user: int, message: Message) -> None: ...
         def optional(days: int = 30, *, dry: bool = False) -> None: ...
 
-        functions: list[Any] = [with_default, with_message, optional, lambda a, b: None, ignore, print]
+        functions: list[Any] = [with_default, with_message, optional, ignore, print]
         with capture(self.regent) as jobs:
             for i, function in enumerate(functions):
                 task = self.regent.task(str(i))(function)

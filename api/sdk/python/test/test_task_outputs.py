@@ -81,7 +81,11 @@ class Outputs(Case):
 
     def test_the_worker_says_how_to_keep_a_result_whose_reservation_is_refused(self) -> None:
         self.intercept(lambda request: httpx.Response(404) if request.url.path.endswith("/reserve") else None)
-        task = self.regent.task(self.name)(lambda _, message: len(self.regent.commit(Transaction().ack(message))))
+
+        @self.regent.task(self.name)
+        def task(_: int, message: Message) -> int:
+            return len(self.regent.commit(Transaction().ack(message)))
+
         task.enqueue(1)
         with self.assertLogs("regent", "WARNING") as logs:
             drain(self.regent, task)

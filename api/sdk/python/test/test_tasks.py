@@ -501,7 +501,11 @@ class Jobs(Case):
     def test_an_outage_while_the_output_is_stored_repeats_nothing(self) -> None:
         failures = [httpx.Response(503) for _ in range(3)]
         self.intercept(lambda request: failures.pop() if failures and "outputs" in request.url.path else None)
-        task = self.regent.task(self.name)(lambda _, message: message.attempt)
+
+        @self.regent.task(self.name)
+        def task(_: int, message: Message) -> int:
+            return message.attempt
+
         job = task.enqueue(1)
         with mock.patch("regent._core._http.PUSH_TRIES", 2):
             drain(self.regent, task, on_error=ignore)

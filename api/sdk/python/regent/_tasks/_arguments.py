@@ -50,8 +50,6 @@ class ArgumentFunction(TaskFunction):
     def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
         super().__init__(task, function, supplied)
         self._positional = [p for p in self._signature.parameters.values() if p.kind in POSITIONAL]
-        self._implied: Parameter | None = None
-        """A parameter without an annotation that receives the Message unless the call has given it a value."""
         self._types: dict[str, tuple[Any, Decoder]] = {}
         self._supplied = supplied or ()
         self._lacks_supplied = supplied is None and bool(self._wrappers)
@@ -84,10 +82,7 @@ class ArgumentFunction(TaskFunction):
 
     def _without(self, message: Parameter | None) -> Parameters:
         kept = [p for p in self._signature.parameters.values() if p is not message]
-        parameters = Parameters(with_parameters(self._signature, kept), self._by_keyword)
-        if self._implied:
-            parameters.required.remove(self._implied.name)
-        return parameters
+        return Parameters(with_parameters(self._signature, kept), self._by_keyword)
 
     @functools.cached_property
     def _declared_positional(self) -> list[str]:

@@ -15,7 +15,7 @@ from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
 from ._arrival import check_arrival
 from ._function import Bound, fits, wrappers_of
-from ._parameters import Call, Named, Parameters
+from ._parameters import Named, Parameters
 from ._payload_key import payload_key
 
 
@@ -25,14 +25,18 @@ class PayloadFunction(ArgumentFunction):
     def __init__(self, task: str, function: Callable[..., Any], supplied: Sequence[str] | None = None):
         super().__init__(task, function, supplied)
         self._first = self._positional[0] if self._positional else None
+        self._untyped: Parameter | None = None
+        """A required second parameter without an annotation. It is an argument, but type checkers see a Task."""
         if supplied is None and not self._wrappers:
-            self._implied = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
+            self._untyped = next((p for p in self._positional[1:2] if p.annotation is p.default is p.empty), None)
+        if self._untyped:
+            self._hint = f"; if {self._untyped.name} is meant to receive the message, annotate it as Message"
 
     def takes_payload(self) -> bool:
         """Report whether the function can be called with one payload, and perhaps the Message."""
         if self._supplied and self._first and self._is_message(self._first):
             return False
-        return fits(self._signature, range(1 + ((self._implied or self._find_message()) in self._positional[1:2])), {})
+        return fits(self._signature, range(1 + ((self._untyped or self._find_message()) in self._positional[1:2])), {})
 
     def _find_message(self) -> Parameter | None:
         for second in self._positional[1:2]:
@@ -66,6 +70,8 @@ class PayloadFunction(ArgumentFunction):
         return kind, self._decoder("payload", kind)
 
     def periodic(self) -> Bound:
+        if self._untyped:
+            return super().periodic()
         if self._first and (default := self._first.default) is not Parameter.empty:
             if self._lacks_supplied:  # if a decorator passes the first parameter, its default would reach the second
                 return super().periodic()
@@ -89,6 +95,8 @@ class PayloadFunction(ArgumentFunction):
         """Read a bare value, or the arguments by name from a producer that does not know the function."""
         if values := self._named_in(data, prefer_names):
             return self._value_of(values)
+        if self._untyped:  # a bare value is too little
+            return self._value_of(super()._read(data, {}, prefer_names))
         try:
             return self._payload_type[1](data)
         except MISMATCH as error:
@@ -120,22 +128,14 @@ class PayloadFunction(ArgumentFunction):
         return dict(value) if type(value) is _ByName else {self._first.name if self._first else "payload": value}
 
     def call(self, message: Message) -> Any:
-        is_plain = not (self._first and (self._wrappers or self._supplied or self._implied or self._message))
+        is_plain = not (self._first and (self._wrappers or self._supplied or self._message))
         if is_plain and type(message.value) is not _ByName:
             return self._function(message.value)
         return super().call(message)
 
-    def _with_message(self, call: Call, values: Named, message: Message | None) -> Call:
-        (args, kwargs), second = call, self._implied
-        if not second or second.name in values:
-            return super()._with_message(call, values, message)
-        if not args:
-            return args, kwargs | {second.name: message}
-        return [args[0], message, *args[1:]], kwargs
-
     def key_function(self, option: str, function: Callable[..., object]) -> Callable[[Any], object]:
         """A function that takes one value, and names no other parameter, receives the first argument."""
-        parameters, message = Parameters(self._signature), self._implied or self._find_message()
+        parameters, message = Parameters(self._signature), self._find_message()
         first = self._first.name if self._first else ""
         names_another = set(parameters.shared_with(function)) - {first, message and message.name}
         names = parameters.named_by(function)
