@@ -5,9 +5,13 @@ import contextlib
 import time
 import unittest
 import uuid
+from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from decimal import Decimal
+from enum import Enum
+from http import HTTPMethod, HTTPStatus
 from typing import Any
 from unittest import mock
 
@@ -41,6 +45,10 @@ class Approval:
     by: str
 
 
+class Size(Enum):
+    SMALL = "small"
+
+
 class OutsideAJob(unittest.TestCase):
     def setUp(self) -> None:
         self.enterContext(mock.patch("regent._tasks._journal_step._has_worker", False))  # other tests start some
@@ -51,11 +59,30 @@ class OutsideAJob(unittest.TestCase):
         self.assertEqual((raised.exception.name, raised.exception.error_type), ("a", "ZeroDivisionError"))
 
     def test_a_step_runs_and_its_result_passes_through_json(self) -> None:
-        self.assertEqual([step("a", lambda: (1, Approval("ada"))) for _ in "12"], [[1, {"by": "ada"}]] * 2)
+        self.assertEqual([step("a", lambda: (1, {"by": "ada"})) for _ in "12"], [[1, {"by": "ada"}]] * 2)
         self.assertEqual(asyncio.run(astep("a", lambda: {"by": "ada"}, result_type=Approval)), Approval("ada"))
         self.assertEqual(uuid.UUID(step("a", step_key)).version, 4)
         self.assertRaisesRegex(TypeError, "cannot be encoded", step, "a", object)
         self.assertRaisesRegex(TypeError, "type MagicMock cannot be encoded", step, "a", mock.MagicMock())
+
+    def test_a_value_without_a_type_must_equal_the_original(self) -> None:
+        def returning(value: object, **options: Any) -> Any:
+            return step("a", lambda: value, **options)
+
+        def with_dict(user: int, details: dict[str, Any]) -> None: ...
+
+        changed = Decimal(1), uuid.UUID(int=1), datetime.now(UTC), Size.SMALL, Approval("a"), {1}, {7: 3}
+        with Regent(URL) as regent, capture(regent) as jobs:
+            bare, named = regent.task("bare")(lambda value: None), regent.task("named")(with_dict)
+            for value in (*changed, *([{"a": (each,)}] for each in changed)):
+                with self.subTest(value):
+                    self.assertRaisesRegex((TypeError, ValueError), "would be decoded.*result_type", returning, value)
+                    self.assertRaisesRegex(TypeError, "would be decoded.*annotation", bare.enqueue, value)
+                    self.assertRaisesRegex(TypeError, "would be decoded.*annotation", named.enqueue, 1, {"a": value})
+            self.assertEqual(len(jobs), 0)
+        for value in HTTPStatus.OK, {HTTPMethod.GET: HTTPMethod.PUT}, frozendict(a=1), Counter("aa"):
+            self.assertEqual(returning(value), value)
+        self.assertEqual(returning({7: Decimal(1)}, result_type=dict[int, Decimal]), {7: Decimal(1)})
 
     def test_other_calls_point_to_capture(self) -> None:
         task = Regent(URL).task("child")(lambda number: number)

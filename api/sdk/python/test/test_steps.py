@@ -121,7 +121,7 @@ class Steps(StepsCase):
         def body(_: int) -> None:
             typed = assert_type(step("annotation", functools.partial(emails, 2)), list[Email])
             model = step("model", lambda: invoice, result_type=Invoice)
-            self.ran.append([typed, model, step("plain", lambda: (Email("bo"), 2**70, "\0"))])
+            self.ran.append([typed, model, step("plain", lambda: ({"to": "bo", "number": 0}, 2**70, "\0"))])
             self.ran.append(assert_type(wait_for_signal("go", Invoice), Invoice))
 
         job = self.task(body).enqueue(1)

@@ -361,7 +361,7 @@ class Values(Case):
             (Decimal, "1.10"),
             (Email, {"to": "a"}),
             (FullRefund, type("Subclass", (FullRefund,), {})(7)),
-            (Any, {1: (Email("a"), date.today(), Color.RED), None: Aliased(userId=7)}),
+            (Any, {"a": (1, [None])}),
             (dict[str, Any], Email("a")),
             (list[FullRefund | PartialRefund], [PartialRefund(7, 500)]),
             (EnumValues, EnumValues()),
@@ -372,7 +372,8 @@ class Values(Case):
             (timedelta, 1.5),
         ]:
             self.echo(kind).enqueue(value)
-        self.assertRaisesRegex(TypeError, "would", self.echo(Any).enqueue, {1: "a", "1": "b"})
+        for changed in {1: "a", "1": "b"}, {None: 1}, [Color.RED], Aliased(userId=7):
+            self.assertRaisesRegex(TypeError, "would", self.echo(Any).enqueue, changed)
         self.assertRaisesRegex(TypeError, r"payload\[0\].user would", self.echo(list[OneWay]).enqueue, [OneWay(user=7)])
 
     def test_a_job_completes_without_an_output_that_cannot_be_stored(self) -> None:

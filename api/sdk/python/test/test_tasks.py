@@ -404,7 +404,10 @@ class Jobs(Case):
         self.assertEqual(calls, ["key"] * 3)
 
     def test_delays_ids_and_cancellation(self) -> None:
-        task = self.regent.task(self.name, partition_by=lambda email: email.to)(lambda email: email["number"])
+        @self.regent.task(self.name, partition_by=lambda email: email.to)
+        def task(email: Email) -> int:
+            return email.number
+
         first, repeated = (task.enqueue(Email("a", n), id="x") for n in (1, 2))
         self.assertEqual(first.reference, repeated.reference)
         later = [task.enqueue(Email(to), id="y", delay=timedelta(hours=1)) for to in "aab"]

@@ -14,7 +14,7 @@ from typing import Any
 from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
-from ._arrival import check_arrival, is_plain_json
+from ._arrival import ANNOTATE, check_arrival, is_plain_json
 from ._celery_names import no_option
 from ._function import POSITIONAL, Bound, TaskFunction, declared_signature_of, supplied_hint, with_parameters
 from ._parameters import Call, Named, Parameters
@@ -120,7 +120,7 @@ class ArgumentFunction(TaskFunction):
         try:
             arriving = self._read_names(json.loads(text), are_names=True)
             for name, decoded in arriving.items():
-                check_arrival(values[name], decoded, self._type(name)[0], name)
+                check_arrival(values[name], decoded, self._type(name)[0], name, ANNOTATE)
         except MISMATCH as error:
             problem = f"an argument does not match the type that task {self._task!r} takes"
             raise TypeError(f"{problem}: {error}{self._hint}") from error

@@ -13,19 +13,25 @@ from .._core._annotations import alternatives, extra_type, field_types, is_named
 from .._core._decoders import DICTS, LISTS, SETS
 from .._core._encoding import _plain, in_stored_order
 
+ANNOTATE = "name its type in the annotation of the parameter, or pass plain JSON"
+"""The remedy for an argument."""
+
 _JSON_SCALARS = (str, int, float, types.NoneType)
 _PLAIN = (Any, dict[str, Any], list[Any], list[str], dict, list, types.NoneType)  # no part has a choice of types
 
 
-def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
+def check_arrival(sent: Any, got: Any, annotation: Any, path: str, remedy: str | None) -> None:
     """Raise ValueError if a part of sent, whose name is path, has become something else in got.
 
     A value may be converted to the declared type, as a tuple is to a list or a UUID to a str. It must keep its own type
-    if the annotation allows that, as a union can.
+    if the annotation allows that, as a union can. A part without a declared type must equal the original, except that a
+    tuple becomes a list, and the error ends with remedy. If that is None, such a part may arrive as its JSON.
     """
     if type(sent) is type(got) and _is_unchanged(sent, got, annotation):
         return
     declared = list(alternatives(annotation))
+    if remedy and _is_untyped(declared) and not _is_same_kind(sent, got):
+        raise ValueError(f"{path}: {type(sent).__name__} would be decoded as {type(got).__name__}; {remedy}")
     if isinstance(sent, bytes | bytearray) != isinstance(got, bytes | bytearray):  # base64 is no conversion
         raise ValueError(f"{path}: {type(sent).__name__} would be decoded as {type(got).__name__}")
     if _class(sent) is not _class(got):
@@ -48,12 +54,12 @@ def check_arrival(sent: Any, got: Any, annotation: Any, path: str) -> None:
             kind = next((option for option in declared if typing.get_origin(option) is type(got)), type(got))
             hints, others = _hints(kind), _fields(got)
             for name, value in _fields(sent).items():
-                _check_member(value, others, name, hints.get(name, Any), f"{path}.{name}")
+                _check_member(value, others, name, hints.get(name, Any), f"{path}.{name}", remedy)
     elif isinstance(got, Mapping) and (isinstance(sent, Mapping) or _is_record(sent)):
-        _check_mapping(sent if isinstance(sent, Mapping) else _plain(sent), got, declared, path)
+        _check_mapping(sent if isinstance(sent, Mapping) else _plain(sent), got, declared, path, remedy)
     elif isinstance(sent, list | tuple) and isinstance(got, list | tuple) and len(sent) == len(got):
         for i, (element, other) in enumerate(zip(sent, got, strict=True)):
-            check_arrival(element, other, [_element(option, i) for option in declared], f"{path}[{i}]")
+            check_arrival(element, other, [_element(option, i) for option in declared], f"{path}[{i}]", remedy)
     elif not _is_equal(sent, got):
         raise ValueError(f"{path} would arrive with another value")  # it may be a secret
 
@@ -67,6 +73,16 @@ def is_plain_json(value: Any) -> bool:
     return isinstance(value, _JSON_SCALARS) and not isinstance(value, enum.Enum)
 
 
+def _is_untyped(declared: list[Any]) -> bool:
+    return all(option in (Any, object, types.NoneType) for option in declared)
+
+
+def _is_same_kind(sent: Any, got: Any) -> bool:
+    """Report whether two values are equal if their parts are. A member of a StrEnum equals its text."""
+    kinds = list | tuple, Mapping, str, int | float
+    return _class(sent) is _class(got) or any(isinstance(sent, kind) and isinstance(got, kind) for kind in kinds)
+
+
 def _is_unchanged(sent: Any, got: Any, annotation: Any) -> bool:
     """Report whether two values of one type are known to be the same without a look at their parts."""
     if isinstance(sent, _JSON_SCALARS):
@@ -77,13 +93,13 @@ def _is_unchanged(sent: Any, got: Any, annotation: Any) -> bool:
     return type(sent) is datetime.datetime and _is_equal(sent, got)
 
 
-def _check_member(value: Any, others: Mapping[Any, Any], name: Any, annotation: Any, path: str) -> None:
+def _check_member(value: Any, others: Mapping[Any, Any], name: Any, kind: Any, path: str, remedy: str | None) -> None:
     if name not in others:
         raise ValueError(f"{path} would be lost")
-    check_arrival(value, others[name], annotation, path)
+    check_arrival(value, others[name], kind, path, remedy)
 
 
-def _check_mapping(sent: Any, got: Mapping[Any, Any], declared: list[Any], path: str) -> None:
+def _check_mapping(sent: Any, got: Mapping[Any, Any], declared: list[Any], path: str, remedy: str | None) -> None:
     if not isinstance(sent, Mapping):  # a record with a JSON form of its own
         return
     pairs = [args for option in declared if _origin(option) in DICTS if (args := typing.get_args(option))]
@@ -92,12 +108,16 @@ def _check_mapping(sent: Any, got: Mapping[Any, Any], declared: list[Any], path:
     for i, (key, value) in enumerate(sent.items()):
         # JSON has only text for keys, and keeps their order.
         name = names[i] if key not in got and names else key
-        if type(name) is not type(key) and type(key) in alternatives([pair[0] for pair in pairs]):
-            raise ValueError(f"{path}: a key of type {type(key).__name__} would be decoded as {type(name).__name__}")
+        if type(name) is not type(key):
+            problem = f"{path}: a key of type {type(key).__name__} would be decoded as {type(name).__name__}"
+            if type(key) in (kinds := list(alternatives([pair[0] for pair in pairs]))):
+                raise ValueError(problem)
+            if remedy and _is_untyped(kinds):
+                raise ValueError(f"{problem}; {remedy}")
         hints = [_hints(option).get(key, extra_type(option) or Any) for option in records]
         is_field = records and not pairs and all(key in _hints(option) or not extra_type(option) for option in records)
         where = f"{path}[{key!r}]" if is_field else f"{path}[...]"  # the key of a dict may be a secret
-        _check_member(value, got, name, hints + [pair[-1] for pair in pairs], where)
+        _check_member(value, got, name, hints + [pair[-1] for pair in pairs], where, remedy)
 
 
 def _is_equal(sent: Any, got: Any) -> bool:

@@ -85,7 +85,7 @@ class TaskFunction(abc.ABC):
             decoded = self.decode_output(json.loads(text))
         except Exception:  # wait reports that, and other programs can still read the output
             return json.loads(text)
-        check_arrival(output, decoded, self._output_type, "output")
+        check_arrival(output, decoded, self._output_type, "output", remedy=None)  # a refusal would lose it
         return json.loads(text)  # a decoder may keep and change what it receives
 
     @functools.cached_property

@@ -47,6 +47,7 @@ _OUTSIDE = (
     "%s runs outside a job, so it could not be recorded; if a job has started this thread, give the thread a copy of "
     "the job's context with contextvars.copy_context().run"
 )
+_DECLARE_RESULT = "name its type in the function's return annotation or in result_type, or return plain JSON"
 _CONFLICTS, _MAX_REPEATS = ("40001", "40P01"), 20  # a serialization failure and a deadlock
 
 _log = logging.getLogger("regent")
@@ -402,7 +403,7 @@ class _Step:
                 raise TypeError("it is a coroutine: for an async function, use await astep")
             text = encode_typed(value).decode()
             self._value = self._decode(json.loads(text))
-            check_arrival(value, self._value, self._type, "result")
+            check_arrival(value, self._value, self._type, "result", _DECLARE_RESULT)
         self._text = text
 
     def _begun_at_first_use(self, handle: object) -> AbstractContextManager[bool]:

@@ -13,7 +13,7 @@ from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
 from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
-from ._arrival import check_arrival
+from ._arrival import ANNOTATE, check_arrival
 from ._function import Bound, fits, wrappers_of
 from ._parameters import Named, Parameters
 from ._payload_key import payload_key
@@ -59,7 +59,7 @@ class PayloadFunction(ArgumentFunction):
         """Return a payload as plain JSON, and its size."""
         text, (kind, decode) = encode_typed(value), self._payload_type
         try:
-            check_arrival(value, decode(data := json.loads(text)), kind, "payload")
+            check_arrival(value, decode(data := json.loads(text)), kind, "payload", ANNOTATE)
         except MISMATCH as error:
             raise TypeError(f"the payload does not match the type that task {self._task!r} takes: {error}") from error
         return data, len(text)
