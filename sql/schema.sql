@@ -385,6 +385,8 @@ CREATE TABLE queen.job_ids (
     "offset" bigint,
     -- In the scope 0: when a job with this id and a partition key last wrote the row.
     keyed_at timestamp with time zone,
+    -- The stored_at of the last job that has given up the id because it was canceled.
+    released_at timestamp with time zone,
     CONSTRAINT job_ids_pkey PRIMARY KEY (hash, scope)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX job_ids_checked_at_idx ON queen.job_ids USING btree (queue_id, checked_at);
@@ -433,6 +435,8 @@ CREATE TABLE queen.job_spawns (
     name text COLLATE "C" NOT NULL,
     lease_id text COLLATE "C" NOT NULL,
     queue text NOT NULL,
+    -- Some items are recorded without the partition key that their task has computed. A server of release 9 would not recognize them.
+    ignores_keys boolean NOT NULL DEFAULT false,
     CONSTRAINT job_spawns_pkey PRIMARY KEY (partition_id, "offset", name)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 
@@ -1373,6 +1377,7 @@ CREATE INDEX queues_dead_letter_retention_idx ON queen.queues USING btree (id) W
 CREATE INDEX queues_deleted_at_idx ON queen.queues USING btree (deleted_at, id) WHERE (deleted_at IS NOT NULL);
 CREATE INDEX queues_name_idx ON queen.queues USING btree (name);
 CREATE INDEX queues_namespace_idx ON queen.queues USING btree (tenant_id, namespace) WHERE (namespace <> ''::text);
+CREATE INDEX queues_of_tasks_idx ON queen.queues USING btree (tenant_id) WHERE ((kind = 'task'::text) AND (deleted_at IS NULL));
 CREATE INDEX queues_task_idx ON queen.queues USING btree (tenant_id, task) WHERE (task <> ''::text);
 CREATE INDEX queues_tenant_id_feed_queue_idx ON queen.queues USING btree (tenant_id, feed_queue) WHERE ((feed_queue <> ''::text) AND (deleted_at IS NULL));
 CREATE UNIQUE INDEX queues_tenant_id_name_key ON queen.queues USING btree (tenant_id, name) WHERE (deleted_at IS NULL);
