@@ -126,6 +126,22 @@ func TestSpawnRecognizesItemsWhoseTaskHasGainedAKey(t *testing.T) {
 	require.Len(t, childrenOf(ts, reference), 3)
 }
 
+func TestSpawnTellsEqualIDsApartByTheirComputedKeys(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	reference, m := startJob(ts)
+	ts.Exec(`SELECT queen.define_job_queue_v1('child', '{"jobs": {"needsPartition": true}}')`)
+	const spawn = `,"name":"parts","queue":"child","position":0,"jobs":`
+	const first, second = `{"payload":1,"transactionId":"reminder","partition":"a"}`, `{"payload":2,"transactionId":"reminder","partition":"b"}`
+	apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+"["+first+"]"))
+	for _, jobs := range []string{second, second + "," + first} {
+		ackJob(ts, m, `"status":"retry"`)
+		m = ts.Take("q", "").Messages[0]
+		apitest.DecodeOK[wire.SpawnResponse](t, postJournal(ts, "spawn", m, spawn+"["+jobs+"]"))
+		require.Len(t, childrenOf(ts, reference), 2, jobs)
+	}
+}
+
 func TestJournalOfAnEncryptedQueue(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithKeys(strings.Repeat("ab", 32), ""))

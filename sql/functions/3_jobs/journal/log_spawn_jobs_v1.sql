@@ -59,7 +59,7 @@ BEGIN
         v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(j.tenant_id, p_queue) ? 'needsPartition';
         v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options), NULL, 1000);
         SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs
-        FROM queen._new_items(s, queen._item_identities(s, p_items, p_keyless_items, v_computes_keys)) n;
+        FROM queen._new_items(s, queen._item_identities(s, p_items, p_keyless_items, v_computes_keys, p_options)) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP
             v_jobs[i].item := i;
         END LOOP;

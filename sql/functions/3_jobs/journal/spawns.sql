@@ -102,27 +102,35 @@ END $$;
  *
  * A key that the caller gives to a job tells it from an otherwise equal one. A key that the task computes does not, and a deployment
  * can add, change or remove it between two passes. So a job first matches a child with its key, and then one that is recorded
- * without a key. A new one is recorded without its key if p_computes_keys.
+ * without a key. A new one is recorded without its key if p_computes_keys, unless p_options gives it an id of its own. Its identity
+ * then lacks the payload, so only the key tells the jobs of two customers with the same id apart.
  */
-CREATE OR REPLACE FUNCTION queen._item_identities(s queen.job_spawns, p_items text[], p_keyless text[], p_computes_keys boolean)
-RETURNS text[]
+CREATE OR REPLACE FUNCTION queen._item_identities(s queen.job_spawns, p_items text[], p_keyless text[], p_computes_keys boolean,
+    p_options jsonb) RETURNS text[]
 LANGUAGE plpgsql STABLE
 SET enable_sort = on AS $$
+DECLARE
+    v_new text[] := p_items; -- the identity of each job if it is new
 BEGIN
     IF (p_items <> p_keyless) IS NOT TRUE THEN
         RETURN p_items;
-    ELSIF s.pass = 1 THEN
-        RETURN CASE WHEN p_computes_keys THEN p_keyless ELSE p_items END;
+    ELSIF p_computes_keys THEN
+        v_new := ARRAY(
+            SELECT CASE WHEN o.value ->> 'transactionId' <> '' AND NOT o.value ? 'generatedId' THEN o.item ELSE o.keyless END
+            FROM ROWS FROM (jsonb_array_elements(p_options), unnest(p_items), unnest(p_keyless)) o (value, item, keyless));
+    END IF;
+    IF s.pass = 1 THEN
+        RETURN v_new;
     END IF;
     RETURN ARRAY(
         SELECT CASE WHEN j.is_matched THEN j.item
-            WHEN p_computes_keys OR row_number() OVER (PARTITION BY j.keyless COLLATE "C", j.is_matched ORDER BY j.item <> j.keyless, j.i)
+            WHEN row_number() OVER (PARTITION BY j.keyless COLLATE "C", j.is_matched ORDER BY j.item <> j.keyless, j.i)
                 <= queen._unmatched_children(s, j.keyless) THEN j.keyless
-            ELSE j.item END
+            ELSE j.if_new END
         FROM (
             SELECT u.*, u.item <> u.keyless
                 AND row_number() OVER (PARTITION BY u.item COLLATE "C" ORDER BY u.i) <= queen._unmatched_children(s, u.item) AS is_matched
-            FROM unnest(p_items, p_keyless) WITH ORDINALITY u (item, keyless, i)) j
+            FROM unnest(p_items, p_keyless, v_new) WITH ORDINALITY u (item, keyless, if_new, i)) j
         ORDER BY j.i);
 END $$;
 
