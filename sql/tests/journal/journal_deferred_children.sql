@@ -22,6 +22,18 @@ BEGIN
     PERFORM pg_temp.end_hook('trip'), pg_temp.is(pg_temp.phase(v_ref), 'canceled', 'trip');
 END $$;
 
+-- That includes the child of a task with one run for each key.
+DO $$
+DECLARE
+    v_ref text := pg_temp.start('sync', pg_temp.with_hook('sync'));
+BEGIN
+    PERFORM queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}');
+    PERFORM pg_temp.spawn('sync', 'latest', '{1}', '{"partition": "p"}'), pg_temp.take('latest'), pg_temp.await('sync', 'child_wait', 'parts');
+    PERFORM pg_temp.cancel_job(v_ref), pg_temp.is(pg_temp.hooks('sync'), '', 'sync'), pg_temp.is(pg_temp.told('latest', 1), 'deferred', 'latest');
+    PERFORM pg_temp.force(v_ref), pg_temp.settle(), pg_temp.is(pg_temp.told('latest', 1), 'interrupt', 'forced');
+    PERFORM pg_temp.end_job('latest', 1, 'failed');
+END $$;
+
 -- A job that completes all the same keeps its children.
 DO $$
 DECLARE

@@ -35,7 +35,8 @@ $$;
 -- Returns what a worker learns about a job that it holds: nothing, deferred or interrupt.
 CREATE FUNCTION pg_temp.told(p_queue text, p_n integer DEFAULT 0) RETURNS text LANGUAGE sql AS $$
     SELECT coalesce(min(CASE WHEN c.deferred THEN 'deferred' ELSE 'interrupt' END), 'nothing')
-    FROM held h, queen.log_list_canceled_v1(NULL, ARRAY[h.partition_id], ARRAY[h.at], ARRAY[h.at]) c WHERE h.queue = p_queue AND h.n = p_n
+    FROM held h, queen.log_list_canceled_v1(pg_temp.group_of(p_queue), ARRAY[h.partition_id], ARRAY[h.at], ARRAY[h.at]) c
+    WHERE h.queue = p_queue AND h.n = p_n
 $$;
 CREATE FUNCTION pg_temp.force(p_reference text) RETURNS text LANGUAGE sql AS $$
     SELECT j.state FROM queen.cancel_job_v2(p_reference, p_force => true) j

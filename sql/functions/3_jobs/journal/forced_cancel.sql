@@ -57,6 +57,9 @@ BEGIN
     INSERT INTO queen.job_checks (partition_id, "offset", name, item, cancels)
     SELECT DISTINCT child.partition_id, child."offset", child.name, child.item, true FROM queen.job_checks child
     WHERE child.partition_id = k.partition_id AND child."offset" = k."offset" AND (child.item > 0) IS TRUE
-      AND queen._is_canceled(child.watched_id, '__QUEUE_MODE__', child.watched_offset);
+      AND (
+        SELECT true FROM queen.log_cancellations x
+        WHERE x.partition_id = child.watched_id AND x."offset" = child.watched_offset AND x.consumer_group IN ('', '__QUEUE_MODE__', 'tasks')
+        LIMIT 1);
     INSERT INTO queen.job_checks (partition_id, "offset") VALUES (k.partition_id, k."offset");
 END $$;
