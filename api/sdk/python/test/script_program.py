@@ -101,7 +101,8 @@ class Run:
                 await self.tell(do=call["do"], name=call.get("name"), error=kind_of(error))
             else:
                 if "name" in call and call["do"] != "ask":
-                    await self.tell(do=call["do"], name=call["name"], value=value)
+                    told = value.isoformat() if isinstance(value, datetime) else value
+                    await self.tell(do=call["do"], name=call["name"], value=told)
         return value
 
     def body(self, calls: list[Call], connection: Any = None) -> Any:
@@ -119,7 +120,9 @@ class Run:
 
     async def execute(self, call: Call) -> Any:
         name, value, calls = call.get("name", ""), call.get("value"), call.get("calls", [])
-        limit = call.get("retryLimit")
+        options = {"retry_limit": call.get("retryLimit")}
+        if calls and calls[-1]["do"] == "time":
+            options["result_type"] = datetime
         match call["do"]:
             case "value":
                 return value
@@ -140,9 +143,9 @@ class Run:
             case "together":
                 return await self.together(calls)
             case "step":
-                return await self.use(regent, "step", name, lambda: self.body(calls), retry_limit=limit)
+                return await self.use(regent, "step", name, lambda: self.body(calls), **options)
             case "transaction":
-                options = {"transaction": self.transaction, "retry_limit": limit}
+                options["transaction"] = self.transaction
                 return await self.use(regent, "step", name, lambda c: self.body(calls, c), **options)
             case "key":
                 return regent.step_key()
