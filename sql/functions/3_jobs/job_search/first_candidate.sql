@@ -1,6 +1,6 @@
 /*
  * Returns the first offset from p_low upward, or from p_high downward, that may have one of p_states, or NULL. It need
- * not have one, but those before it do not. Of the finished states, only dead_letter or completed alone can be searched upward.
+ * not have one, but those before it do not. Upward, p_states are all unfinished or all finished.
  *
  * Bounds:    a few index lookups, or 20,000 open messages; examined is their number. As _first_canceling.
  */
@@ -62,10 +62,8 @@ BEGIN
             WHERE m.wanted OR m.is_last LIMIT 1;
         END IF;
         at := coalesce(at, greatest(p_low, c.committed + 1));
-    ELSIF p_step = 1 AND p_states = '{completed}' THEN
-        at := CASE WHEN greatest(p_low, h.log_start) <= c.committed THEN greatest(p_low, h.log_start) END;
     ELSIF p_step = 1 THEN
-        at := (SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" >= p_low ORDER BY d."offset" LIMIT 1);
+        at := queen._first_finished(p_states, h, c, p_low, p_high);
     ELSIF 'completed' = ANY (p_states) AND p_high BETWEEN h.log_start AND v_finished THEN
         at := p_high;
     ELSE
@@ -90,4 +88,60 @@ BEGIN
         at := least(at * p_step, queen._first_canceling(h, c, p_low, p_high, p_step, p_now) * p_step) * p_step;
     END IF;
     examined := coalesce(examined, 0);
+END $$;
+
+-- The part of _first_candidate for finished states upward. The result can be above p_high.
+CREATE OR REPLACE FUNCTION queen._first_finished(p_states text[], h queen.partition_head, c queen.log_consumers, p_low bigint, p_high bigint)
+RETURNS bigint
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_stored bigint := greatest(p_low, h.log_start);
+    v_first bigint;
+BEGIN
+    IF 'completed' = ANY (p_states) THEN
+        IF h.removed_frames > 0 THEN
+            v_stored := coalesce((SELECT s.end_offset + 1 FROM queen._segment_at(h.id, v_stored) s WHERE s.frames = 0), v_stored);
+        END IF;
+        v_first := CASE WHEN v_stored <= c.committed THEN v_stored END;
+        IF v_first = p_low THEN
+            RETURN v_first;
+        END IF;
+    END IF;
+    IF 'dead_letter' = ANY (p_states) THEN
+        v_first := least(v_first,
+            (SELECT d."offset" FROM queen.log_dlq d WHERE d.partition_id = h.id AND d."offset" >= p_low ORDER BY d."offset" LIMIT 1));
+    END IF;
+    IF 'canceled' = ANY (p_states) THEN
+        v_first := least(v_first, lower(c.sought_past * queen._offsets(p_low, p_high)), (
+            SELECT x."offset" FROM queen.log_cancellations x WHERE x.partition_id = h.id AND x."offset" >= p_low
+            ORDER BY x."offset" LIMIT 1));
+    END IF;
+    -- The messages that a conflating group has replaced share the dead letter of a later one, and have only an outcome.
+    IF 'canceled' = ANY (p_states) OR 'dead_letter' = ANY (p_states) AND v_first > p_low AND queen._conflates(h.queue_id, c.consumer_group) THEN
+        v_first := least(v_first, (
+            SELECT greatest(p_low, coalesce(o.first_offset, o."offset")) FROM queen.log_outcomes o
+            WHERE o.partition_id = h.id AND o.consumer_group = c.consumer_group AND o."offset" >= p_low AND o.state <> 'completed'
+            ORDER BY o."offset" LIMIT 1));
+    END IF;
+    RETURN v_first;
+END $$;
+
+-- Does what _first_candidate does upward, for an export, whose states can be of both kinds.
+CREATE OR REPLACE FUNCTION queen._first_to_export(
+    f queen._job_filter, p_states text[], h queen.partition_head, c queen.log_consumers, p_left int8multirange,
+    OUT at bigint, OUT examined integer
+)
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_unfinished text[] := ARRAY(SELECT s FROM unnest(p_states) s WHERE s IN ('pending', 'running', 'retrying'));
+BEGIN
+    at := queen._first_finished(p_states, h, c, lower(p_left), upper(p_left) - 1);
+    at := CASE WHEN at < upper(p_left) THEN at END;
+    examined := 0;
+    p_left := p_left * int8multirange(int8range(NULL, at));
+    IF v_unfinished <> '{}' AND NOT isempty(p_left) THEN
+        SELECT least(_first_to_export.at, u.at), u.examined INTO at, examined
+        FROM (SELECT p_left * queen._possible_offsets(f, v_unfinished, h, c) OFFSET 0) o (offsets),
+            queen._first_candidate(v_unfinished, h, c, lower(o.offsets), upper(o.offsets) - 1, 1, f.as_of) u;
+    END IF;
 END $$;

@@ -122,13 +122,13 @@ BEGIN
     f.returns_payloads := true;
     f.max_jobs := 500;
     f.budget := 10000;
-    v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, (queen._parse_job_cursor('export', p_after)).start) s);
+    v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, (queen._parse_job_cursor('job export', p_after)).start) s);
     records := ARRAY(
         SELECT queen._exported_job(j.job)::json
         FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
         ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C", j.at);
     IF v_runs[cardinality(v_runs)].state IS NULL THEN
-        next := queen._job_cursor('export', v_runs[cardinality(v_runs)], NULL);
+        next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], NULL);
     END IF;
 END $$;
 

@@ -1,6 +1,6 @@
 /*
- * The part of _select_jobs for the group and queue of a position. p_states are all unfinished or all finished. The last
- * row is a position, without a name if the queue has ended.
+ * The part of _select_jobs for the group and queue of a position. Except in an export, p_states are all unfinished or all finished.
+ * The last row is a position, without a name if the queue has ended.
  */
 CREATE OR REPLACE FUNCTION queen._select_in_queue(f queen._job_filter, p_states text[], r_from queen._job_run)
 RETURNS SETOF queen._job_run
@@ -35,7 +35,7 @@ BEGIN
             SELECT v_may_defer AND (SELECT true FROM queen._deferred_messages(h) LIMIT 1) IS TRUE OFFSET 0) canceling (has_deferred)
         LEFT JOIN LATERAL (
             SELECT * FROM (SELECT * FROM queen._few_jobs(f, p_states, h, k.cursor, r_from.consumer_group, r_subscription) OFFSET 0) x
-            WHERE f.purpose <> 'list' AND p_states <> '{completed}' AND h.removed_frames = 0
+            WHERE f.purpose <> 'list' AND (p_states = '{dead_letter}' OR p_states <@ '{pending,running,retrying}') AND h.removed_frames = 0
               AND NOT canceling.has_deferred AND NOT (v_may_expire AND (k.cursor).attempt_offset IS NOT NULL)
               AND h.head_stamp < least(f.to_at, f.arrived_before) OFFSET 0) few ON true
         LEFT JOIN LATERAL (

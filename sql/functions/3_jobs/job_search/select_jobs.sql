@@ -5,6 +5,7 @@
 /*
  * Returns the runs of jobs that match a filter from a position on. If more may follow, the last row is their position.
  * All unfinished states are found in one pass, so a job that changes between two calls is neither missed nor repeated.
+ * An export finds the finished ones in that pass too, so that it keeps the order of a partition.
  * For the purpose change, all runs are timers, or have the same queue and group.
  *
  * Isolation: any; all reads use one snapshot.
@@ -34,7 +35,7 @@ BEGIN
     END IF;
     FOR v_phase IN greatest(r_from.phase, 2)..3 LOOP
         v_states := ARRAY(SELECT s FROM unnest(f.states) s
-            WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying')) = (v_phase = 2));
+            WHERE s <> 'scheduled' AND (s IN ('pending', 'running', 'retrying') OR f.purpose = 'export') = (v_phase = 2));
         CONTINUE WHEN v_states = '{}' AND (v_phase = 2 AND f.follows_timers) IS NOT TRUE;
         IF v_phase > r_from.phase THEN
             r_from := queen._job_position(v_phase, '', NULL);

@@ -36,6 +36,9 @@ BEGIN
            OR r.state = 'dead_letter' AND f.arrived_before IS NOT NULL THEN
             r.offsets := queen._with_error_and_end(f, h.id, c, p_group, r.state, r.offsets);
         END IF;
+        IF f.purpose = 'export' AND f.from_at IS NOT NULL AND r.state IN ('pending', 'running', 'retrying') THEN
+            r.offsets := r.offsets * queen._offsets_since(h, f.from_at); -- its windows also cover older jobs, which may have finished since
+        END IF;
         IF r.state = 'retrying' AND f.postponed THEN
             r.offsets := queen._postponed_offsets(h.id, p_group, r.offsets, f.as_of);
         ELSIF r.state = 'retrying' AND NOT f.postponed THEN

@@ -58,11 +58,16 @@ CREATE OR REPLACE FUNCTION queen._next_window(
 )
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
-    r_first record := queen._first_candidate(p_states, h, c, lower(p_left), upper(p_left) - 1, p_step, f.as_of);
+    r_first record;
     v_weight integer := 1 + queen._filters_payloads(f)::integer + (num_nonnulls(f.error, f.from_at, f.to_at) > 0)::integer;
     v_width integer := CASE WHEN v_weight > 1 THEN 1000 ELSE least(greatest(f.max_jobs + 1, 100), 1000) END;
     r_size record;
 BEGIN
+    IF f.purpose = 'export' THEN
+        r_first := queen._first_to_export(f, p_states, h, c, p_left);
+    ELSE
+        r_first := queen._first_candidate(p_states, h, c, lower(p_left), upper(p_left) - 1, p_step, f.as_of);
+    END IF;
     cost := 5 + r_first.examined / 10;
     rest := '{}';
     IF r_first.at IS NULL THEN
