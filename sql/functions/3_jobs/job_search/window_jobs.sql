@@ -36,6 +36,12 @@ BEGIN
            OR r.state = 'dead_letter' AND f.arrived_before IS NOT NULL THEN
             r.offsets := queen._with_error_and_end(f, h.id, c, p_group, r.state, r.offsets);
         END IF;
+        -- A job that another has replaced is listed with that one's dead letter, and has none to act on.
+        IF r.state = 'dead_letter' AND f.purpose IN ('count', 'change') AND queen._conflates(h.queue_id, p_group) THEN
+            r.offsets := r.offsets * (
+                SELECT coalesce(range_agg(queen._just(d."offset")), '{}') FROM queen.log_dlq d
+                WHERE d.partition_id = h.id AND d."offset" BETWEEN p_low AND p_high AND d.consumer_group = p_group);
+        END IF;
         IF f.purpose = 'export' AND f.from_at IS NOT NULL AND r.state IN ('pending', 'running', 'retrying') THEN
             r.offsets := r.offsets * queen._offsets_since(h, f.from_at); -- its windows also cover older jobs, which may have finished since
         END IF;
