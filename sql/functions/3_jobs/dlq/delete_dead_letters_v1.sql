@@ -17,7 +17,6 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue);
 BEGIN
     PERFORM queen._require_read_committed();
     IF p_queue IS NULL THEN
@@ -27,9 +26,8 @@ BEGIN
     END IF;
     RETURN queen._delete_dead_letters(ARRAY(
         SELECT d.id
-        FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group,
-            NULL, NULL, NULL, NULL, NULL) d
-        LIMIT least(p_max_rows, 10000)));
+        FROM queen._dead_letter_page(v_tenant, p_queue, least(p_max_rows, 10000), p_newest_first => false,
+            p_consumer_group => p_consumer_group) d));
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letters_v1(text, text, integer, uuid) IS
 'Deletes a batch of dead letters of a queue or consumer group and returns the count. Repeat until the count is less '

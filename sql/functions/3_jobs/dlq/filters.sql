@@ -1,29 +1,34 @@
--- Returns the dead letters that match all non-NULL filters. The function is inlined. Signatures are expensive, so
--- callers compare them after sorting and stop at the end of a page. p_queue_id is the result of _dead_letter_queue;
--- callers pass it as a variable to a custom plan. A message that has failed again after a redrive also matches its first id.
-CREATE OR REPLACE FUNCTION queen._matching_dead_letters(
+-- Returns the dead letters that match all non-NULL filters. The function is inlined. p_scope is the result of _dead_letter_scope;
+-- callers pass it as a variable to a custom plan, which leaves one branch of each CASE. A message that has failed again after a
+-- redrive also matches its first id.
+CREATE OR REPLACE FUNCTION queen._filtered_dead_letters(
     p_tenant_id uuid,
-    p_queue text,
-    p_queue_id uuid,
+    p_scope uuid,
     p_consumer_group text,
     p_partition text,
     p_transaction_id text,
     p_error text,
     p_from timestamptz,
-    p_to timestamptz
-) RETURNS SETOF queen.dead_letter_row
+    p_to timestamptz,
+    p_signature text
+) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer, scope uuid)
 LANGUAGE sql STABLE AS $$
-    SELECT d.*
-    FROM queen._dead_letters(p_tenant_id, p_queue_id) d
-    WHERE (p_queue IS NULL OR p_queue_id IS NOT NULL OR d.queue = p_queue COLLATE "C")
+    SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload),
+        CASE WHEN p_scope IS NULL THEN NULL WHEN p_partition IS NULL THEN d.queue_id ELSE d.partition_id END
+    FROM queen.log_dlq d
+    -- Unlike an equality, ANY leaves the column in the sort order, which only the intended index then has.
+    WHERE CASE WHEN p_scope IS NULL THEN (
+                d.queue_id IN (SELECT q.id FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL)) IS TRUE
+                AND (p_partition IS NULL OR (SELECT p.name FROM queen.log_partitions p WHERE p.id = d.partition_id) = p_partition COLLATE "C")
+            WHEN p_partition IS NULL THEN d.queue_id = ANY (ARRAY[p_scope])
+            ELSE d.partition_id = ANY (ARRAY[p_scope]) AND d.failed_at > '-infinity' END
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
-      AND (p_partition IS NULL OR d.partition = p_partition COLLATE "C")
-      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C" OR starts_with(d.transaction_id, 'dlq:') AND (
-          SELECT x.headers::json ->> 'regent-original-transaction-id' FROM queen.log_dlq x WHERE x.id = d.id)
-              = p_transaction_id COLLATE "C")
+      AND (p_transaction_id IS NULL OR d.transaction_id = p_transaction_id COLLATE "C" OR starts_with(d.transaction_id, 'dlq:')
+          AND d.headers::json ->> 'regent-original-transaction-id' = p_transaction_id COLLATE "C")
       AND (p_error IS NULL OR queen._error_contains(d.error, p_error))
       AND (p_from IS NULL OR d.failed_at >= p_from)
       AND (p_to IS NULL OR d.failed_at < p_to)
+      AND (p_signature IS NULL OR queen._has_cause(d.error, p_signature))
 $$;
 
 /*
@@ -59,35 +64,46 @@ LANGUAGE sql IMMUTABLE AS $$
         THEN queen._dead_letter_cause(p_error) = p_signature ELSE false END
 $$;
 
--- Selects the next dead letters of a redrive or purge, oldest first.
-CREATE OR REPLACE FUNCTION queen._dead_letter_batch(
+/*
+ * Selects the matching dead letters that follow a position, in the order of their failure or its reverse. It reads one index in
+ * order and joins nothing, so its plan does not depend on statistics.
+ *
+ * Bounds:    p_max_rows rows, plus the rows that the filters skip.
+ */
+CREATE OR REPLACE FUNCTION queen._dead_letter_page(
     p_tenant_id uuid,
     p_queue text,
-    p_queue_id uuid,
-    p_consumer_group text,
-    p_partition text,
-    p_transaction_id text,
-    p_error text,
-    p_from timestamptz,
-    p_to timestamptz,
-    p_signature text,
-    p_after_failed_at timestamptz,
-    p_after_id uuid,
-    p_max_rows integer
+    p_max_rows bigint,
+    p_newest_first boolean,
+    p_consumer_group text DEFAULT NULL,
+    p_partition text DEFAULT NULL,
+    p_transaction_id text DEFAULT NULL,
+    p_error text DEFAULT NULL,
+    p_from timestamptz DEFAULT NULL,
+    p_to timestamptz DEFAULT NULL,
+    p_signature text DEFAULT NULL,
+    p_after_failed_at timestamptz DEFAULT NULL,
+    p_after_id uuid DEFAULT NULL
 ) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer)
-LANGUAGE sql STABLE AS $$
-    SELECT o.id, o.partition_id, o.failed_at, o.bytes
-    FROM (
-        SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload) AS bytes, d.error
-        FROM queen._matching_dead_letters(
-            p_tenant_id, p_queue, p_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
-        WHERE p_after_failed_at IS NULL
-           OR (d.failed_at, d.id) > (p_after_failed_at, coalesce(p_after_id, '00000000-0000-0000-0000-000000000000'))
-        ORDER BY d.failed_at, d.id
-        LIMIT CASE WHEN p_signature IS NULL THEN least(p_max_rows, 1000) END -- so that it is planned for one batch
-        OFFSET 0
-    ) o
-    WHERE p_signature IS NULL OR queen._has_cause(o.error, p_signature)
-    ORDER BY o.failed_at, o.id
-    LIMIT least(p_max_rows, 1000)
-$$;
+LANGUAGE plpgsql STABLE ROWS 100 AS $$
+DECLARE
+    v_scope uuid := queen._dead_letter_scope(p_tenant_id, p_queue, p_partition);
+    v_after_id uuid := coalesce(p_after_id, '00000000-0000-0000-0000-000000000000');
+BEGIN
+    -- An index scan might start at the filter's time instead of the row comparison, so the position's time is a bound of its own.
+    IF p_newest_first THEN
+        RETURN QUERY
+        SELECT d.id, d.partition_id, d.failed_at, d.bytes
+        FROM queen._filtered_dead_letters(
+            p_tenant_id, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        WHERE p_after_failed_at IS NULL OR d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id)
+        ORDER BY d.scope DESC, d.failed_at DESC, d.id DESC LIMIT p_max_rows;
+    ELSE
+        RETURN QUERY
+        SELECT d.id, d.partition_id, d.failed_at, d.bytes
+        FROM queen._filtered_dead_letters(
+            p_tenant_id, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        WHERE p_after_failed_at IS NULL OR d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id)
+        ORDER BY d.scope, d.failed_at, d.id LIMIT p_max_rows;
+    END IF;
+END $$;

@@ -15,15 +15,15 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue);
 BEGIN
     PERFORM queen._check_page(p_limit, p_offset);
     RETURN QUERY
     SELECT d.*
-    FROM queen._matching_dead_letters(v_tenant, p_queue, v_queue_id, p_consumer_group, NULL, NULL, NULL, NULL, NULL) d
-    ORDER BY d.failed_at DESC, d.id DESC
-    LIMIT least(p_limit, 1000)
-    OFFSET p_offset;
+    FROM queen._dead_letter_page(v_tenant, p_queue, p_offset::bigint + least(p_limit, 1000), p_newest_first => true,
+        p_consumer_group => p_consumer_group) WITH ORDINALITY b
+    CROSS JOIN LATERAL queen._dead_letter(v_tenant, b.id) d
+    WHERE b.ordinality > p_offset
+    ORDER BY b.ordinality;
 END $$;
 COMMENT ON FUNCTION queen.list_dead_letters_v1(text, text, integer, integer, uuid) IS
 'Returns dead letters, newest first, optionally for one queue or group. Each row includes the group, the error and '

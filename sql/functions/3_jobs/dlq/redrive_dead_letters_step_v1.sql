@@ -27,13 +27,9 @@ CREATE OR REPLACE FUNCTION queen.redrive_dead_letters_step_v1(
     p_only_group boolean DEFAULT NULL
 ) RETURNS SETOF queen.replay_row
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
-SET search_path = queen, pg_catalog, pg_temp
-SET plan_cache_mode = force_custom_plan
-SET enable_seqscan = on
-AS $$
+SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
     v_only_group boolean := coalesce(p_only_group, true);
     v_ids uuid[];
     v_partition_ids uuid[];
@@ -52,14 +48,12 @@ BEGIN
     INTO v_ids, v_partition_ids, v_times
     FROM (
         SELECT c.*, row_number() OVER w AS ord, sum(c.bytes) OVER w AS total
-        FROM queen._dead_letter_batch(v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id,
-            p_error, p_from, p_to, p_signature, p_after_failed_at, p_after_id, p_max_rows) c
+        FROM queen._dead_letter_page(v_tenant, p_queue, least(p_max_rows, 1000), p_newest_first => false, p_consumer_group => p_consumer_group,
+            p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
+            p_signature => p_signature, p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) c
         WINDOW w AS (ORDER BY c.failed_at, c.id)
     ) x
     WHERE x.ord = 1 OR coalesce(x.total, 0) <= 4194304;
-
-    -- Only the selection above benefits from a custom plan. The pushes below are expensive to plan.
-    PERFORM set_config('plan_cache_mode', 'force_generic_plan', true), set_config('enable_seqscan', 'off', true);
     v_rows := ARRAY(SELECT r FROM queen._redrive_dead_letters(v_ids, v_partition_ids, p_dry_run, v_only_group) r);
     -- Return failed_at as selected above even if the row has since been deleted, because the caller continues from
     -- it.
@@ -134,9 +128,9 @@ BEGIN
                coalesce(queen._letter_error(l, q.encryption_enabled),
                    queen._only_group_error(p.id, queen._only_group(l, p_only_group))) AS replay_error
         FROM queen.log_dlq l
-        JOIN queen.log_partitions p ON p.id = l.partition_id
-        JOIN queen.queues q ON q.id = p.queue_id AND q.deleted_at IS NULL
-        WHERE l.id = u.id
+        CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = l.partition_id OFFSET 0) p
+        CROSS JOIN LATERAL (SELECT * FROM queen.queues x WHERE x.id = p.queue_id OFFSET 0) q
+        WHERE l.id = u.id AND q.deleted_at IS NULL
         OFFSET 0 -- one key lookup per id
     ) d ON true
     CROSS JOIN LATERAL (

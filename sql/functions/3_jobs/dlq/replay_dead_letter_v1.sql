@@ -35,7 +35,7 @@ BEGIN
     IF p_sealed_payload IS NOT NULL AND queen._replay_error(p_sealed_payload, true) IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'p_sealed_payload must be an envelope', 'p_sealed_payload');
     END IF;
-    SELECT d.* INTO r_from FROM queen._dead_letters(v_tenant) d WHERE d.id = p_id;
+    SELECT d.* INTO r_from FROM queen._dead_letter(v_tenant, p_id) d;
     IF r_from.id IS NOT NULL THEN
         r_to := queen._replay_target(p_id, r_from.partition_id, p_queue, p_partition, v_tenant);
         PERFORM queen._check_replay_rules(p_id, v_tenant, r_to.queue, r_to.partition_id) WHERE r_to.queue <> r_from.queue;

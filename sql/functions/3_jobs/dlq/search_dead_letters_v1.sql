@@ -23,26 +23,18 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
 BEGIN
     PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     IF coalesce(p_max_rows, 0) < 1 THEN
         PERFORM queen._raise('QN400', 'p_max_rows must be at least 1', 'p_max_rows');
     END IF;
     RETURN QUERY
-    SELECT o.*
-    FROM (
-        SELECT d.*
-        FROM queen._matching_dead_letters(
-            v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
-        WHERE p_after_failed_at IS NULL OR (d.failed_at, d.id) < (p_after_failed_at, p_after_id)
-        ORDER BY d.failed_at DESC, d.id DESC
-        LIMIT CASE WHEN p_signature IS NULL THEN p_max_rows END -- so that it is planned for one page
-        OFFSET 0
-    ) o
-    WHERE p_signature IS NULL OR queen._has_cause(o.error, p_signature)
-    ORDER BY o.failed_at DESC, o.id DESC
-    LIMIT p_max_rows;
+    SELECT d.*
+    FROM queen._dead_letter_page(v_tenant, p_queue, p_max_rows, p_newest_first => true, p_consumer_group => p_consumer_group,
+        p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
+        p_signature => p_signature, p_after_failed_at => p_after_failed_at, p_after_id => p_after_id) WITH ORDINALITY b
+    CROSS JOIN LATERAL queen._dead_letter(v_tenant, b.id) d
+    ORDER BY b.ordinality;
 END $$;
 COMMENT ON FUNCTION queen.search_dead_letters_v1(text, text, text, text, text, timestamptz, timestamptz, text, integer,
     timestamptz, uuid, uuid) IS

@@ -18,17 +18,19 @@ LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_queue_id uuid := queen._dead_letter_queue(v_tenant, p_queue, p_partition);
+    v_scope uuid := queen._dead_letter_scope(v_tenant, p_queue, p_partition);
 BEGIN
     PERFORM queen._check_error_filter(v_tenant, p_queue, p_error);
     RETURN (
-        WITH matching AS NOT MATERIALIZED (
-            SELECT d.id, d.queue, d.error, d.failed_at
-            FROM queen._matching_dead_letters(
-                v_tenant, p_queue, v_queue_id, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to) d
-            WHERE p_signature IS NULL OR queen._has_cause(d.error, p_signature)
+        WITH sample AS MATERIALIZED (
+            SELECT b.id, b.failed_at, d.queue, d.error
+            FROM queen._dead_letter_page(v_tenant, p_queue, 10000, p_newest_first => true, p_consumer_group => p_consumer_group,
+                p_partition => p_partition, p_transaction_id => p_transaction_id, p_error => p_error, p_from => p_from, p_to => p_to,
+                p_signature => p_signature) b
+            CROSS JOIN LATERAL (
+                SELECT (SELECT q.name FROM queen.queues q WHERE q.id = x.queue_id) AS queue, x.error
+                FROM queen.log_dlq x WHERE x.id = b.id OFFSET 0) d
         ),
-        sample AS MATERIALIZED (SELECT * FROM matching m ORDER BY m.failed_at DESC LIMIT 10000),
         cause AS (
             SELECT queen._dead_letter_cause(s.error) COLLATE "C" AS signature, count(*) AS n,
                 array_agg(DISTINCT s.queue COLLATE "C") AS queues, min(s.failed_at) AS first, max(s.failed_at) AS last,
@@ -38,15 +40,9 @@ BEGIN
         )
         SELECT json_build_object(
             'at', queen._utc(queen._clamp_time(least(p_to, statement_timestamp()))),
-            'total', CASE WHEN t.n < 10000 THEN t.n
-                -- Without these filters the partitions need not be joined, of which there may be many more.
-                WHEN num_nonnulls(p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) = 0 THEN (
-                    SELECT count(*) FROM queen.log_dlq d
-                    WHERE (v_queue_id IS NULL OR d.queue_id = v_queue_id)
-                      AND d.queue_id IN (
-                          SELECT q.id FROM queen.queues q
-                          WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL AND (p_queue IS NULL OR q.name = p_queue COLLATE "C")))
-                ELSE (SELECT count(*) FROM matching) END,
+            'total', CASE WHEN t.n < 10000 THEN t.n ELSE (
+                SELECT count(*) FROM queen._filtered_dead_letters(
+                    v_tenant, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature)) END,
             'sampled', t.n,
             'caught', l.caught,
             'needRewind', l.unrewound,

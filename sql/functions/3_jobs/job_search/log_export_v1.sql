@@ -59,17 +59,14 @@ BEGIN
     END IF;
 END $$;
 
--- The order is that of a redrive. Only an empty page ends the export. With stale statistics, a materialized join would compare
--- each dead letter with every partition.
+-- The order is that of a redrive. Only an empty page ends the export.
 CREATE OR REPLACE FUNCTION queen._export_dead_letters(
     p_tenant_id uuid, p_filter jsonb, p_to timestamptz, p_after text, OUT records json[], OUT next text
 )
-LANGUAGE plpgsql STABLE
-SET enable_material = off AS $$
+LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_max_bytes CONSTANT integer := 4 * 1024 * 1024;
     v_queue text := p_filter ->> 'queue';
-    v_queue_id uuid := queen._dead_letter_queue(p_tenant_id, v_queue, p_filter ->> 'partition');
     v_from timestamptz := queen._filter_time(p_filter, 'from');
     r_after record := queen._parse_page('dlq', '{dlq}', 1, p_after);
     v_bytes bigint := 0;
@@ -84,9 +81,10 @@ BEGIN
     -- A loop, so that no payload is read after the page is full.
     FOR r IN
         SELECT b.id, b.failed_at
-        FROM queen._dead_letter_batch(p_tenant_id, v_queue, v_queue_id, p_filter ->> 'consumerGroup', p_filter ->> 'partition',
-            p_filter ->> 'transactionId', p_filter ->> 'error', v_from, p_to, p_filter ->> 'signature',
-            r_after.name::timestamptz, r_after.subname::uuid, 500) b
+        FROM queen._dead_letter_page(p_tenant_id, v_queue, 500, p_newest_first => false, p_consumer_group => p_filter ->> 'consumerGroup',
+            p_partition => p_filter ->> 'partition', p_transaction_id => p_filter ->> 'transactionId', p_error => p_filter ->> 'error',
+            p_from => v_from, p_to => p_to, p_signature => p_filter ->> 'signature',
+            p_after_failed_at => r_after.name::timestamptz, p_after_id => r_after.subname::uuid) b
     LOOP
         v_record := queen._exported_dead_letter(r.id);
         records := records || v_record;
@@ -105,7 +103,7 @@ BEGIN
             'traceId', d.trace_id, 'producerSub', d.producer_sub, 'deadLetterId', d.id, 'consumerGroup', d.consumer_group,
             'errorMessage', d.error, 'stack', d.stack, 'retryCount', d.retry_count, 'failedAt', queen._utc_ms(d.failed_at),
             'payload', d.payload)
-        FROM queen.log_dlq d JOIN queen.log_partitions p ON p.id = d.partition_id
+        FROM queen.log_dlq d CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = d.partition_id OFFSET 0) p
         WHERE d.id = p_id);
 END $$;
 

@@ -48,10 +48,9 @@ BEGIN
         SELECT d.id, CASE WHEN d.failed_at < r.started_at AND p_offset >= r_part.log_start THEN r.last_error ELSE d.error END,
             coalesce(r.attempts, d.retry_count + 1), coalesce(r.finished_at, d.failed_at)
         INTO r.dead_letter_id, r.last_error, r.attempts, r.finished_at
-        FROM (
-            SELECT * FROM queen.log_dlq x
-            WHERE x.partition_id = r_part.id AND x."offset" IN (p_offset, r.replaced_by) AND x.consumer_group = p_group
-            OFFSET 0 -- or the order would select the index that reads all dead letters of the partition
+        FROM (VALUES (p_offset), (r.replaced_by)) o (at) CROSS JOIN LATERAL (
+            SELECT * FROM queen.log_dlq x WHERE x.partition_id = r_part.id AND x."offset" = o.at AND x.consumer_group = p_group
+            OFFSET 0 -- a list of offsets could become a filter on all dead letters of the partition
         ) d
         ORDER BY d.failed_at DESC LIMIT 1;
     ELSIF r.state IN ('canceled', 'skipped') AND r.expires_at <= coalesce(r.finished_at, p_now)

@@ -95,9 +95,9 @@ LANGUAGE sql STABLE AS $$
     FROM (SELECT) one
     LEFT JOIN queen._job_outcome_at(p_partition_id, p_group, p_offset) e ON true
     LEFT JOIN LATERAL (
-        SELECT * FROM (
+        SELECT l.* FROM (VALUES (p_offset), (e.replaced_by)) o (at) CROSS JOIN LATERAL (
             SELECT x.retry_count, x.failed_at, x.error FROM queen.log_dlq x
-            WHERE x.partition_id = p_partition_id AND x."offset" IN (p_offset, e.replaced_by) AND x.consumer_group = p_group OFFSET 0) l
+            WHERE x.partition_id = p_partition_id AND x."offset" = o.at AND x.consumer_group = p_group OFFSET 0) l
         ORDER BY l.failed_at DESC LIMIT 1) d ON true
 $$;
 

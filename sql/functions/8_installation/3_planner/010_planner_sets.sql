@@ -43,7 +43,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- partition.
         ('generic_plans', '{plan_cache_mode=force_generic_plan}', ARRAY[
             '_affected_jobs', '_changed_ranges', '_count_endings', '_count_open', '_count_open_backlog', '_count_range',
-            '_count_retrying', '_count_task', '_count_written', '_estimate_retrying', '_exported_dead_letter', '_first_open',
+            '_count_retrying', '_count_task', '_count_written', '_estimate_retrying', '_first_open',
             '_fold_attempts', '_has_open_lease', '_hash_row_versions', '_kv_execute', '_lag_limit', '_leased_cursors',
             '_limited_until', '_matching_offsets', '_message_states', '_open_cursor', '_push', '_queue_totals', '_ranked_ranges',
             '_ready_priorities', '_refresh_range', '_sample_partitions', '_scan_consumed', '_scan_sizes', '_stalled_since',
@@ -53,18 +53,17 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_cleanup_partitions_step_v1', 'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1',
             'log_get_stream_state_v1', 'log_list_canceled_v1', 'log_push_v1', 'log_reclaim_step_v1', 'log_replay_spool_v1',
             'log_restore_v1', 'log_search_messages_v1', 'log_touch_groups_v1', 'log_transaction_v2', 'pop_discovery_v1',
-            'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v1', 'replay_dead_letter_v1',
+            'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v1', 'redrive_dead_letters_step_v1', 'replay_dead_letter_v1',
             'retry_message_v1', 'schedule_v1', 'verify_partitions_v1']),
 
         -- Plans each call for its arguments, so that absent filters are removed and a prefix or position becomes an
         -- index range.
         ('custom_plans', '{plan_cache_mode=force_custom_plan}', ARRAY[
-            '_busy_cursors', '_count_groups', '_export_dead_letters', '_failing_cursors', '_repair_message_times',
-            '_state_with_prefix', '_task_states', 'count_timers_v1', 'delete_dead_letters_step_v1',
-            'delete_dead_letters_v1', 'get_message_series_v1', 'list_dead_letters_v1', 'list_group_stats_v1',
+            '_busy_cursors', '_count_groups', '_dead_letter_page', '_failing_cursors', '_repair_message_times',
+            '_state_with_prefix', '_task_states', 'count_timers_v1', 'get_message_series_v1', 'list_group_stats_v1',
             'list_messages_v1', 'list_partitions_v1', 'list_queue_stats_v1', 'list_schedules_v1', 'list_timers_v1',
             'log_purge_dead_letters_step_v1', 'log_refresh_retained_bytes_v1',
-            'log_retention_due_v1', 'log_sink_due_v1', 'log_walk_watermarks_step_v1', 'search_dead_letters_v1',
+            'log_retention_due_v1', 'log_sink_due_v1', 'log_walk_watermarks_step_v1',
             'summarize_dead_letters_v1']),
 
         -- Avoids sequential scans, which look cheap while a table is small. Statistics from a time with one queue
@@ -80,7 +79,7 @@ LANGUAGE sql IMMUTABLE AS $$
             '_searched_partitions', '_stalled_since', '_store_partition_controls', '_unfinished_partitions', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'enqueue_v2', 'get_message_v1', 'get_partition_liveness_v1',
             'get_retention_preview_v1', 'get_stream_state_v1', 'kv_delete_v1', 'kv_get_v1', 'kv_incr_v1', 'kv_put_if_v1',
-            'list_limited_partitions_v1', 'list_retention_status_v1', 'list_stream_partitions_v1', 'list_stream_queries_v1',
+            'list_dead_letters_v1', 'list_limited_partitions_v1', 'list_retention_status_v1', 'list_stream_partitions_v1', 'list_stream_queries_v1',
             'list_stream_state_v1', 'list_task_health_v1', 'list_task_metrics_v1', 'list_task_stats_v1', 'list_timer_queues_v1',
             'log_advance_compaction_step_v1', 'log_cleanup_partitions_step_v1', 'log_compact_due_v1', 'log_expire_kv_step_v1',
             'log_find_encrypted_v1', 'log_find_pushes_v2', 'log_get_key_hashing_v1', 'log_get_stream_state_v1',
@@ -89,8 +88,8 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_reclaim_step_v1', 'log_refresh_kv_usage_step_v1', 'log_replay_spool_v1', 'log_report_worker_v1',
             'log_request_announcements_v1', 'log_restore_v1', 'log_retention_due_v1', 'log_search_messages_v1',
             'log_seconds_until_timer_v1', 'log_touch_groups_v1', 'log_walk_watermarks_step_v1', 'push_many_v1', 'push_many_v2',
-            'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v2', 'replay_dead_letter_v1', 'retry_message_v1',
-            'verify_partitions_v1']),
+            'push_v1', 'push_v2', 'put_stream_state_v1', 'read_v2', 'redrive_dead_letters_step_v1', 'replay_dead_letter_v1',
+            'retry_message_v1', 'search_dead_letters_v1', 'summarize_dead_letters_v1', 'verify_partitions_v1']),
 
         -- A bitmap scan would read a whole range or queue before a limit applies.
         ('no_bitmaps', '{enable_bitmapscan=off}', ARRAY[
@@ -103,8 +102,8 @@ LANGUAGE sql IMMUTABLE AS $$
         -- _count_whole_queues, the estimated cost of rarely executed lookups would make the planner sort all
         -- partitions.
         ('index_order', '{enable_sort=off}', ARRAY[
-            '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written', '_dead_letter_queue',
-            '_expand_letters', '_expand_messages', '_expand_timers', '_export_dead_letters', '_find_hashed', '_find_stored',
+            '_changed_logs', '_changed_ranges', '_count_range', '_count_whole_queues', '_count_written', '_dead_letter_page', '_dead_letter_scope',
+            '_expand_letters', '_expand_messages', '_expand_timers', '_find_hashed', '_find_stored',
             '_first_open', '_has_functions', '_is_wide', '_kv_scan', '_matching_partitions', '_measure_kv_usage', '_message_marks',
             '_needs_steps', '_newest_partitions', '_next_check_at', '_partitions_before', '_push', '_push_job',
             '_queues_with_new_dead_letters', '_scan_consumed', '_search_partitions', '_searched_partitions', '_seek_partitions',
@@ -141,7 +140,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- Compiling a statement can take far longer than running it. A public function that disables a type of plan
         -- must also disable JIT, because using that type anyway makes the plan look costly enough to compile.
         ('no_jit', '{jit=off}', ARRAY[
-            '_configure_order', '_find_stored', '_hash_row_versions', '_measure_kv_usage', '_message_states', '_push', '_scan_consumed',
+            '_configure_order', '_dead_letter_page', '_find_stored', '_hash_row_versions', '_measure_kv_usage', '_message_states', '_push', '_scan_consumed',
             '_searched_partitions', '_start_wide_search', '_watermark_since',
             'continue_group_reset_v1', 'count_jobs_v1', 'count_timers_v1', 'delete_dead_letter_v1',
             'delete_dead_letters_step_v1', 'doctor_v1', 'enqueue_v2', 'get_consumer_group_v1', 'get_dead_letter_signatures_v1',
@@ -179,7 +178,7 @@ LANGUAGE sql IMMUTABLE AS $$
             'log_report_worker_v1', 'log_request_announcements_v1', 'log_restore_v1', 'log_retention_cutoffs_v1',
             'log_retention_due_v1', 'log_search_messages_v1', 'log_seconds_until_timer_v1', 'log_sink_due_v1', 'log_touch_groups_v1',
             'log_walk_watermarks_step_v1', 'message_mode_v1', 'push_many_v1', 'push_many_v2', 'push_v1', 'push_v2',
-            'put_stream_state_v1', 'read_v2', 'repair_clock_v1', 'repair_sequences_v1', 'replay_dead_letter_v1',
+            'put_stream_state_v1', 'read_v2', 'redrive_dead_letters_step_v1', 'repair_clock_v1', 'repair_sequences_v1', 'replay_dead_letter_v1',
             'retry_message_v1', 'search_dead_letters_v1', 'set_group_controls_v1',
             'summarize_dead_letters_v1', 'verify_orphans_v1', 'verify_partitions_v1', 'verify_v1'])
     ) s (name, settings, functions)
