@@ -19,6 +19,12 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.payloads('t', '{"state": "canceled"}'), '5', 'canceled');
     PERFORM pg_temp.is(pg_temp.payloads('t', '{"state": "completed,canceled", "to": "2200-01-01Z"}'), '1 2 3 4 5', 'with an end');
 
+    -- A filter on the error finds a canceled job by its own error, and not by that of the job that has run after it.
+    PERFORM queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}'), pg_temp.enqueue('latest', 1, pg_temp.times(3));
+    PERFORM queen.cancel_job_v1((pg_temp.job('latest', 2)).reference);
+    PERFORM pg_temp.take('latest'), pg_temp.fail('latest', 3, 'why', 'dlq');
+    PERFORM pg_temp.is(pg_temp.payloads('latest', '{"error": "why"}'), '1 3', 'replaced and canceled');
+
     PERFORM queen.define_job_queue_v1('pages', '{"ordered": true}');
     PERFORM queen.enqueue_many_v1('pages', ARRAY(SELECT to_json(generate_series(1, 600))), pg_temp.times(600));
     PERFORM pg_temp.take('pages', 550), pg_temp.end_job('pages', 550);

@@ -104,7 +104,11 @@ BEGIN
                     (SELECT s.created_at FROM queen._segment_at(p_partition_id, o.at) s)) AS ended_at,
                 CASE WHEN k.expired THEN queen._expiry_error(e.attempts)
                     WHEN d.failed_at IS NOT NULL THEN d.error
-                    WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error END AS error
+                    WHEN e.replaced_by IS NOT NULL OR o.at = coalesce(e.first_offset, e."offset") THEN e.last_error
+                    -- A canceled job has no outcome until its cursor has passed it.
+                    WHEN p_state = 'canceled' AND o.at > c.committed THEN queen._cursor_error(c, o.at,
+                        CASE WHEN c.lease_expires_at <= f.as_of AND queen._deliveries(c, o.at) > 0 THEN 'retrying' ELSE 'pending' END, f.as_of)
+                    END AS error
             FROM queen._each_offset(p_offsets) o
             LEFT JOIN LATERAL (
                 SELECT * FROM (
@@ -112,7 +116,9 @@ BEGIN
                     WHERE p_state = 'dead_letter' AND x.partition_id = p_partition_id AND x."offset" = o.at
                       AND x.consumer_group = p_group OFFSET 0) l
                 ORDER BY l.failed_at DESC LIMIT 1) d ON true
-            LEFT JOIN LATERAL (SELECT * FROM queen._outcome_at(p_partition_id, p_group, o.at) WHERE d.failed_at IS NULL OFFSET 0) e ON true
+            LEFT JOIN LATERAL (
+                SELECT * FROM queen._outcome_at(p_partition_id, p_group, o.at) x -- a canceled job does not share its replacement's
+                WHERE d.failed_at IS NULL AND (p_state = 'canceled' AND x.replaced_by <> o.at) IS NOT TRUE OFFSET 0) e ON true
             LEFT JOIN LATERAL (
                 SELECT coalesce(x.expires_at, x.canceled_at) AS ended_at, x.expires_at IS NOT NULL AS expired FROM queen.log_cancellations x
                 WHERE p_state = 'canceled' AND x.partition_id = p_partition_id AND x."offset" = o.at
