@@ -23,11 +23,12 @@ func TestBulkActionsReachWaitingConsumers(t *testing.T) {
 	require.Nil(t, jobOf(ts, reference).Why)
 	require.Equal(t, "backoff", jobOf(ts, reference+"?explain=true").Why.Cause)
 
-	preview := step("retry", `{"all":true,"error":"timeout","dryRun":true}`)
+	require.Zero(t, step("retry", `{"all":true,"error":"timeout"}`).Matched, "all means tasks")
+	preview := step("retry", `{"queue":"q","error":"timeout","dryRun":true}`)
 	require.Equal(t, []wire.JobStateCount{{Queue: "q", State: "retrying", Jobs: 1, Events: 1}}, preview.Queues)
 	require.Zero(t, preview.Changed)
 	for _, c := range []struct{ action, body, then string }{
-		{"retry", fmt.Sprintf(`{"all":true,"error":"timeout","before":%q}`, preview.Before), "dlq"},
+		{"retry", fmt.Sprintf(`{"queue":"q","error":"timeout","before":%q}`, preview.Before), "dlq"},
 		{"redrive", `{"queue":"q","from":"1h ago"}`, "retry"},
 	} {
 		waiting := ts.PopLater("/api/v1/pop/queue/q?consumerGroup=g&wait=true&timeout=60000")

@@ -40,7 +40,7 @@ const firstStep = "start:"
 func (b *jobBulk) addFlags(cmd *cobra.Command) {
 	b.add(cmd)
 	fl := cmd.Flags()
-	fl.BoolVar(&b.all, "all", false, "include every queue")
+	fl.BoolVar(&b.all, "all", false, "include every task, but no events")
 	fl.BoolVar(&b.dryRun, "dry-run", false, "count the matching jobs and change nothing")
 	fl.BoolVar(&b.yes, "yes", false, "confirm the action on all matching jobs")
 }
@@ -85,7 +85,7 @@ func (b *jobBulk) run(cmd *cobra.Command, c client.Client, format term.Format) e
 		return err
 	}
 	if (cmp.Or(b.Task, b.Queue) == "") != b.all {
-		return errors.New("give --task or --queue, or --all for every queue")
+		return errors.New("give --task or --queue, or --all for every task")
 	}
 	request := wire.JobStepRequest{JobFilter: filter, All: b.all, After: b.after, IncludeCaught: b.includeCaught, FromStep: b.fromStep,
 		ActionID: uuid.NewString()}

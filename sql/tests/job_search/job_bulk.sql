@@ -83,10 +83,13 @@ BEGIN
     PERFORM pg_temp.push('log', 2), pg_temp.ack('log', pg_temp.lease('log', 1), '1d');
     PERFORM pg_temp.is(pg_temp.bulk('redrive', '{"queue": "log"}'), '1 1 0 0', 'one group');
     PERFORM pg_temp.is(pg_temp.listed('{"consumerGroup": "h", "state": "pending"}', 'offset'), '1 2', 'not redriven to h');
-    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"all": true, "consumerGroup": "h"}'), '2 2 0 0', 'h');
+    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"all": true, "consumerGroup": "h"}'), '0 0 0 0', 'all means tasks');
+    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"all": true, "match": {"n": 2}}'), '0 0 0 0', 'all with a field');
+    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"queue": "log", "consumerGroup": "h"}'), '2 2 0 0', 'h');
     PERFORM pg_temp.is(pg_temp.listed('{"queue": "log", "state": "pending"}', 'offset'), '2 3', 'g'), pg_temp.is((pg_temp.job('other', 3)).state, 'scheduled', 'a timer');
     PERFORM pg_temp.enqueue('log', 0, '[{"delayMs": 60000}]');
-    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"all": true, "consumerGroup": "h", "state": "scheduled"}'), '1 1 0 0', 'the timers of h');
+    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"all": true, "consumerGroup": "h", "state": "scheduled"}'), '0 0 0 0', 'no timers of a log');
+    PERFORM pg_temp.is(pg_temp.bulk('cancel', '{"queue": "log", "consumerGroup": "h", "state": "scheduled"}'), '1 1 0 0', 'the timers of h');
 
     -- The alert for a task whose workers have stopped ends when its jobs are canceled, also in partitions that they never saw.
     PERFORM queen.define_job_queue_v1('left', '{"ordered": true}'), pg_temp.enqueue('left', 0, '[{"partition": "x"}]'), pg_temp.run_all('left');

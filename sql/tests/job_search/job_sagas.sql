@@ -72,7 +72,8 @@ BEGIN
 
     PERFORM queen.push_v1('log.on_failure', '9');
     PERFORM queen.schedule_v1(p_queue => 'log.on_failure', p_timer_key => 'k', p_payload => '9', p_deliver_at => now() + interval '1 hour');
-    PERFORM pg_temp.is(pg_temp.act('cancel', '{"all": true, "match": 9}'), '2 2 0', 'a log is no hook');
+    PERFORM pg_temp.is(pg_temp.act('cancel', '{"all": true, "match": 9}'), '0 0 0', 'a log is no task');
+    PERFORM pg_temp.is(pg_temp.act('cancel', '{"queue": "log.on_failure"}'), '2 2 0', 'a log is no hook');
 END $$;
 
 -- A redrive leaves the jobs that would fail again, and rewinds on request.

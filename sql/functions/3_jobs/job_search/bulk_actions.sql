@@ -97,7 +97,7 @@ BEGIN
     IF p_action = 'cancel' AND NOT p_filter ? 'state' THEN
         f.states := array_remove(f.states, 'dead_letter');
     END IF;
-    f.only_tasks := f.only_tasks OR p_action = 'rerun';
+    f.only_tasks := f.only_tasks OR p_action = 'rerun' OR NOT p_filter ?| '{queue,task}'; -- events need the name of their queue
     f.spares_hooks := p_action IN ('cancel', 'rerun') AND f.queue IS NULL;
     f.purpose := CASE WHEN p_dry_run THEN 'count' ELSE 'change' END;
     f.max_jobs := CASE WHEN p_dry_run THEN 200000 ELSE p_limit END;

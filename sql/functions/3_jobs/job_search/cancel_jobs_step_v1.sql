@@ -13,7 +13,7 @@ BEGIN
     RETURN queen._run_bulk_action('cancel', p_filter, p_after, p_dry_run, p_before, p_limit, p_tenant_id);
 END $$;
 COMMENT ON FUNCTION queen.cancel_jobs_step_v1(jsonb, text, boolean, timestamptz, integer, uuid) IS
-'Cancels the next jobs that match a filter of search_jobs_v1, which needs queue, task or "all": true. Commit, and pass the '
-'result''s next as p_after until it is null. Jobs that were enqueued after the first step, or from p_before on, are left '
+'Cancels the next jobs that match a filter of search_jobs_v1, which needs queue, task or "all": true for all tasks. '
+'Commit, and pass the result''s next as p_after until it is null. Jobs that were enqueued after the first step, or from p_before on, are left '
 'alone. p_dry_run only counts. A step holds the partitions of its jobs until its transaction ends. '
 'cancel_jobs_v1 runs all steps.';
