@@ -26,6 +26,8 @@ type csvReader struct {
 	rows       rowScanner
 	delimiter  rune
 	header     []string
+	names      []string // of the members, which are distinct
+	titleAt    int      // the column of the header's only name, or -1 if it has several
 	headerLine int64
 	line       int64 // of the last row
 	guessed    bool  // the delimiter was detected
@@ -66,12 +68,36 @@ func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
 	if reason := c.checkHeader(o.Format == CSV); reason != "" {
 		return nil, &Error{Line: c.line, Reason: reason, Fatal: true}
 	}
+	c.names, c.titleAt = distinctNames(c.header), indexColumns(c.header)
+	if c.titleAt < len(c.header) && !blank(c.header[c.titleAt+1:]) {
+		c.titleAt = -1
+	}
 	return c, nil
+}
+
+// distinctNames calls a column without a name by its position, and numbers the repetitions of a name. Surveys have both.
+func distinctNames(header []string) []string {
+	names, taken, last := make([]string, len(header)), map[string]bool{}, map[string]int{}
+	for i, name := range header {
+		if !taken[name] {
+			names[i], taken[name] = name, true
+		}
+	}
+	for i := range names {
+		if names[i] != "" {
+			continue
+		}
+		base := cmp.Or(header[i], fmt.Sprintf("column%d", i+1))
+		for names[i] = base; taken[names[i]]; names[i] = fmt.Sprintf("%s_%d", base, last[base]+1) {
+			last[base]++
+		}
+		taken[names[i]] = true
+	}
+	return names
 }
 
 // checkHeader trims the column names and returns what is wrong with them, if anything.
 func (c *csvReader) checkHeader(confirmed bool) string {
-	seen := map[string]bool{}
 	for i, name := range c.header {
 		name = strings.TrimSpace(name)
 		switch {
@@ -79,12 +105,10 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 			return NotUTF8
 		case strings.Count(name, "\r") > strings.Count(name, "\r\n"):
 			return fmt.Sprintf("column %.60q contains a CR; save the file with LF or CRLF line ends", name)
-		case name != "" && seen[name]:
-			return fmt.Sprintf("column %.60q appears twice in the header", name)
 		case !confirmed && dataField.MatchString(name):
 			return fmt.Sprintf("%.60q looks like data, not a column name; add a header row or confirm it with --format csv", name)
 		}
-		c.header[i], seen[name] = name, true
+		c.header[i] = name
 	}
 	return ""
 }
@@ -107,7 +131,7 @@ func (c *csvReader) next() (Record, error) {
 	if err != nil || blank(fields) {
 		return rec, err
 	}
-	if rec.Data, err = c.object(c.header, fields); err != nil {
+	if rec.Data, err = c.object(c.header, c.names, fields); err != nil {
 		return rec, &Error{Line: c.line, Reason: err.Error()}
 	}
 	if c.rows.extraCRs > 0 || bytes.Contains(rec.Data, []byte(`\r\n`)) {
@@ -119,20 +143,20 @@ func (c *csvReader) next() (Record, error) {
 // released encodes a row as release 2 did. It read CR LF inside a field as LF, and took only one CR for part of the
 // line break.
 func (c *csvReader) released(fields []string) []byte {
-	header, fields := slices.Clone(c.header), slices.Clone(fields)
-	for _, texts := range [][]string{header, fields} {
+	header, names, fields := slices.Clone(c.header), slices.Clone(c.names), slices.Clone(fields)
+	for _, texts := range [][]string{header, names, fields} {
 		for i, text := range texts {
 			texts[i] = strings.ReplaceAll(text, "\r\n", "\n")
 		}
 	}
 	fields[len(fields)-1] += strings.Repeat("\r", c.rows.extraCRs)
-	data, _ := c.object(header, fields)
+	data, _ := c.object(header, names, fields)
 	return data
 }
 
-// object encodes a row. A column without a name is omitted where it is empty. Only the index columns may have values,
-// because any other missing name suggests that the header is a title.
-func (c *csvReader) object(header, fields []string) (data []byte, err error) {
+// object encodes a row. A column without a name is omitted where it is empty. It may not have a value after the header's
+// only name, which is then probably a title.
+func (c *csvReader) object(header, names, fields []string) (data []byte, err error) {
 	n := min(len(fields), len(header))
 	switch {
 	case !blank(fields[n:]), !blank(header[n:]):
@@ -143,14 +167,13 @@ func (c *csvReader) object(header, fields []string) (data []byte, err error) {
 		return nil, errors.New("repeats the header")
 	}
 	separator := byte('{')
-	for i, name := range header[:n] {
-		if name == "" {
+	for i, name := range names[:n] {
+		if header[i] == "" {
 			if blank(fields[i : i+1]) {
 				continue
 			}
-			name = fmt.Sprintf("column%d", i+1)
-			if i >= indexColumns(header) || slices.Contains(header, name) {
-				return nil, fmt.Errorf("column %d has no name in the header on line %d", i+1, c.headerLine)
+			if c.titleAt >= 0 && i > c.titleAt {
+				return nil, fmt.Errorf("column %d has no name in the header on line %d; remove any title row", i+1, c.headerLine)
 			}
 		}
 		data, _ = jsontext.AppendQuote(append(data, separator), name) // validated by checkHeader

@@ -95,12 +95,12 @@ func looksLikeCSV(h *lookahead) bool {
 	}
 	header, row := h.firstRows(delimiter)
 	for _, name := range header.fields[indexColumns(header.fields):] {
-		if first, _ := utf8.DecodeRuneInString(strings.TrimSpace(name)); !unicode.IsLetter(first) && first != '_' {
+		if first, size := utf8.DecodeRuneInString(strings.TrimSpace(name)); size > 0 && !unicode.IsLetter(first) && first != '_' {
 			return false
 		}
 	}
 	fits := len(header.fields) > 1 && len(row.fields) == len(header.fields) || delimiter == '\t' && h.hasTabbedIndex()
-	return fits && !json.Valid(h.line(1))
+	return fits && !blank(header.fields) && !json.Valid(h.line(1))
 }
 
 // hasTabbedIndex reports whether the header starts with tabs that stand for index columns.
