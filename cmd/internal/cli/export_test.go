@@ -208,3 +208,36 @@ func TestExportOfAMisspelledTaskFails(t *testing.T) {
 	require.NotZero(t, refused.Code)
 	require.Contains(t, refused.Err, `no queue has the name "mial"`)
 }
+
+func TestALoadedCopyStaysItsGroups(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_copies")
+	const fail = `SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, 'billing', 'dlq') FROM queen.pop_v2('source', 1, 'billing')`
+	const redrive = `SELECT queen.redrive_dead_letters_step_v1('source')`
+	execAll(t, conn, `SELECT queen.configure_queue_v1('source', '{}')`, `SELECT queen.log_subscribe_v1('source', g, 'all') FROM unnest('{billing,mail}'::text[]) g`,
+		`SELECT queen.push_v2('source', '1', p_transaction_id => 'first')`, fail, redrive, fail, redrive,
+		`SELECT queen.push_v2('source', '2', p_transaction_id => 'last')`)
+	// received reads a queue to its end in a new group.
+	received := func(queue, group string) (payloads string) {
+		for range 4 { // a pop ends at a message for another group
+			var more string
+			require.NoError(t, conn.QueryRow(t.Context(), `SELECT coalesce(string_agg(payload::text, ''), '')
+				FROM queen.pop_v2($1, 10, $2, p_auto_ack => true, p_subscription_mode => 'all')`, queue, group).Scan(&more))
+			payloads += more
+		}
+		return payloads
+	}
+	for name, backend := range map[string][]string{"http": serveOn(t, direct[1]), "sql": direct} {
+		file := clitest.WriteFile(t, succeed(t, backend, "", "message", "list", "source", "--export").Out)
+		succeed(t, backend, "", "push", name, file)
+		require.Equal(t, storedMessages(t, conn, "source"), storedMessages(t, conn, name))
+		require.Equal(t, "12", received(name, "new"))
+		require.Equal(t, "1112", received(name, "billing"))
+		var completed int
+		require.NoError(t, conn.QueryRow(t.Context(), `SELECT (queen.count_jobs_v1($1, 'new') ->> 'completed')::int`, name).Scan(&completed))
+		require.Equal(t, 2, completed)
+
+		succeed(t, backend, succeed(t, backend, "", "job", "list", "--queue", "source", "--export").Out, "push", name+" jobs")
+		require.Equal(t, "12", received(name+" jobs", "new"))
+	}
+}

@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math"
 	"regexp"
+	"strings"
 	"time"
 
 	"regent.local/regent/api/export"
@@ -20,6 +21,13 @@ import (
 
 // errOmitted is the result for a line of an export that is not to be pushed.
 var errOmitted = errors.New("the record is omitted")
+
+const (
+	// onlyGroupHeader names the group to which a stored message has been redriven.
+	onlyGroupHeader = "regent-only-group"
+	// forGroupHeader restores that restriction. The message must be alone in its push.
+	forGroupHeader = "regent-for-group"
+)
 
 const partialAdvice = "; export it again, or load what it has with --partial"
 
@@ -153,6 +161,14 @@ func (m *itemMaker) restore(line export.Line, it *client.PushItem) error {
 		it.Partition = line.Partition
 	}
 	it.Headers = m.withOwnHeaders(line.Headers)
+	if group := line.Headers[onlyGroupHeader]; group != "" && strings.HasPrefix(line.TransactionID, "dlq:") {
+		switch {
+		case line.State != "": // other groups list the same event under its first id
+			it.TransactionID = cmp.Or(line.Headers["regent-original-transaction-id"], it.TransactionID)
+		case line.DeadLetterID == "":
+			it.Headers[forGroupHeader] = group
+		}
+	}
 	switch {
 	case it.Payload == nil:
 		return errors.New("its payload was already lost when it was exported")
@@ -175,8 +191,7 @@ func compact(text []byte) []byte {
 func (m *itemMaker) withOwnHeaders(ofRecord wire.Headers) wire.Headers {
 	headers := wire.Headers{}
 	maps.Copy(headers, ofRecord)
-	// An exported message may have been redriven to one group, but every group receives this one.
-	delete(headers, "regent-only-group")
+	delete(headers, onlyGroupHeader) // it would describe the new message wrongly
 	maps.Copy(headers, m.headers)
 	return headers
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"io"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -64,6 +65,8 @@ type job struct {
 	bytes    int64 // of the input, newline included
 	weight   int64 // of the memory budget
 }
+
+func (j job) isSentAlone() bool { return j.item.Headers[forGroupHeader] != "" }
 
 // run pushes everything that lines has. After a bad line it sends all lines
 // before that one and returns the *records.Error.
@@ -164,8 +167,15 @@ func (p *pusher) work(ctx context.Context, in <-chan job) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := p.send(ctx, batch); err != nil {
-			return err
+		for len(batch) > 0 {
+			n := len(batch)
+			if i := slices.IndexFunc(batch, job.isSentAlone); i >= 0 {
+				n = max(i, 1)
+			}
+			if err := p.send(ctx, batch[:n]); err != nil {
+				return err
+			}
+			batch = batch[n:]
 		}
 		if !open {
 			return nil
@@ -199,9 +209,6 @@ func (p *pusher) collect(ctx context.Context, in <-chan job) (batch []job, open 
 
 // send pushes a batch and retries the items that the server reports as failed.
 func (p *pusher) send(ctx context.Context, batch []job) error {
-	if len(batch) == 0 {
-		return nil
-	}
 	var failed error
 	err := retry.Do(ctx, retry.WithMaxRetries(failedTries-1, client.Backoff()), func(ctx context.Context) error {
 		rest, why, err := p.sendOnce(ctx, batch)

@@ -150,7 +150,8 @@ BEGIN
 END $$;
 
 /*
- * Does what _push does, and stores the groups that have an element in p_groups as jobs.
+ * Does what _push does, and stores the groups that have an element in p_groups as jobs. A group of one message can be for
+ * one consumer group; see loaded_copies.sql.
  *
  * Locks:     as _push or _push_ruled_group, for one group after the other.
  */
@@ -179,8 +180,9 @@ DECLARE
     v_rows queen.push_row[] := '{}';
     v_from integer;
     v_to integer := 0;
+    v_only_group text;
 BEGIN
-    IF p_groups IS NULL THEN
+    IF p_groups IS NULL AND (strpos(array_to_string(p_headers, ''), '"regent-for-group"') > 0) IS NOT TRUE THEN
         RETURN queen._push(p_queues, p_partitions, p_counts, p_payloads, p_ids, p_keys, p_nonces, p_skip_locked, p_tenant_id,
             p_trace_ids, p_producer_subs, p_sealed, p_headers);
     END IF;
@@ -190,6 +192,10 @@ BEGIN
         v_to := v_to + p_counts[g];
         CONTINUE WHEN p_counts[g] = 0;
         r_group := p_groups[g];
+        v_only_group := CASE WHEN v_from = v_to THEN queen._loaded_for(p_headers[v_from]) END;
+        IF v_only_group IS NOT NULL THEN
+            p_headers[v_from] := queen._loaded_headers(p_headers[v_from], v_only_group);
+        END IF;
         IF r_group.queue IS NULL THEN
             FOREACH r_row IN ARRAY queen._push(p_queues[g:g], p_partitions[g:g], p_counts[g:g], p_payloads[v_from:v_to], p_ids[v_from:v_to],
                 p_keys[v_from:v_to], p_nonces[g:g], p_skip_locked, p_tenant_id, p_trace_ids[v_from:v_to], p_producer_subs[v_from:v_to],
@@ -204,10 +210,16 @@ BEGIN
                 r_job.trace_id := p_trace_ids[v_from + r_job.item - 1];
                 r_job.producer_sub := p_producer_subs[v_from + r_job.item - 1];
                 r_job.nonce := p_nonces[g];
+                IF v_only_group IS NOT NULL THEN
+                    r_job.headers := queen._loaded_headers(r_job.headers, v_only_group);
+                END IF;
                 v_jobs := array_append(v_jobs, r_job);
             END LOOP;
             r_group.jobs := v_jobs;
             v_rows := v_rows || queen._push_ruled_group(p_tenant_id, g - 1, r_group, p_skip_locked);
+        END IF;
+        IF v_only_group IS NOT NULL THEN
+            PERFORM queen._restrict_loaded(u, v_only_group) FROM unnest(v_rows) u WHERE u.grp = g - 1 AND u.status = 'queued' AND u.base_offset >= 0;
         END IF;
     END LOOP;
     RETURN v_rows;

@@ -59,6 +59,9 @@ BEGIN
     v_is_single := cardinality(p_queues) = 1 AND p_counts[1] > 0 AND p_sealed[1] IS NOT TRUE
         AND queen._check_push(p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys, p_trace_ids,
             p_producer_subs, p_nonces, p_sealed, p_headers);
+    IF p_headers IS NOT NULL THEN
+        v_is_single := v_is_single AND queen._loaded_for(p_headers[1]) IS NULL;
+    END IF;
     p_tenant_id := queen._tenant(p_tenant_id);
     IF v_is_single AND p_counts[1] = 1 THEN
         r_appended := queen._append_one(p_tenant_id, p_queues[1], p_partitions[1], p_payloads[1], p_transaction_ids[1],

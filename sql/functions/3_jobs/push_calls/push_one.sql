@@ -36,6 +36,11 @@ BEGIN
         IF p_headers ? 'regent-priority' THEN
             PERFORM queen._check_priorities(v_tenant, ARRAY[p_queue], ARRAY[p_partition], '{1}', ARRAY[v_headers]);
         END IF;
+        IF p_headers ? 'regent-for-group' THEN
+            r_job := queen._push_loaded(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers);
+            v_timeout := set_config('lock_timeout', v_timeout, true);
+            RETURN r_job;
+        END IF;
     END IF;
     r_appended := queen._append_one(v_tenant, p_queue, p_partition, v_payload, p_transaction_id, p_key, v_headers, NULL,
         false, NULL, NULL, true);

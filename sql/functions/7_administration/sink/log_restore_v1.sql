@@ -77,8 +77,7 @@ BEGIN
     v_only_group := p_headers[1]::jsonb ->> 'regent-only-group';
     IF v_only_group IS NOT NULL
        AND NOT EXISTS (SELECT FROM unnest(p_headers::jsonb[]) h WHERE h ->> 'regent-only-group' IS DISTINCT FROM v_only_group) THEN
-        PERFORM queen._restrict_to_group(r.partition_id, v_only_group, min(r.base_offset), max(r.base_offset + r.frames - 1))
-        FROM unnest(v_rows) r WHERE r.status = 'queued' GROUP BY r.partition_id;
+        PERFORM queen._restrict_loaded(r, v_only_group) FROM unnest(v_rows) r WHERE r.status = 'queued';
     END IF;
     UPDATE queen.sink_restores r SET position = p_to WHERE r.queue_id = r_queue.id AND r.source = p_source;
     RETURN p_to;
