@@ -14,6 +14,21 @@ const PriorityHeader = "regent-priority"
 // MessageKeyHeader is the header in which a pending timer or a schedule holds the key of its message.
 const MessageKeyHeader = "regent-message-key"
 
+// IsAddedHeader reports whether Regent may have added a header to a message. It then does not count toward the limits of
+// headers, so that an exported message can be pushed again. queen._added_header_bytes has the same rule.
+func IsAddedHeader(name, value string) bool {
+	switch name {
+	case "regent-deduplicate", "regent-encoding", "regent-expires-at", "regent-expires-ms", "regent-failure-arguments",
+		"regent-failure-dead-letter", "regent-failure-infer-arguments", "regent-for-group", "regent-key", "regent-only-group",
+		"regent-parent", "regent-priority", "regent-schedule", "regent-scheduled-at", "regent-timestamp", "regent-unique-key":
+		return len(value) <= 2000
+	case "regent-failure-error", "regent-failure-reference", "regent-kafka-headers", "regent-kafka-key", "regent-original-kafka-key",
+		"regent-original-transaction-id":
+		return len(value) <= 2<<20
+	}
+	return false
+}
+
 // WithMessageKey returns the headers of a timer or schedule whose message has a key, unless that is nil.
 func WithMessageKey(headers Headers, key *string) Headers {
 	if key == nil {

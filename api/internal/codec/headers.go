@@ -23,15 +23,20 @@ const NotStrings = "must be an object of strings with distinct names"
 type HeaderWriter struct {
 	text  []byte
 	names []string
+	added int // of the names, those that do not count toward the limits
 	bytes int
 	last  *string // the previous result, which neighboring messages often share
 }
 
 // Add returns the reason why a header is invalid, or "".
 func (w *HeaderWriter) Add(name, value string) string {
-	w.bytes += len(name) + len(value)
+	if wire.IsAddedHeader(name, value) {
+		w.added++
+	} else {
+		w.bytes += len(name) + len(value)
+	}
 	switch {
-	case len(w.names) == MaxHeaders:
+	case len(w.names)-w.added >= MaxHeaders:
 		return "has more than 128 members"
 	case w.bytes > MaxHeaderBytes:
 		return "has more than 16384 bytes of names and values"
@@ -65,7 +70,7 @@ func (w *HeaderWriter) Finish() *string {
 	if w.text = append(w.text, '}'); w.last == nil || *w.last != string(w.text) {
 		w.last = new(string(w.text))
 	}
-	w.text, w.names, w.bytes = w.text[:0], w.names[:0], 0
+	w.text, w.names, w.added, w.bytes = w.text[:0], w.names[:0], 0, 0
 	return w.last
 }
 

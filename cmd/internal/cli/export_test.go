@@ -241,3 +241,22 @@ func TestALoadedCopyStaysItsGroups(t *testing.T) {
 		require.Equal(t, "12", received(name+" jobs", "new"))
 	}
 }
+
+func TestExportsLoadWithTheHeadersThatRegentHasAdded(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_headers")
+	const fail = `SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, p_status => 'dlq') FROM queen.pop_v2('source', 1)`
+	execAll(t, conn, `SELECT queen.define_job_queue_v1('source')`,
+		`SELECT queen.enqueue_v2('source', '1', jsonb_build_object('transactionId', repeat('i', 65535), 'unique', true, 'priority', 'high',
+			'headers', (SELECT jsonb_object_agg(to_char(i, 'FM000'), repeat('x', 125)) FROM generate_series(1, 128) i)))`,
+		fail, `SELECT queen.redrive_dead_letters_step_v1('source')`, fail)
+	for name, backend := range map[string][]string{"http": serveOn(t, direct[1]), "sql": direct} {
+		for list, records := range map[string]int{"message list source": 2, "dlq list source": 1, "job list --queue source": 1} {
+			copied := name + " " + list
+			execAll(t, conn, fmt.Sprintf(`SELECT queen.define_job_queue_v1('%s')`, copied))
+			succeed(t, backend, succeed(t, backend, "", append(strings.Fields(list), "--export")...).Out, "push", copied)
+			require.Len(t, storedMessages(t, conn, copied), records, copied)
+			require.Contains(t, storedMessages(t, conn, copied)[0], `"128": "xxx`, copied)
+		}
+	}
+}

@@ -17,15 +17,18 @@ const (
 
 // CheckHeaders rejects what the server would reject for a whole push, and text that JSON cannot hold.
 func CheckHeaders(headers wire.Headers) error {
+	var count, size int
 	for name, value := range headers {
 		switch {
 		case name == "" || strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r == 0x7f }):
 			return fmt.Errorf("header name %.40q is empty or contains a control character", name)
 		case !utf8.ValidString(name) || !utf8.ValidString(value) || strings.Contains(value, "\x00"):
 			return fmt.Errorf("header %.40q is not UTF-8 or contains a NUL character", name)
+		case !wire.IsAddedHeader(name, value):
+			count, size = count+1, size+len(name)+len(value)
 		}
 	}
-	if len(headers) > maxHeaders || HeaderBytes(headers) > maxHeaderBytes {
+	if count > maxHeaders || size > maxHeaderBytes {
 		return fmt.Errorf("a message may have at most %d headers, with %d bytes of names and values", maxHeaders, maxHeaderBytes)
 	}
 	return nil

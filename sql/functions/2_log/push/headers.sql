@@ -2,12 +2,11 @@
  * Returns the text that is stored for a message's headers, or NULL if there are none.
  *
  * Raises:    QN400 unless they are an object of strings with at most 128 members and 16 KiB of names and values. Those that
- *            Regent adds to a job do not count, so that headers which are valid for one job are so for any.
+ *            Regent adds do not count, so that headers which are valid for one job are so for any, and for its export.
  */
 CREATE OR REPLACE FUNCTION queen._headers_text(p_headers jsonb) RETURNS text
 LANGUAGE plpgsql STABLE STRICT AS $$
 DECLARE
-    c_added CONSTANT text[] := '{regent-deduplicate,regent-expires-at,regent-expires-ms,regent-parent,regent-priority,regent-unique-key}';
     v_text text;
     v_problem text := 'must be an object of strings';
 BEGIN
@@ -30,13 +29,26 @@ BEGIN
             END
         INTO v_problem
         FROM jsonb_each(p_headers) h
-        WHERE CASE WHEN h.key = ANY (c_added) AND jsonb_typeof(h.value) = 'string' THEN octet_length(h.value #>> '{}') > 2000 ELSE true END;
+        WHERE CASE WHEN jsonb_typeof(h.value) = 'string' THEN octet_length(h.value #>> '{}') > queen._added_header_bytes(h.key) ELSE true END;
     END IF;
     IF v_problem IS NOT NULL THEN
         PERFORM queen._raise('QN400', 'headers ' || v_problem, 'headers');
     END IF;
     RETURN p_headers::text;
 END $$;
+
+-- Returns the size up to which a header that Regent adds does not count, or -1 for any other. wire.IsAddedHeader has the same rule.
+CREATE OR REPLACE FUNCTION queen._added_header_bytes(p_name text) RETURNS integer
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN p_name = ANY (ARRAY[
+        'regent-deduplicate', 'regent-encoding', 'regent-expires-at', 'regent-expires-ms', 'regent-failure-arguments',
+        'regent-failure-dead-letter', 'regent-failure-infer-arguments', 'regent-for-group', 'regent-key', 'regent-only-group',
+        'regent-parent', 'regent-priority', 'regent-schedule', 'regent-scheduled-at', 'regent-timestamp', 'regent-unique-key']) THEN 2000
+    WHEN p_name = ANY (ARRAY[
+        'regent-failure-error', 'regent-failure-reference', 'regent-kafka-headers', 'regent-kafka-key', 'regent-original-kafka-key',
+        'regent-original-transaction-id']) THEN 2 * 1024 * 1024
+    ELSE -1 END
+$$;
 
 -- Applies _headers_text to the headers of p_items messages.
 CREATE OR REPLACE FUNCTION queen._headers_texts(p_headers jsonb[], p_items integer) RETURNS text[]
