@@ -260,3 +260,32 @@ func TestExportsLoadWithTheHeadersThatRegentHasAdded(t *testing.T) {
 		}
 	}
 }
+
+func TestExportOfAnEncryptedUniqueTaskLoads(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_unique")
+	server := serveOn(t, direct[1], "QUEEN_ENCRYPTION_KEY="+strings.Repeat("ab", 32))
+	for rule, flags := range map[string][]string{"unique": nil, "needsUniqueKey": {"--unique-key", "card-4711"}} {
+		source, copied := rule+" source", rule+" copy"
+		for _, task := range []string{source, copied} {
+			execAll(t, conn, fmt.Sprintf(`SELECT queen.define_job_queue_v1('%s', '{"jobs": {"%s": true}}')`, task, rule),
+				fmt.Sprintf(`SELECT queen.configure_queue_v1('%s', '{"encryptionEnabled": true}')`, task))
+		}
+		enqueue := func(task string) {
+			succeed(t, server, "", append([]string{"job", "enqueue", task, `[4711,  1]`}, flags...)...)
+		}
+		exported := func(task string) (record struct {
+			TransactionID string
+			Headers       map[string]string
+			Data          json.RawMessage
+		}) {
+			require.NoError(t, json.Unmarshal([]byte(succeed(t, server, "", "job", "list", "--task", task, "--export").Out), &record))
+			return record
+		}
+		enqueue(source)
+		succeed(t, server, "", "push", copied, clitest.WriteFile(t, succeed(t, server, "", "job", "list", "--task", source, "--export").Out))
+		enqueue(copied) // a duplicate of the loaded job
+		require.Equal(t, exported(source), exported(copied), rule)
+		require.NotContains(t, storedMessages(t, conn, copied)[0], "[4711", rule)
+	}
+}

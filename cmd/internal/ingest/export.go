@@ -41,7 +41,8 @@ type exportReader struct {
 	queue       string // of the records that have been accepted
 	accepted    bool
 	// requireEncryption fails unless the queue of the push is encrypted.
-	requireEncryption func() error
+	requireEncryption func() (encryptedTarget, error)
+	target            encryptedTarget // its result, once an encrypted record has been read
 }
 
 // read returns the line of an export, or nil for any other record. Its errors are errOmitted or a *records.Error.
@@ -83,8 +84,11 @@ func (e *exportReader) admit(line export.Line) error {
 	case line.State == "scheduled" && line.RunAt != nil && line.RunAt.After(time.Now()) && !e.runsDelayed:
 		return fmt.Errorf("job %.100q is scheduled for %s, but a push has no delay; use --yes to run such jobs at once",
 			line.TransactionID, line.RunAt.Format(time.RFC3339))
-	case line.IsEncrypted && e.requireEncryption() != nil:
-		return fmt.Errorf("the record is from an encrypted queue: %w", e.requireEncryption())
+	case line.IsEncrypted:
+		var err error
+		if e.target, err = e.requireEncryption(); err != nil {
+			return fmt.Errorf("the record is from an encrypted queue: %w", err)
+		}
 	}
 	e.queue, e.accepted = line.Queue, true
 	return nil
@@ -102,8 +106,9 @@ func (e *exportReader) end() error {
 }
 
 // requireEncryption keeps what was encrypted from being stored as plaintext, also in a queue that the push would create.
-func (r *pushRun) requireEncryption() error {
+func (r *pushRun) requireEncryption() (target encryptedTarget, err error) {
 	var q struct {
+		Kind    string
 		Options struct{ EncryptionEnabled bool }
 	}
 	text, err := r.client.Queue(r.cmd.Context(), r.queue, client.OnePartition)
@@ -111,9 +116,12 @@ func (r *pushRun) requireEncryption() error {
 		err = client.Decode(text, &q)
 	}
 	if errors.Is(err, client.ErrNoQueue) || err == nil && !q.Options.EncryptionEnabled {
-		return fmt.Errorf("queue %q must be encrypted too; use regent queue configure with --set encryptionEnabled=true", r.queue)
+		return target, fmt.Errorf("queue %q must be encrypted too; use regent queue configure with --set encryptionEnabled=true", r.queue)
 	}
-	return err
+	if target.isTask = q.Kind == "task"; target.isTask {
+		target.rules, err = rulesInForce(r.cmd.Context(), r.client, r.queue)
+	}
+	return target, err
 }
 
 // checkExport reads a file that is an export to its end, so that nothing is sent if it cannot be loaded whole. Standard

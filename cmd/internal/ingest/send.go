@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	"golang.org/x/sync/semaphore"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/records"
 	"regent.local/regent/cmd/internal/term"
@@ -61,12 +62,13 @@ type pusher struct {
 // job is a message to send and its place in the input.
 type job struct {
 	item     client.PushItem
+	unique   *wire.NewJob // if set, it is enqueued in place of item
 	no, line int64
 	bytes    int64 // of the input, newline included
 	weight   int64 // of the memory budget
 }
 
-func (j job) isSentAlone() bool { return j.item.Headers[forGroupHeader] != "" }
+func (j job) isSentAlone() bool { return j.unique != nil || j.item.Headers[forGroupHeader] != "" }
 
 // run pushes everything that lines has. After a bad line it sends all lines
 // before that one and returns the *records.Error.
@@ -133,6 +135,7 @@ func (p *pusher) prepare(l records.Record, length int64, err error) (*job, error
 	hasItem := err == nil && len(l.Data) > 0
 	if hasItem {
 		j.item, err = p.maker.item(l)
+		j.unique = p.maker.export.target.uniqueJob(j.item)
 	}
 	if errors.Is(err, errOmitted) {
 		hasItem, err = false, nil
@@ -229,11 +232,7 @@ func (p *pusher) send(ctx context.Context, batch []job) error {
 
 // sendOnce returns the jobs that the server did not store, and its reason.
 func (p *pusher) sendOnce(ctx context.Context, batch []job) (rest []job, why string, err error) {
-	items := make([]client.PushItem, len(batch))
-	for i, j := range batch {
-		items[i] = j.item
-	}
-	results, err := p.client.Push(ctx, items)
+	results, err := p.store(ctx, batch)
 	if err != nil {
 		return nil, "", err
 	}
