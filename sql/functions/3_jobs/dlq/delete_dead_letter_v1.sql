@@ -16,7 +16,7 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
 BEGIN
     PERFORM queen._require_read_committed();
-    RETURN queen._delete_dead_letters(ARRAY(SELECT d.id FROM queen._dead_letters(v_tenant) d WHERE d.id = p_id)) > 0;
+    RETURN queen._delete_dead_letters(ARRAY(SELECT d.id FROM queen._dead_letter(v_tenant, p_id) d)) > 0;
 END $$;
 COMMENT ON FUNCTION queen.delete_dead_letter_v1(uuid, uuid) IS
 'Deletes one dead letter by id and returns whether it existed.';
