@@ -3357,6 +3357,8 @@ components:
         onCancel:
           description: The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run.
           type: boolean
+        parameters:
+          description: Describes the function of a Python task, so that each call has one stored form.
         priority:
           description: high, normal or low. A job with a partition does not get it.
           examples:

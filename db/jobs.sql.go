@@ -360,7 +360,7 @@ func (q *Queries) ListCanceled(ctx context.Context, arg ListCanceledParams) ([]C
 }
 
 const listJobRules = `-- name: ListJobRules :many
-SELECT queue, rule, header, warning FROM queen.log_list_job_rules_v1(p_tenant_id => $1::uuid, p_queue => $2::text)
+SELECT queue, rule, header, warning, value FROM queen.log_list_job_rules_v1(p_tenant_id => $1::uuid, p_queue => $2::text)
 `
 
 // ListJobRules returns the rules that a task has for its jobs.
@@ -378,6 +378,7 @@ func (q *Queries) ListJobRules(ctx context.Context, tenantID uuid.UUID, queue *s
 			&i.Rule,
 			&i.Header,
 			&i.Warning,
+			&i.Value,
 		); err != nil {
 			return nil, err
 		}

@@ -286,12 +286,13 @@ type JobRowV2 struct {
 	OutputPending bool
 }
 
-// A rule that a task has for its jobs. header and warning are empty.
+// A rule that a task has for its jobs, with its value as JSON. header and warning are empty.
 type JobRuleRow struct {
 	Queue   string
 	Rule    string
 	Header  string
 	Warning string
+	Value   string
 }
 
 // Why a job does not run. cause is scheduled, paused, no_worker, no_key, backoff, behind, limit, delay, sleep, signal, children or ready, and explanation is a sentence. blocked_by is the reference of the job that must finish first.

@@ -46,7 +46,7 @@ func headerTable(headers []wire.RecordHeader) ui.Node {
 // recordParts are the reserved headers without which a copy would have another value, key or headers, or
 // would call its task differently.
 var recordParts = []string{"regent-encoding", "regent-kafka-key", "regent-kafka-headers",
-	"regent-arguments", "regent-infer-arguments", "regent-positional"}
+	"regent-arguments", "regent-first-argument", "regent-infer-arguments", "regent-positional"}
 
 // headersField proposes the headers of a message that is being copied. It leaves out the others that Regent added,
 // because the copy comes from no redrive or schedule.

@@ -30,6 +30,8 @@ type JobRules struct {
 	Priority       *string `json:"priority,omitempty" nullable:"true" doc:"high, normal or low. A job with a partition does not get it." example:"high"`
 	ExpiresMs      *int64  `json:"expiresMs,omitempty" nullable:"true" minimum:"1" doc:"Cancels a job unless it starts within this time after it is due." example:"300000"`
 	OnCancel       bool    `json:"onCancel,omitempty" doc:"The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run."`
+
+	Parameters json.RawMessage `json:"parameters,omitempty" doc:"Describes the function of a Python task, so that each call has one stored form."`
 }
 
 // TaskSchedule is a periodic job of a task. Like the rest of a definition, its payload is never encrypted.

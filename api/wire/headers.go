@@ -18,9 +18,10 @@ const MessageKeyHeader = "regent-message-key"
 // headers, so that an exported message can be pushed again. queen._added_header_bytes has the same rule.
 func IsAddedHeader(name, value string) bool {
 	switch name {
-	case "regent-deduplicate", "regent-encoding", "regent-expires-at", "regent-expires-ms", "regent-failure-arguments",
-		"regent-failure-dead-letter", "regent-failure-infer-arguments", "regent-for-group", "regent-key", "regent-only-group",
-		"regent-parent", "regent-priority", "regent-schedule", "regent-scheduled-at", "regent-timestamp", "regent-unique-key":
+	case "regent-arguments", "regent-deduplicate", "regent-encoding", "regent-expires-at", "regent-expires-ms",
+		"regent-failure-arguments", "regent-failure-dead-letter", "regent-failure-infer-arguments", "regent-first-argument",
+		"regent-for-group", "regent-infer-arguments", "regent-key", "regent-only-group", "regent-parent", "regent-priority",
+		"regent-schedule", "regent-scheduled-at", "regent-timestamp", "regent-unique-key":
 		return len(value) <= 2000
 	case "regent-failure-error", "regent-failure-reference", "regent-kafka-headers", "regent-kafka-key", "regent-original-kafka-key",
 		"regent-original-transaction-id":

@@ -27,7 +27,6 @@ func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams
 	if err != nil {
 		return row, err
 	}
-	payload := string(args.Payload)
 	err = c.withEncryption(ctx, args.TenantID, []string{args.Queue}, func(encrypted encryption.Encrypted[string]) error {
 		args := args // another attempt starts with the keys as they were given
 		args.Sealed = encrypted[args.Queue]
@@ -36,7 +35,7 @@ func (c *Committer) SetSchedule(ctx context.Context, args db.StoreScheduleParams
 				return err
 			}
 		}
-		cipher := c.keyring.For(args.TenantID)
+		payload, cipher := string(args.Payload), c.keyring.For(args.TenantID)
 		// Every envelope is different. Sending the stored one again lets the database see that nothing has changed.
 		if len(existing) > 0 && existing[0].Encrypted == args.Sealed && cipher.IsCurrentEnvelope(string(existing[0].Payload), payload) {
 			args.Payload = existing[0].Payload

@@ -55,22 +55,41 @@ func checkUniqueKey(field, key string) error {
 	return nil
 }
 
-// isUniqueTask reports whether the payloads of a task are its unique keys. The database applies that rule itself, but cannot
-// derive a key from a payload that the server has encrypted.
-func (c *Committer) isUniqueTask(ctx context.Context, queue ident.QueueKey) (isUnique bool, err error) {
-	err = c.pool.Read(ctx, func(ctx context.Context, q db.Querier) error {
-		rules, err := q.ListJobRules(ctx, queue.Tenant, &queue.Queue)
-		isUnique = slices.ContainsFunc(rules, func(r db.JobRuleRow) bool { return r.Rule == "unique" })
-		return err
-	})
-	return isUnique, err
+// payloadRules are the rules of a task that depend on a payload. The database applies them itself, but not to a payload
+// that the server has encrypted.
+type payloadRules struct {
+	isUnique   bool
+	parameters *parameters
 }
 
-// withHashedKeys returns a copy of the jobs for an encrypted queue, with their unique keys as they are stored there.
+func (c *Committer) payloadRules(ctx context.Context, queue ident.QueueKey) (rules payloadRules, err error) {
+	var rows []db.JobRuleRow
+	err = c.pool.Read(ctx, func(ctx context.Context, q db.Querier) (err error) {
+		rows, err = q.ListJobRules(ctx, queue.Tenant, &queue.Queue)
+		return err
+	})
+	for _, row := range rows {
+		switch row.Rule {
+		case "unique":
+			rules.isUnique = true
+		case "parameters":
+			_ = json.Unmarshal([]byte(row.Value), &rules.parameters) // the database has validated them
+		}
+	}
+	return rules, err
+}
+
+// mayNameArguments reports whether the unique key of a task's own call can depend on the task's parameters.
+func mayNameArguments(job wire.NewJob) bool {
+	call := taskCall{job.Payload, job.Headers}
+	return job.Unique && job.UniqueKey == nil && argumentType(job.Payload) == "object" && !call.has(argumentsHeader) && !call.has(firstArgumentHeader)
+}
+
+// withHashedKeys returns a copy of the jobs for an encrypted queue, with their calls and unique keys as they are stored there.
 func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jobs []wire.NewJob, applyDefinition bool) (_ []wire.NewJob, err error) {
-	var areAllUnique bool
-	if applyDefinition {
-		if areAllUnique, err = c.isUniqueTask(ctx, queue); err != nil {
+	var rules payloadRules
+	if applyDefinition || slices.ContainsFunc(jobs, mayNameArguments) {
+		if rules, err = c.payloadRules(ctx, queue); err != nil {
 			return nil, err
 		}
 	}
@@ -78,17 +97,26 @@ func (c *Committer) withHashedKeys(ctx context.Context, queue ident.QueueKey, jo
 	var keys []*string
 	var excessDigits int64
 	for i, job := range jobs {
+		field, call := fmt.Sprintf("jobs[%d].payload", i), taskCall{job.Payload, job.Headers}
+		function := rules.parameters
+		if !applyDefinition && !mayNameArguments(job) {
+			function = nil
+		}
+		if call, err = function.stored(call, !applyDefinition, field); err != nil {
+			return nil, err
+		}
+		jobs[i].Payload, jobs[i].Headers = call.payload, call.headers
 		switch {
 		case job.UniqueKey != nil:
 			if err := checkUniqueKey(fmt.Sprintf("jobs[%d].uniqueKey", i), *job.UniqueKey); err != nil {
 				return nil, err
 			}
 			jobs[i].UniqueKey = new(*job.UniqueKey)
-		case job.Unique || areAllUnique:
-			if err := checkComparable(fmt.Sprintf("jobs[%d].payload", i), job.Payload, &excessDigits, "uniqueKey"); err != nil {
+		case job.Unique || rules.isUnique && applyDefinition:
+			if err := checkComparable(field, job.Payload, &excessDigits, "uniqueKey"); err != nil {
 				return nil, err
 			}
-			jobs[i].UniqueKey = new(payloadKey(string(job.Payload)))
+			jobs[i].UniqueKey = new(function.key(call))
 		default:
 			continue
 		}
@@ -110,11 +138,22 @@ func (c *Committer) hashScheduleKeys(ctx context.Context, args *db.StoreSchedule
 	_ = json.Unmarshal(args.Headers, &headers) // they are valid, or there are none
 	key, isUnique := headers[wire.UniqueKeyHeader]
 	queue := ident.QueueKey{Tenant: args.TenantID, Queue: args.Queue}
-	if !isUnique && args.ApplyDefinition {
-		if needsKey, err := c.isUniqueTask(ctx, queue); err != nil {
+	if args.ApplyDefinition {
+		rules, err := c.payloadRules(ctx, queue)
+		if err != nil {
 			return err
-		} else if needsKey {
-			args.PayloadKey = new(payloadKey(string(args.Payload)))
+		}
+		call, err := rules.parameters.stored(taskCall{args.Payload, headers}, false, "payload")
+		if err != nil {
+			return err
+		}
+		if !isUnique && rules.isUnique {
+			args.PayloadKey = new(rules.parameters.key(call))
+		} else if isUnique && key == payloadKey(string(args.Payload)) {
+			key = rules.parameters.key(call)
+		}
+		if args.Payload, headers = call.payload, call.headers; headers != nil {
+			args.Headers, _ = json.Marshal(headers)
 		}
 	}
 	if !isUnique && args.PayloadKey == nil {

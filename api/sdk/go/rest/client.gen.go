@@ -3070,6 +3070,9 @@ type JobRules struct {
 	// OnCancel The task has the hook on_cancel, so a job that has been delivered stays canceling until that has run.
 	OnCancel *bool `json:"onCancel,omitempty"`
 
+	// Parameters Describes the function of a Python task, so that each call has one stored form.
+	Parameters *json.RawMessage `json:"parameters,omitempty"`
+
 	// Priority high, normal or low. A job with a partition does not get it.
 	//
 	// Example: high

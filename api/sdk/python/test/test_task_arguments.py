@@ -8,10 +8,11 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any, assert_type
 
+import psycopg
 from patience import PATIENCE, eventually
 from test_tasks import URL, Case, Email, ignore
 
-from regent import ArgumentTask, AsyncRegent, Failure, JobFailed, JobHandle, Message, Regent, Task, current_job
+from regent import ArgumentTask, AsyncRegent, Failure, Item, JobFailed, JobHandle, Message, Regent, Task, current_job
 from regent.testing import capture, drain, pushed
 
 
@@ -124,6 +125,68 @@ class Arguments(Case):
             self.assertEqual(failures.get(timeout=PATIENCE).payload, "first")
             self.database.execute(sql, [task.name, '{"address": "a"}', options])
             self.assertEqual(failures.get(timeout=PATIENCE).payload, "a")
+
+    def test_a_call_is_the_same_job_from_any_producer(self) -> None:
+        def sync(account: int, full: bool = False) -> None: ...
+        def clean(days: int = 30, *, dry: bool = False) -> None: ...
+        def purge(filter: dict[str, Any], dry_run: bool = False) -> None: ...
+        def paint(settings: Settings | None) -> None: ...
+        def send(user: int, text: str, language: str = "en") -> None: ...
+
+        cases: list[tuple[Any, tuple[Any, ...], Any]] = [
+            (sync, (7,), {"account": 7}),
+            (sync, (7, False), {"account": 7, "full": False}),
+            (clean, (), None),
+            (purge, ({"a": 1}, True), {"filter": {"a": 1}, "dry_run": True}),
+            (purge, ({"filter": "text"},), {"filter": "text"}),
+            (paint, (Settings("blue"),), {"settings": {"color": "blue"}}),
+            (paint, (None,), {"settings": None}),
+            (send, (7, "a", "en"), {"user": 7, "text": "a", "language": "en"}),
+        ]
+        for i, (function, args, payload) in enumerate(cases):
+            with self.subTest(i=i, payload=payload):
+                task: Any = self.regent.task(f"{self.name} {i}", unique=True)(function)
+                own = task.enqueue(*args)
+                self.assertEqual(self.from_sql(task, payload).reference, own.reference)
+                own.cancel()
+                self.from_sql(task, payload)
+                first, second = ((message.value, message.headers) for message in pushed(self.regent, task.name))
+                self.assertEqual(second, first)
+
+    def test_an_object_is_read_by_name_or_refused_once_the_parameters_are_recorded(self) -> None:
+        @self.regent.task(self.name)
+        def purge(filter: dict[str, Any], dry_run: bool = False) -> list[Any]:
+            return [filter, dry_run]
+
+        value = {"filter": {"a": 1}, "dry_run": True}
+        own, other = purge.enqueue(value), self.from_sql(purge, value)
+        self.assertRaisesRegex(psycopg.Error, "header regent-arguments", self.from_sql, purge, {"filter": {}})
+        [exported] = (m for m in pushed(self.regent, self.name) if "regent-arguments" not in m.headers)
+        self.regent.push(self.name, Item(exported.value, headers=exported.headers))
+        self.assertEqual(drain(self.regent, purge), 3)
+        outputs = [job.wait(0) for job in [own, other, *purge.jobs(state="completed")]]
+        self.assertEqual(outputs[:2], [[value, False], [{"a": 1}, True]])
+        self.assertEqual(outputs[2:].count([value, False]), 2)
+
+    def test_a_worker_reads_what_the_database_could_not(self) -> None:
+        task = self.regent.task(self.name, rollout=0)(lambda filter, dry_run=False: [filter, dry_run])
+        sql = "SELECT reference FROM queen.enqueue_v2(%s, %s, %s, '{}')"
+        options = json.dumps({"headers": {"regent-infer-arguments": "unread"}})
+        rows: list[Any] = [
+            self.database.execute(sql, [self.name, json.dumps(payload), options]).fetchone()
+            for payload in ({"filter": 1, "dry_run": True}, {"other": 1}, {"filter": 1})
+        ]
+        by_name, bare, ambiguous = (task.job(row[0]) for row in rows)
+        with self.assertLogs("regent"), self.working():
+            self.assertEqual([by_name.wait(PATIENCE), bare.wait(PATIENCE)], [[1, True], [{"other": 1}, False]])
+            self.assertRaisesRegex(JobFailed, "header regent-arguments", ambiguous.wait, PATIENCE)
+
+    def test_another_program_matches_a_single_argument_by_its_name(self) -> None:
+        task: Any = self.regent.task(self.name)(lambda account, full=False: None)
+        jobs = task.enqueue(7), task.enqueue(7, True), task.enqueue(8)
+        filter = {"task": self.name, "match": {"account": 7, "full": False}}
+        self.database.execute("CALL queen.cancel_jobs_v1(%s)", [json.dumps(filter)])
+        self.assertEqual([job.status().state for job in jobs], ["canceled", "pending", "pending"])
 
     def test_a_dict_with_the_names_of_the_parameters_stays_one_argument(self) -> None:
         task = self.regent.task(self.name, unique=True)(lambda event, level=0: [event, level])

@@ -55,10 +55,10 @@ COMMENT ON VIEW queen.enqueued_job_v2 IS
 'Like enqueued_job. canceling means that the job has the id of a running one that has been canceled, so its work will not be done.';
 
 CREATE OR REPLACE VIEW queen.job_rule_row AS
-SELECT ''::text AS queue, ''::text AS rule, ''::text AS header, ''::text AS warning
+SELECT ''::text AS queue, ''::text AS rule, ''::text AS header, ''::text AS warning, ''::text AS value
 WHERE false;
 COMMENT ON VIEW queen.job_rule_row IS
-'A rule that a task has for its jobs. header and warning are empty.';
+'A rule that a task has for its jobs, with its value as JSON. header and warning are empty.';
 
 -- A job that is about to be stored; see _parse_job.
 CREATE OR REPLACE VIEW queen._new_job AS

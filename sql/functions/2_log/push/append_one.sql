@@ -54,7 +54,7 @@ BEGIN
         p_nonce := queen._draw_nonce();
     END IF;
     IF v_kind = 'task' AND p_checks_rules THEN
-        IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers) IS NOT NULL THEN
+        IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers, p_payload) IS NOT NULL THEN
             RETURN NULL;
         END IF;
     END IF;

@@ -41,9 +41,10 @@ END $$;
 CREATE OR REPLACE FUNCTION queen._added_header_bytes(p_name text) RETURNS integer
 LANGUAGE sql IMMUTABLE AS $$
     SELECT CASE WHEN p_name = ANY (ARRAY[
-        'regent-deduplicate', 'regent-encoding', 'regent-expires-at', 'regent-expires-ms', 'regent-failure-arguments',
-        'regent-failure-dead-letter', 'regent-failure-infer-arguments', 'regent-for-group', 'regent-key', 'regent-only-group',
-        'regent-parent', 'regent-priority', 'regent-schedule', 'regent-scheduled-at', 'regent-timestamp', 'regent-unique-key']) THEN 2000
+        'regent-arguments', 'regent-deduplicate', 'regent-encoding', 'regent-expires-at', 'regent-expires-ms',
+        'regent-failure-arguments', 'regent-failure-dead-letter', 'regent-failure-infer-arguments', 'regent-first-argument',
+        'regent-for-group', 'regent-infer-arguments', 'regent-key', 'regent-only-group', 'regent-parent', 'regent-priority',
+        'regent-schedule', 'regent-scheduled-at', 'regent-timestamp', 'regent-unique-key']) THEN 2000
     WHEN p_name = ANY (ARRAY[
         'regent-failure-error', 'regent-failure-reference', 'regent-kafka-headers', 'regent-kafka-key', 'regent-original-kafka-key',
         'regent-original-transaction-id']) THEN 2 * 1024 * 1024

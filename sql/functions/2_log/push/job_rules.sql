@@ -10,16 +10,18 @@ $$;
 
 -- Reports whether rules change or refuse a message. The priority of a task with a key only ranks it among the tasks of a
 -- worker. The function is inlined.
-CREATE OR REPLACE FUNCTION queen._needs_rules(p_rules jsonb, p_partition text, p_headers text) RETURNS boolean
+CREATE OR REPLACE FUNCTION queen._needs_rules(p_rules jsonb, p_partition text, p_headers text, p_payload text) RETURNS boolean
 LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT CASE WHEN p_rules ?| '{unique,needsUniqueKey,expiresMs}' THEN true
+        WHEN p_rules ? 'parameters' AND queen._changes_call(p_rules -> 'parameters', p_payload, p_headers) THEN true
         WHEN p_rules ? 'needsPartition' THEN queen._is_default_or_spread(p_partition)
         WHEN p_rules ? 'priority' THEN p_partition = 'Default' AND strpos(coalesce(p_headers, ''), '"regent-priority"') = 0
         ELSE false END
 $$;
 
 -- Returns the rules of a queue's task if they change or refuse a message, and otherwise NULL.
-CREATE OR REPLACE FUNCTION queen._rules_of_message(p_tenant_id uuid, p_queue text, p_partition text, p_headers text) RETURNS jsonb
+CREATE OR REPLACE FUNCTION queen._rules_of_message(p_tenant_id uuid, p_queue text, p_partition text, p_headers text, p_payload text)
+RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_rules jsonb;
@@ -27,7 +29,7 @@ BEGIN
     SELECT d.definition -> 'jobs' INTO v_rules FROM queen.queue_definitions d -- as _message_rules, which takes longer to start
     WHERE d.tenant_id = p_tenant_id AND d.queue = p_queue AND d.created_queue;
     IF v_rules <> '{}' THEN
-        RETURN CASE WHEN queen._needs_rules(v_rules, p_partition, p_headers) THEN v_rules END;
+        RETURN CASE WHEN queen._needs_rules(v_rules, p_partition, p_headers, p_payload) THEN v_rules END;
     END IF;
     RETURN NULL;
 END $$;

@@ -23,14 +23,31 @@ BEGIN
         FROM jsonb_each(p_rules) m WHERE m.value NOT IN ('null', 'false', '"normal"')) END;
 END $$;
 
+-- Raises QN400 for an invalid rule parameters, which 2_log/push/stored_call.sql describes.
+CREATE OR REPLACE FUNCTION queen._check_parameters(p_parameters jsonb) RETURNS void
+LANGUAGE plpgsql VOLATILE STRICT AS $$
+BEGIN
+    PERFORM queen._check_members(p_parameters, 'jobs.parameters', 'jobs.parameters.',
+        '{bare,defaults,firstMembers,firstTypes,names,required,variadic}', '{}');
+    PERFORM queen._raise('QN400', format('jobs.parameters.%s must be a JSON %s', m.key,
+        t.type || CASE WHEN t.type = 'boolean' THEN '' ELSE ' of strings' END), 'jobs.parameters.' || m.key)
+    FROM jsonb_each('{"names": null}' || p_parameters) m,
+        LATERAL (SELECT CASE WHEN m.key IN ('bare', 'variadic') THEN 'boolean' WHEN m.key = 'defaults' THEN 'object' ELSE 'array' END) t (type)
+    WHERE jsonb_typeof(m.value) <> t.type OR m.value @? 'strict $.**{1} ? (@.type() != "string")';
+    IF p_parameters -> 'names' = '[]' AND (p_parameters -> 'bare' = 'true' OR p_parameters -> 'firstTypes' <> '[]') THEN
+        PERFORM queen._raise('QN400', 'jobs.parameters.names must have the first parameter', 'jobs.parameters.names');
+    END IF;
+END $$;
+
 -- Raises QN400 for an invalid member jobs.
 CREATE OR REPLACE FUNCTION queen._check_job_rules(p_rules jsonb) RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 BEGIN
-    PERFORM queen._check_members(p_rules, 'jobs', 'jobs.', '{expiresMs,needsPartition,needsUniqueKey,onCancel,priority,unique}', '{}');
+    PERFORM queen._check_members(p_rules, 'jobs', 'jobs.', '{expiresMs,needsPartition,needsUniqueKey,onCancel,parameters,priority,unique}', '{}');
+    PERFORM queen._check_parameters(nullif(p_rules -> 'parameters', 'null'));
     PERFORM queen._raise('QN400', format('jobs.%s must be %s', m.key, CASE m.key WHEN 'priority' THEN 'high, normal or low'
         WHEN 'expiresMs' THEN 'a positive whole number' ELSE 'true or false' END), 'jobs.' || m.key)
-    FROM jsonb_each(p_rules) m
+    FROM jsonb_each(p_rules - 'parameters') m
     WHERE m.value <> 'null' AND NOT CASE m.key WHEN 'priority' THEN m.value IN ('"high"', '"normal"', '"low"')
         WHEN 'expiresMs' THEN CASE WHEN jsonb_typeof(m.value) = 'number'
             THEN m.value::text COLLATE "C" ~ '^[1-9][0-9]{0,17}$' ELSE false END

@@ -16,6 +16,30 @@ BEGIN
     RETURN r;
 END $$;
 
+-- Returns a schedule in the stored form of its call. A unique key that has been computed from the payload is computed again.
+-- Raises as _apply_parameters.
+CREATE OR REPLACE FUNCTION queen._with_stored_call(r queen.schedules) RETURNS queen.schedules
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_rules jsonb := (SELECT m.rules FROM queen._message_rules(r.tenant_id, ARRAY[r.queue]) m);
+    v_is_unique boolean;
+    r_call record;
+BEGIN
+    IF v_rules -> 'parameters' IS NULL OR r.payload IS NULL OR jsonb_typeof(r.headers) NOT IN ('object', 'null') THEN
+        RETURN r;
+    END IF;
+    v_is_unique := NOT r.encrypted AND CASE WHEN r.headers ->> 'regent-unique-key' IS NULL THEN v_rules ? 'unique'
+        WHEN r.headers ->> 'regent-unique-key' ~ '^[0-9a-f]{64}$'
+            THEN r.headers -> 'regent-unique-key' = queen._schedule_headers(r.payload, '{"unique": true}') -> 'regent-unique-key' END;
+    r_call := queen._apply_parameters(v_rules, r.payload, jsonb_build_object('headers', r.headers, 'unique', v_is_unique));
+    r.payload := r_call.payload;
+    r.headers := nullif(r_call.options -> 'headers', 'null');
+    IF v_is_unique THEN
+        r.headers := coalesce(r.headers, '{}') || queen._schedule_headers(r.payload, r_call.options - 'headers');
+    END IF;
+    RETURN r;
+END $$;
+
 -- Returns a schedule with the rules of its queue's task. p_payload_key is the unique key of an encrypted payload. Raises QN400
 -- for a missing key.
 CREATE OR REPLACE FUNCTION queen._with_task_rules(r queen.schedules, p_payload_key text) RETURNS queen.schedules

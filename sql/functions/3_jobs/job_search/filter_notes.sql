@@ -32,7 +32,7 @@ BEGIN
                 'True, False and None are compared as strings. In JSON they are true, false and null.'),
             (v_misses,
                 'The filter is compared with the payload as it is stored, in which 7 and "7" differ.'),
-            (ltrim(v_example, E' \t\r\n') NOT LIKE '{%',
+            (ltrim(v_example, E' \t\r\n') NOT LIKE '{%' AND f.parameters -> f.queue IS NULL,
                 'A single argument is the payload itself, without its name, so the match 7 finds it.'),
             (v_misses AND coalesce(f.django_task, queen._django_task(v_example)) IS NOT NULL,
                 'The arguments of a Django task are in args and kwargs.')

@@ -77,6 +77,9 @@ BEGIN
     ELSIF f.queue IS NULL AND queen._has_queue_or_timers(p_tenant_id, p_filter ->> 'task') THEN
         f.queue := p_filter ->> 'task';
     END IF;
+    IF f.payload_match IS NOT NULL THEN
+        f.parameters := nullif(coalesce(queen._defined_parameters(f), '{}') || coalesce(f.parameters, '{}'), '{}');
+    END IF;
     f.django_task := nullif(p_filter ->> 'task', f.queue);
     f.reads_payloads := queen._filters_payloads(f);
     IF f.is_strict THEN

@@ -4,7 +4,8 @@
 -- functions of tasks, as in {"exports": {"names": ["account", "format"], "defaults": {"format": "csv"}, "bare": true}}, and
 -- match then applies to their arguments by name. bare means that a call with only the first argument stores its value as the
 -- payload, and variadic that the function accepts any keyword. A task of django.tasks is described under its dotted
--- path with "django": true, and its names are the parameters that args fills.
+-- path with "django": true, and its names are the parameters that args fills. The definitions describe the tasks
+-- that a filter does not.
 
 CREATE OR REPLACE FUNCTION queen._filters_payloads(f queen._job_filter) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
@@ -90,6 +91,28 @@ BEGIN
     END IF;
     RETURN p_parameters || coalesce((
         SELECT jsonb_object_agg(q.id, e.value) FROM jsonb_each(p_parameters) e, queen._named_queue(p_tenant_id, e.key) q), '{}');
+END $$;
+
+-- Returns the tasks whose definitions have parameters, as _parse_parameters does, or NULL. A definition has only the keys of
+-- its defaults, so a default gets its value from the match if they are equal. Any other is null, unless the match is.
+CREATE OR REPLACE FUNCTION queen._defined_parameters(f queen._job_filter) RETURNS jsonb
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_tasks jsonb;
+BEGIN
+    IF f.queue IS NOT NULL THEN
+        v_tasks := jsonb_strip_nulls(jsonb_build_object(f.queue, queen._job_rules(f.tenant_id, f.queue) -> 'parameters'));
+    ELSE
+        SELECT jsonb_object_agg(d.queue, d.definition #> '{jobs,parameters}') INTO v_tasks FROM queen.queue_definitions d
+        WHERE d.tenant_id = f.tenant_id AND d.definition -> 'jobs' ? 'parameters';
+    END IF;
+    RETURN queen._parse_parameters(f.tenant_id, (
+        SELECT jsonb_object_agg(t.key, t.value || jsonb_build_object('defaults', (
+            SELECT coalesce(jsonb_object_agg(d.key, CASE
+                WHEN queen._payload_key((f.payload_match -> d.key)::text) = d.value THEN f.payload_match -> d.key
+                WHEN 'null' IN (f.payload_match -> d.key, f.payload_match) THEN 'false' END), '{}')
+            FROM jsonb_each_text(t.value -> 'defaults') d)))
+        FROM jsonb_each(v_tasks) t));
 END $$;
 
 -- Reports whether the arguments of a job contain p_match. The members of a first argument that can be bare count as arguments too.

@@ -9,7 +9,7 @@ CREATE OR REPLACE FUNCTION queen._rerun_runs(f queen._job_filter, p_runs queen._
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_runs[1].queue_id);
-    v_rules jsonb := coalesce(queen._job_rules(f.tenant_id, r_queue.name), '{}');
+    v_rules jsonb := coalesce(queen._job_rules(f.tenant_id, r_queue.name), '{}') - 'parameters'; -- a stored call keeps its form
     v_runs_latest boolean := queen._conflates(r_queue.id, p_runs[1].consumer_group);
     r queen._job_changes;
     r_jobs record;

@@ -1,6 +1,7 @@
 -- The member jobs of a task's definition has the rules for each of its jobs: unique, needsUniqueKey, needsPartition,
 -- priority and expiresMs. They apply to every call but those of the task's own code, when the call is accepted.
 -- message_rules.sql applies them to pushes and timers, and 3_jobs/job_queues/other_schedules.sql to schedules.
+-- apply_parameters.sql applies the further rule of a Python task.
 
 -- Returns the rules of a task. NULL means that the queue has no definition, or one without them.
 CREATE OR REPLACE FUNCTION queen._job_rules(p_tenant_id uuid, p_queue text) RETURNS jsonb

@@ -22,6 +22,7 @@ DECLARE
 BEGIN
     IF p_definition IS NOT NULL THEN
         PERFORM queen.ensure_job_queue_v1(p_queue, p_definition);
+        v_rules := queen._own_rules(v_tenant, p_queue, p_options, p_definition);
     ELSE
         v_rules := queen._job_rules(v_tenant, p_queue);
     END IF;

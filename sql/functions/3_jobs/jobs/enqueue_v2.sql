@@ -28,6 +28,9 @@ BEGIN
             v_rules := queen._job_rules(v_tenant, p_queue);
             EXIT short_path WHEN v_rules IS NULL;
             p_options := queen._apply_job_rules(p_options, v_rules);
+            IF v_rules ? 'parameters' THEN
+                SELECT c.payload, c.options INTO v_payload, p_options FROM queen._apply_parameters(v_rules, v_payload, p_options) c;
+            END IF;
         END IF;
         SELECT q.id, q.ordered INTO v_queue_id, v_ordered FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.records_completions;
@@ -60,10 +63,11 @@ BEGIN
     ELSIF r_job.reference IS NOT NULL THEN
         RETURN NEXT ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
     ELSIF v_queue_id IS NOT NULL THEN
+        v_rules := CASE WHEN p_definition IS NOT NULL THEN queen._own_rules(v_tenant, p_queue, p_options, p_definition) END;
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
-            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), NULL, 1), NULL, NULL);
+            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), NULL, NULL);
     ELSE
-        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);
+        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[v_payload::json], jsonb_build_array(p_options), p_definition);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;

@@ -19,7 +19,8 @@ LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
-    v_rules jsonb := CASE WHEN p_apply_definition THEN queen._job_rules(v_tenant, p_queue) END;
+    v_rules jsonb := CASE WHEN p_apply_definition THEN queen._job_rules(v_tenant, p_queue)
+        ELSE queen._own_rules(v_tenant, p_queue, p_options, p_definition => NULL) END;
 BEGIN
     PERFORM set_config('lock_timeout', p_lock_timeout_ms::text, true) WHERE p_lock_timeout_ms >= 0;
     RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue, queen._parse_jobs(p_payloads, p_options, v_rules, 10000),

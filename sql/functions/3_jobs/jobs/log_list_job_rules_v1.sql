@@ -1,6 +1,6 @@
 /*
- * Lists the rules of a task. A server needs the rule unique before it encrypts a payload, because it must then compute
- * the unique key itself.
+ * Lists the rules of a task. A server needs unique and parameters before it encrypts a payload, because it must then
+ * apply them itself.
  *
  * Raises:    QN403 as _tenant.
  */
@@ -8,6 +8,6 @@ CREATE OR REPLACE FUNCTION queen.log_list_job_rules_v1(p_tenant_id uuid, p_queue
 LANGUAGE plpgsql STABLE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 BEGIN
-    RETURN QUERY SELECT p_queue, r.rule, '', '' FROM jsonb_object_keys(queen._job_rules(queen._tenant(p_tenant_id), p_queue)) r (rule);
+    RETURN QUERY SELECT p_queue, r.key, '', '', r.value::text FROM jsonb_each(queen._job_rules(queen._tenant(p_tenant_id), p_queue)) r;
 END $$;
 COMMENT ON FUNCTION queen.log_list_job_rules_v1(uuid, text) IS 'Lists the rules that a task has for its jobs.';

@@ -70,7 +70,7 @@ END $$;
  * Returns the jobs for messages of one task. The arrays have an element for each message, and all but the first two can
  * be NULL. p_own_options marks the messages of the task's own calls.
  *
- * Raises:    as _message_options and _parse_jobs.
+ * Raises:    as _message_options, _apply_parameters and _parse_jobs.
  */
 CREATE OR REPLACE FUNCTION queen._jobs_of_messages(
     r_queue queen.queues,
@@ -87,6 +87,7 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_options jsonb[];
     v_jobs queen._new_job[] := '{}';
+    r_call record;
     r_job queen._new_job;
 BEGIN
     FOR i IN 1..cardinality(p_payloads) LOOP
@@ -95,6 +96,12 @@ BEGIN
         END IF;
         v_options[i] := queen._message_options(r_queue, CASE WHEN p_own_options[i] THEN '{}' ELSE p_rules END, p_partitions[i],
             p_headers[i], r_queue.encryption_enabled, p_accepted_at);
+        IF p_rules ? 'parameters' AND p_own_options[i] IS NOT TRUE THEN
+            r_call := queen._apply_parameters(CASE WHEN p_accepted_at IS NULL THEN p_rules ELSE p_rules || '{"accepted": true}' END,
+                p_payloads[i], v_options[i]);
+            p_payloads[i] := r_call.payload;
+            v_options[i] := r_call.options;
+        END IF;
     END LOOP;
     FOREACH r_job IN ARRAY queen._parse_jobs(p_payloads, to_jsonb(v_options), NULL, cardinality(p_payloads)) LOOP
         r_job.id := p_ids[r_job.item];
@@ -149,12 +156,13 @@ END $$;
  * p_sealed is as for _store_jobs.
  *
  * Locks:     as _store_timer or _store_jobs.
- * Raises:    as _check_timer, _message_options and _store_jobs.
+ * Raises:    as _check_timer, _message_options, _apply_parameters and _store_jobs.
  */
 CREATE OR REPLACE FUNCTION queen._accept_timer(r queen.log_timers, p_sequence bigint, p_sealed boolean) RETURNS queen.timer_result_row
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rules jsonb;
+    v_options jsonb;
     r_job queen._new_job;
     r_stored queen.enqueued_job_v2;
     r_timer queen.log_timers;
@@ -163,13 +171,16 @@ BEGIN
     SELECT m.rules INTO v_rules FROM queen._message_rules(r.tenant_id, ARRAY[r.queue]) m;
     IF NOT FOUND THEN
         RETURN queen._store_timer(r, p_sequence);
-    ELSIF r.transaction_id IS NULL AND NOT queen._needs_rules(v_rules, r.partition, r.headers) THEN
+    ELSIF r.transaction_id IS NULL AND NOT queen._needs_rules(v_rules, r.partition, r.headers, r.payload) THEN
         RETURN queen._store_timer(r, p_sequence);
     END IF;
     PERFORM queen._check_timer(r);
-    r_job := queen._parse_job(r.payload, jsonb_build_object('deliverAt', r.deliver_at)
-        || queen._message_options(queen._queue_of_task(r.tenant_id, r.queue), v_rules, r.partition, r.headers, r.encrypted, NULL),
-        clock_timestamp());
+    v_options := jsonb_build_object('deliverAt', r.deliver_at)
+        || queen._message_options(queen._queue_of_task(r.tenant_id, r.queue), v_rules, r.partition, r.headers, r.encrypted, NULL);
+    IF v_rules ? 'parameters' AND (p_sealed OR r.encrypted IS NOT TRUE) THEN -- else the caller has encrypted the payload itself
+        SELECT c.payload, c.options INTO r.payload, v_options FROM queen._apply_parameters(v_rules, r.payload, v_options) c;
+    END IF;
+    r_job := queen._parse_job(r.payload, v_options, clock_timestamp());
     r_job.item := 1;
     r_job.id := r.transaction_id;
     r_job.timer_key := r.timer_key;

@@ -135,6 +135,7 @@ DECLARE
     v_excess bigint := 0;
     v_payload text;
     v_options jsonb;
+    v_ruled jsonb;
     v_field text;
     r queen._new_job;
     v_jobs queen._new_job[] := '{}';
@@ -156,8 +157,11 @@ BEGIN
             IF v_options -> 'debounceKey' <> 'null' AND cardinality(p_payloads) > 1 THEN
                 PERFORM queen._raise('QN400', 'debounceKey needs a call with only one job', 'debounceKey');
             END IF;
-            r := queen._parse_job(v_payload,
-                CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END, v_now);
+            v_ruled := CASE WHEN p_rules <> '{}' THEN queen._apply_job_rules(v_options, p_rules) ELSE v_options END;
+            IF p_rules ? 'parameters' THEN
+                SELECT c.payload, c.options INTO v_payload, v_ruled FROM queen._apply_parameters(p_rules, v_payload, v_ruled) c;
+            END IF;
+            r := queen._parse_job(v_payload, v_ruled, v_now);
             IF r.unique_key IS NOT NULL AND v_options ->> 'uniqueKey' IS NULL AND cardinality(p_payloads) > 1 THEN
                 v_excess := v_excess + queen._excess_digits(v_payload);
                 IF v_excess > 16777216 THEN

@@ -43,7 +43,7 @@ BEGIN
             v_from := v_to - p_counts[g] + 1;
             v_is_ruled := false;
             FOR i IN v_from..v_to LOOP
-                v_is_ruled := p_own_options[i] IS NOT TRUE AND queen._needs_rules(r_task.rules, p_partitions[g], p_headers[i]);
+                v_is_ruled := p_own_options[i] IS NOT TRUE AND queen._needs_rules(r_task.rules, p_partitions[g], p_headers[i], p_payloads[i]);
                 EXIT WHEN v_is_ruled;
             END LOOP;
             CONTINUE WHEN v_is_ruled IS NOT TRUE;

@@ -50,7 +50,10 @@ BEGIN
     SELECT m.rules INTO v_rules FROM queen._message_rules(v_tenant, ARRAY[p_queue]) m;
     IF v_rules <> '{}' THEN
         p_partitions := CASE WHEN cardinality(v_partitions) = 1 THEN array_fill(v_partitions[1], ARRAY[v_items]) ELSE v_partitions END;
-        IF EXISTS (SELECT FROM unnest(p_partitions, v_headers) u (name, headers) WHERE queen._needs_rules(v_rules, u.name, u.headers)) THEN
+        IF EXISTS (
+            SELECT FROM unnest(p_partitions, v_headers, v_payloads) u (name, headers, payload)
+            WHERE queen._needs_rules(v_rules, u.name, u.headers, u.payload)
+        ) THEN
             RETURN QUERY SELECT * FROM queen._push_as_jobs(v_tenant, p_queue, v_rules, v_payloads, p_partitions,
                 p_transaction_ids, p_keys, v_headers);
             v_timeout := set_config('lock_timeout', v_timeout, true);

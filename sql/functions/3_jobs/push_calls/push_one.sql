@@ -49,7 +49,7 @@ BEGIN
         RETURN ROW(0, 'queued', r_appended.message_id, r_appended.transaction_id, r_appended.at,
             r_appended.partition)::queen.pushed_message;
     END IF;
-    v_rules := queen._rules_of_message(v_tenant, p_queue, p_partition, v_headers);
+    v_rules := queen._rules_of_message(v_tenant, p_queue, p_partition, v_headers, v_payload);
     IF v_rules IS NOT NULL THEN
         SELECT * INTO r_job FROM queen._push_as_jobs(v_tenant, p_queue, v_rules, ARRAY[v_payload], ARRAY[p_partition],
             ARRAY[p_transaction_id], ARRAY[p_key], ARRAY[v_headers]);

@@ -37,6 +37,7 @@ AS $$
 DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     v_locked uuid[];
+    v_refusal text;
     r_batch record;
     r_out queen.produce_row;
     v_previous uuid;
@@ -76,6 +77,8 @@ BEGIN
         v_first := v_last + 1;
         v_last := v_last + p_counts[r_batch.b];
         r_out := ROW('stored', r_batch.partition_id, v_next, r_batch.log_start, NULL, NULL, NULL)::queen.produce_row;
+        v_refusal := CASE WHEN r_batch.rules IS NOT NULL THEN
+            queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL, p_payloads[v_first:v_last], p_headers[v_first:v_last]) END;
         IF r_batch.error IS NOT NULL THEN
             r_out := ROW('refused', NULL, -1, -1, r_batch.error, r_batch.message, NULL);
         ELSIF p_transactional_id IS NULL AND NOT r_batch.partition_id = ANY (v_locked) THEN
@@ -90,9 +93,8 @@ BEGIN
           AND queen._is_untimely(r_batch.settings, p_min_times[r_batch.b], p_max_times[r_batch.b]) THEN
             r_out := ROW('refused', NULL, -1, -1, 'INVALID_TIMESTAMP', 'the time of a record is further from now than '
                 'the topic''s message.timestamp.before.max.ms or message.timestamp.after.max.ms allows', NULL);
-        ELSIF r_batch.rules IS NOT NULL AND queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL) IS NOT NULL THEN
-            r_out := ROW('refused', NULL, -1, -1, 'INVALID_RECORD',
-                queen._kafka_refusal(r_batch.rules, p_transactional_id IS NOT NULL), NULL);
+        ELSIF v_refusal IS NOT NULL THEN
+            r_out := ROW('refused', NULL, -1, -1, 'INVALID_RECORD', v_refusal, NULL);
         ELSIF p_transactional_id IS NOT NULL THEN
             r_out := queen._kafka_stage_batch(
                 ROW('staged', r_batch.partition_id, -1, r_batch.log_start, NULL, NULL, NULL),

@@ -1,10 +1,22 @@
 -- The records of a topic that is a task's queue are its jobs. Their keys select their partitions, and such a queue is
--- ordered, so only two of the task's rules concern them.
+-- ordered, so only some of the task's rules concern them.
 
 -- Returns why a task cannot take records, or NULL. A producer expects an offset for each record, so none can be a duplicate.
-CREATE OR REPLACE FUNCTION queen._kafka_refusal(p_rules jsonb, p_in_transaction boolean) RETURNS text
+-- A record stays as it was sent, so it is refused if a Python worker could take its arguments by name for the first one.
+CREATE OR REPLACE FUNCTION queen._kafka_refusal(p_rules jsonb, p_in_transaction boolean, p_payloads text[], p_headers text[])
+RETURNS text
 LANGUAGE plpgsql IMMUTABLE AS $$
 BEGIN
+    IF p_rules #> '{parameters,firstMembers}' <> '[]' THEN
+        IF EXISTS (
+            SELECT FROM unnest(p_payloads, p_headers::jsonb[]) u (payload, headers)
+            WHERE (u.headers ? 'regent-arguments') IS NOT TRUE
+              AND (queen._stored_call(p_rules -> 'parameters', u.payload, coalesce(u.headers, '{}'))).reading IN ('names', 'ambiguous')
+        ) THEN
+            RETURN 'a record can be the arguments of the topic''s task or the first of them; send the arguments by name with the '
+                'header regent-arguments: true';
+        END IF;
+    END IF;
     RETURN CASE WHEN p_rules ?| '{unique,needsUniqueKey}' THEN 'the topic is a task whose jobs are unique; enqueue them over HTTP or in SQL'
         WHEN p_rules ? 'expiresMs' AND p_in_transaction
             THEN 'the topic is a task whose jobs expire; produce them outside a transaction' END;

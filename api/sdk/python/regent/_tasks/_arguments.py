@@ -23,8 +23,13 @@ from ._payload_key import payload_key
 ARGUMENTS_HEADER = "regent-arguments"
 """Says that a payload is an object of arguments by name. A payload without it can be that too."""
 
+FIRST_HEADER = "regent-first-argument"
+"""Tells the database that an object is the first argument, although its members could be taken for the arguments."""
+
 INFER_HEADER = "regent-infer-arguments"
-"""Says that a person has written the payload. It holds the arguments if it names only parameters, and the first."""
+"""Marks an object that the database has left to the worker. It holds the arguments if it names only parameters, and the
+first. true says that a person has written it. With unread, it is ambiguous unless it names a further parameter too.
+"""
 
 POSITIONAL_HEADER = "regent-positional"
 """A number and the names that a call has passed by position, such as 0,user.
@@ -192,13 +197,22 @@ class ArgumentFunction(TaskFunction):
                 self._type(name)
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
-        if headers.get(INFER_HEADER) == "true" and isinstance(data, dict):
+        if (infer := headers.get(INFER_HEADER)) in ("true", "unread") and isinstance(data, dict):
+            names = self._parameters.named
+            first = next(iter(names), "")
             with contextlib.suppress(*MISMATCH):  # the first parameter's type may have a member of the same name
-                names = self._parameters.named
-                if next(iter(names), None) in data and data.keys() <= names.keys():
+                if first in data and data.keys() <= names.keys() and (infer == "true" or len(data) > 1):
                     return self._read(data, {**headers, ARGUMENTS_HEADER: "true"}, prefer_names)
+            if infer == "unread" and data.keys() & names.keys() and self._has_both_readings(first, data):
+                raise ValueError(f"{AMBIGUOUS} {first}; enqueue it again by name with the header {ARGUMENTS_HEADER}")
         with self._hinting():
             return self._read(data, headers, prefer_names)
+
+    def _has_both_readings(self, first: str, data: Named) -> bool:
+        with contextlib.suppress(*MISMATCH):
+            self._read_names(data)
+            return self._parameters.required in ([], [first]) and keeps_members(self._type(first)[1](data), data)
+        return False
 
     @contextlib.contextmanager
     def _hinting(self) -> Iterator[None]:

@@ -35,6 +35,11 @@ def ensure(caller: Caller, queue: str, definition: dict[str, Any], for_push: boo
     return True
 
 
+def for_spool(definition: dict[str, Any]) -> dict[str, Any]:
+    """Leave out the parameters, which could exceed the 4 KiB that a push allows. A worker adds them."""
+    return definition | {"jobs": {rule: value for rule, value in definition["jobs"].items() if rule != "parameters"}}
+
+
 def apply(queue: str, definition: dict[str, Any]) -> Exchange[None]:
     """Create the queue for a worker, or apply what has changed in the newest definition among the task's workers."""
     for warning in (yield from _send("PUT", queue, definition, repeatable=True))["warnings"]:

@@ -145,7 +145,8 @@ def send(client: Caller, queue: str, definition: Encoded, jobs: list[NewJob], ma
     if not (many or job.is_timer or job.unique or job.expires or "expires_at" in job.options):
         # The short path is a push, which shares its commit with others, and is spooled however long an outage lasts.
         item = Item(job.data, job.partition, job.options.get("id"), headers=job.headers, priority=job.priority)
-        pending = None if (yield from _definition.ensure(client, queue, definition, for_push=True)) else definition
+        is_defined = yield from _definition.ensure(client, queue, definition, for_push=True)
+        pending = None if is_defined else _definition.for_spool(definition)
         of_task = members(applyDefinition=False, ordered=definition.get("ordered") or None, definition=pending)
         [pushed] = yield from _shared_push.push_items(client, queue, [item], lambda: grouped_id(queue), of_task)
         # Only an enqueue can take the id of a canceled job, or report the cancellation.

@@ -38,7 +38,7 @@ class Link(abc.ABC):
 
     def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
         """Store a chunk of children. body has the jobs as the push middleware has left them."""
-        yield from _definition.ensure(task.client, task.name, task._settings.definition)
+        yield from _definition.ensure(task.client, task.name, task._definition)
         return (yield Request("/api/v1/journal/spawn", body))
 
     def is_stopping(self) -> bool:

@@ -178,7 +178,7 @@ class BlockingTask(BaseTask[V, R]):
 
     def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[JobHandle[R]]:
         _refuse_repeats(jobs)
-        client, arguments = self.client, (self.name, self._settings.definition, jobs)
+        client, arguments = self.client, (self.name, self._definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
         elif within is None:
@@ -293,7 +293,7 @@ class _Awaitable(BaseTask[V, R]):
 
     async def _store(self, jobs: list[NewJob], within: object, many: bool = False) -> list[AsyncJobHandle[R]]:
         _refuse_repeats(jobs)
-        client, arguments = self.client, (self.name, self._settings.definition, jobs)
+        client, arguments = self.client, (self.name, self._definition, jobs)
         if capture := capture_of(client):
             stored = capture.add(self._plain, jobs)
         elif within is None:

@@ -12,7 +12,7 @@ from .._core._annotations import alternatives, read_signature
 from .._core._decoders import MISMATCH, Decoder, keeps_members
 from .._core._encoding import encode_typed
 from .._core._types import Message
-from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, POSITIONAL_HEADER, ArgumentFunction, _ByName
+from ._arguments import ARGUMENTS_HEADER, DOUBTFUL_NAMES, FIRST_HEADER, POSITIONAL_HEADER, ArgumentFunction, _ByName
 from ._arrival import ANNOTATE, check_arrival
 from ._function import Bound, fits, wrappers_of
 from ._parameters import Named, Parameters
@@ -48,12 +48,21 @@ class PayloadFunction(ArgumentFunction):
 
     def bind(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Bound:
         if len(args) == 1 and not (kwargs or self._parameters.required[1:] or self._wrappers):
-            return Bound(args[0], *self.encode(args[0]), {})
+            data, size = self.encode(args[0])
+            return Bound(args[0], data, size, self._bare_headers(data))
         call = super().bind(args, kwargs)
         if not self._first or call.value.keys() != {name := self._first.name}:
             return call
         del call.headers[ARGUMENTS_HEADER]
+        call.headers.update(self._bare_headers(call.data[name]))
         return call._replace(value=call.value[name], data=call.data[name])
+
+    def _bare_headers(self, data: Any) -> dict[str, str]:
+        """Mark a first argument that would be read as the arguments if its job were exported and loaded."""
+        names = self._parameters.named.keys()
+        if type(data) is not dict or not self._first or names.isdisjoint(data.keys()):
+            return {}
+        return {FIRST_HEADER: "true"} if self._parameters.others or data.keys() <= names else {}
 
     def encode(self, value: Any) -> tuple[Any, int]:
         """Return a payload as plain JSON, and its size."""

@@ -40,5 +40,5 @@ def set_schedule(
     body = task._new_job(task._prepare_call(*arguments_of(options))).members()
     body["headers"] = copy_headers(body.get("headers"), body.pop("priority", None)) or {}
     body |= members(timezone=options.get("timezone"), catchUp=options.get("catch_up"), paused=options.get("paused"))
-    yield from _definition.ensure(task.client, task.name, task._settings.definition)
+    yield from _definition.ensure(task.client, task.name, task._definition)
     return (yield from _periodic.set_for_task(task.name, name, body | {"cron": cron}))

@@ -1,5 +1,6 @@
 """Tasks: a function with the queue that feeds it."""
 
+import contextlib
 import copy
 import functools
 from collections.abc import Callable
@@ -18,6 +19,7 @@ from ._journal_run import call_function
 from ._journal_step import call_directly
 from ._options import KEY_OPTIONS, TaskOptions, TaskSettings, in_seconds
 from ._payload import PayloadFunction
+from ._recorded import recorded_parameters
 
 V = TypeVar("V")
 R = TypeVar("R")
@@ -45,6 +47,7 @@ class BaseTask(Generic[V, R]):
     _function_kind: ClassVar[type[TaskFunction]] = PayloadFunction
     _manages_steps: ClassVar[bool] = False  # its function begins runs, and refuses the jobs that need one
     _within: object = None
+    _records_parameters = False  # the payloads of hooks and of django.tasks are not the arguments of their functions
 
     def __init__(
         self, client: Caller | Callable[[], Caller], name: str, function: Callable[..., Any], options: TaskOptions
@@ -66,10 +69,24 @@ class BaseTask(Generic[V, R]):
             for option in HOOKS
             if getattr(self._settings, option)
         }
-        self._worker_definition = self._settings.definition  # a producer leaves the schedule to the workers
+        self._cron: dict[str, Any] = {}  # a producer leaves the schedule to the workers
         if self._settings.cron:
             schedule = members(name="cron", cron=self._settings.cron, timezone=self._settings.timezone)
-            self._worker_definition = self._settings.definition | {"schedules": [schedule | self._periodic().members()]}
+            self._cron["schedules"] = [schedule | self._periodic().members()]
+
+    @property
+    def _definition(self) -> dict[str, Any]:
+        """The parameters are added at the first use, because annotations can name classes that are defined later."""
+        definition = self._settings.definition
+        if self._plain._records_parameters:
+            with contextlib.suppress(TypeError, NameError):  # a call or a job reports an invalid annotation
+                definition["jobs"] = definition["jobs"] | members(parameters=recorded_parameters(self._function))
+            self._plain._records_parameters = False
+        return definition
+
+    @property
+    def _worker_definition(self) -> dict[str, Any]:
+        return self._definition | self._cron
 
     def __repr__(self) -> str:
         return f"<task {self.name!r}>"
@@ -195,6 +212,7 @@ def define(
     def decorate(function: Callable[..., Any]) -> BaseTask[Any, Any]:
         by_name = arguments or not PayloadFunction(name, function, options.get("supplied")).takes_payload()
         task = kinds[by_name](client, name, function, options)
+        task._records_parameters = True
         if tasks.setdefault(name, task) is not task:
             raise ValueError(f"there is already a task {name!r}")
         return task

@@ -87,7 +87,7 @@ class DatabaseLink(Link):
         return await sync_to_async(self.send)(request)
 
     def spawn(self, task: Any, jobs: list[NewJob], body: Encoded) -> Exchange[Any]:
-        yield Request("/define", {"queue": task.name, "definition": task._settings.definition})
+        yield Request("/define", {"queue": task.name, "definition": task._definition})
         payloads = [json.dumps(job.data) for job in jobs]
         arguments = {"payloads": payloads, "jobs": without(body["jobs"], "payload"), "items": items_of(body)}
         return (yield Request("/spawn", body | arguments))

@@ -126,7 +126,7 @@ def _fire_timers() -> None:
 
 def _pop(task: BaseTask[Any, Any]) -> Iterator[Message]:
     settings = task._settings
-    options = {"definition": settings.definition, "consumers": settings.group, "conflation": bool(settings.one_run_per)}
+    options = {"definition": task._definition, "consumers": settings.group, "conflation": bool(settings.one_run_per)}
     for row, retry_limit in execute(query(_POP, queue=task.name, **options)):
         message = new_message(
             row["payload"],

@@ -2161,6 +2161,10 @@ export type JobRules = {
      */
     onCancel?: boolean;
     /**
+     * Describes the function of a Python task, so that each call has one stored form.
+     */
+    parameters?: unknown;
+    /**
      * high, normal or low. A job with a partition does not get it.
      */
     priority?: string | null;

@@ -22,6 +22,7 @@ class JobRules:
         unique (bool | Unset): A job is a duplicate while one with an equal payload is unfinished.
         on_cancel (bool | Unset): The task has the hook on_cancel, so a job that has been delivered stays canceling
             until that has run.
+        parameters (Any | Unset): Describes the function of a Python task, so that each call has one stored form.
     """
 
     expires_ms: int | None | Unset = UNSET
@@ -30,6 +31,7 @@ class JobRules:
     priority: None | str | Unset = UNSET
     unique: bool | Unset = UNSET
     on_cancel: bool | Unset = UNSET
+    parameters: Any | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -53,6 +55,8 @@ class JobRules:
 
         on_cancel = self.on_cancel
 
+        parameters = self.parameters
+
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
         field_dict.update({})
@@ -68,6 +72,8 @@ class JobRules:
             field_dict["unique"] = unique
         if on_cancel is not UNSET:
             field_dict["onCancel"] = on_cancel
+        if parameters is not UNSET:
+            field_dict["parameters"] = parameters
 
         return field_dict
 
@@ -101,6 +107,8 @@ class JobRules:
 
         on_cancel = d.pop("onCancel", UNSET)
 
+        parameters = d.pop("parameters", UNSET)
+
         job_rules = cls(
             expires_ms=expires_ms,
             needs_partition=needs_partition,
@@ -108,6 +116,7 @@ class JobRules:
             priority=priority,
             unique=unique,
             on_cancel=on_cancel,
+            parameters=parameters,
         )
 
         job_rules.additional_properties = d
