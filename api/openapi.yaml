@@ -22116,6 +22116,7 @@ paths:
                   value:
                     receipt: 4711
                   createdAt: "2026-01-15T09:30:00Z"
+                canceled: false
               schema:
                 $ref: "#/components/schemas/RecordResultResponse"
           description: The step has a result.
@@ -22359,7 +22360,8 @@ paths:
         "200":
           content:
             application/json:
-              example: {}
+              example:
+                canceled: false
               schema:
                 $ref: "#/components/schemas/SpawnResponse"
           description: Each item has its child.

@@ -122,14 +122,14 @@ type RecordResultRequest struct {
 	RetryLimit *int32          `json:"retryLimit,omitempty" nullable:"true" minimum:"0" doc:"Replaces the limit of the job's task for this step."`
 }
 
-// RecordResultResponse tells which result of a step counts.
+// RecordResultResponse tells which result of a step counts. It is never empty, so that it differs from a proxy's response.
 type RecordResultResponse struct {
 	Earlier      *JournalEntry `json:"earlier,omitempty" doc:"The entry that the step already had. It counts in place of this request."`
 	Failure      *JournalEntry `json:"failure,omitempty" doc:"The entry of the step, if the error of this request is final."`
 	Retry        bool          `json:"retry,omitempty" doc:"The error is not final. End the attempt with it, and acknowledge the job as failed."`
 	RetryAfterMs *int32        `json:"retryAfterMs,omitempty" doc:"The step has its own limit, so acknowledge the job with the status retry and this delay instead."`
 	LastAttempt  bool          `json:"lastAttempt,omitempty" doc:"The job has no retry left. It replaces the value from the popped message."`
-	Canceled     bool          `json:"canceled,omitempty" doc:"Whether the job has been canceled."`
+	Canceled     bool          `json:"canceled" required:"false" doc:"Whether the job has been canceled."`
 }
 
 // SpawnRequest enqueues a chunk of a job's children.
@@ -144,9 +144,9 @@ type SpawnRequest struct {
 	Items    []json.RawMessage `json:"items,omitempty" maxItems:"1000" doc:"For jobs whose id or payload has a generated part: one value for each job, by which a later run recognizes it. null means its id, or else its payload."`
 }
 
-// SpawnResponse tells a worker whether to continue.
+// SpawnResponse tells a worker whether to continue. It is never empty, so that it differs from a proxy's response.
 type SpawnResponse struct {
-	Canceled bool `json:"canceled,omitempty" doc:"Whether the parent has been canceled."`
+	Canceled bool `json:"canceled" required:"false" doc:"Whether the parent has been canceled."`
 }
 
 // AwaitRequest begins a wait, or asks how it has ended.

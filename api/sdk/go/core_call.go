@@ -20,9 +20,6 @@ import (
 // maxPreallocation limits the memory that a Content-Length header reserves.
 const maxPreallocation = 32 << 20
 
-// errNotRegent is the error of a successful response that has no result, such as a proxy's page.
-var errNotRegent = errors.New("the response is not from Regent")
-
 // call sends a request, repeats it after the errors that retryable accepts, and decodes the response.
 func call[R any](ctx context.Context, c *Client, retryable func(error) bool, send func(context.Context) (*http.Response, error)) (result R, err error) {
 	var body []byte
@@ -92,9 +89,6 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 	if err := Check(r, body.Bytes()); err != nil {
 		return nil, err
 	}
-	if text := bytes.TrimSpace(body.Bytes()); r.StatusCode != http.StatusNoContent && (len(text) == 0 || text[0] != '{' && text[0] != '[') {
-		return nil, errNotRegent
-	}
 	return body.Bytes(), nil
 }
 
@@ -102,7 +96,7 @@ func readBody(r *http.Response, err error) ([]byte, error) {
 func postOne[R any](ctx context.Context, c *Client, retryable func(error) bool, route bodyRoute, operation any) (result R, err error) {
 	response, err := post[struct{ Results []R }](ctx, c, retryable, route, map[string][]any{"operations": {operation}})
 	if err != nil || len(response.Results) != 1 {
-		return result, cmp.Or(err, errNotRegent)
+		return result, cmp.Or(err, error(foreign(http.StatusOK)))
 	}
 	return response.Results[0], nil
 }

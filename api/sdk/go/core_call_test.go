@@ -24,7 +24,7 @@ func behindProxy(t *testing.T, body string) *regent.Client {
 
 func TestAProxysSuccessIsAnError(t *testing.T) {
 	t.Parallel()
-	for _, body := range []string{"", "\n", "<h1>Please log in</h1>", "null"} {
+	for _, body := range []string{"", "\n", "<h1>Please log in</h1>", "null", "{}", "[]", `{"status": "maintenance", "success": true}`} {
 		queue := regent.NewQueue(behindProxy(t, body), "q")
 		require.ErrorContains(t, errorOf(queue.Pause(t.Context())), "the response is not from Regent", "%q", body)
 		require.ErrorContains(t, errorOf(queue.Configure(t.Context(), rest.ConfigureOptions{})), "the response is not from Regent", "%q", body)
@@ -47,9 +47,17 @@ func TestNothingCountsAsStoredWithoutItsResult(t *testing.T) {
 			"signal":      errorOf(job.SendSignal(ctx, "approved", nil)),
 			"schedule":    errorOf(regent.NewSchedules(c, "q").Set(ctx, regent.Schedule{Name: "daily", Cron: "@daily"})),
 			"firing":      errorOf(regent.NewSchedules(c, "q").Fire(ctx, "daily")),
+			"embedded":    errorOf(c.PauseQueueWithResponse(ctx, "q")),
 			"delayed job": errorOf(task.EnqueueWith(ctx, c, 1, regent.EnqueueOptions{Delay: time.Hour})),
 		} {
-			require.Error(t, err, "%s, %q", name, body)
+			require.ErrorContains(t, err, "the response is not from Regent", "%s, %q", name, body)
 		}
 	}
+}
+
+func TestAProxysNotFoundDoesNotMeanThatAScheduleIsMissing(t *testing.T) {
+	t.Parallel()
+	proxy := httptest.NewServer(http.NotFoundHandler())
+	defer proxy.Close()
+	require.Error(t, errorOf(regent.NewSchedules(must(regent.New(proxy.URL)), "q").Get(t.Context(), "daily")))
 }

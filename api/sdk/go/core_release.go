@@ -36,7 +36,7 @@ func isOlderServer(err error) bool {
 
 // releaseGuard sends all requests of a client. It refuses them if the server is older than the client, because such a
 // server could ignore a part of a request. Until a response has passed, each request is preceded by one for /livez.
-// The TypeScript and Python clients have the same rules.
+// It also refuses the responses that recognize does. The TypeScript and Python clients have the same rules.
 type releaseGuard struct {
 	server string
 	next   rest.HttpRequestDoer
@@ -57,9 +57,6 @@ type releaseCheck struct {
 
 // Do implements rest.HttpRequestDoer.
 func (g *releaseGuard) Do(r *http.Request) (*http.Response, error) {
-	if g.passed.Load() {
-		return g.next.Do(r)
-	}
 	if err := g.check(r); err != nil {
 		if r.Body != nil {
 			r.Body.Close()
@@ -67,10 +64,16 @@ func (g *releaseGuard) Do(r *http.Request) (*http.Response, error) {
 		return nil, err
 	}
 	response, err := g.next.Do(r)
-	if err == nil {
+	if err != nil {
+		return nil, err
+	}
+	if !g.passed.Load() {
 		g.observe(response)
 	}
-	return response, err
+	if err := recognize(r, response); err != nil {
+		return nil, err
+	}
+	return response, nil
 }
 
 // check returns an error if r must not be sent. If the server's release remains unknown, r gets its own result.

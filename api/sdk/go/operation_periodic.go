@@ -86,7 +86,7 @@ func (s *Schedules) put(ctx context.Context, name string, body rest.ScheduleRequ
 // Get returns a schedule with its payload, or nil if there is none.
 func (s *Schedules) Get(ctx context.Context, name string) (*rest.PeriodicSchedule, error) {
 	schedule, err := call[*rest.PeriodicSchedule](ctx, s.client, transient, func(ctx context.Context) (*http.Response, error) { return s.client.GetSchedule(ctx, s.queue, name) })
-	if hasStatus(err, http.StatusNotFound) {
+	if hasStatus(err, http.StatusNotFound) && !isProxyRefusal(err) {
 		return nil, nil
 	}
 	return schedule, err
@@ -126,11 +126,7 @@ func (s *Schedules) Resume(ctx context.Context, name string) (rest.PeriodicSched
 
 // Fire sends the message of a schedule now, in addition to its regular times.
 func (s *Schedules) Fire(ctx context.Context, name string) (rest.ScheduleFiring, error) {
-	firing, err := call[rest.ScheduleFiring](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
-	if err == nil && firing.TransactionID == "" {
-		err = errNotRegent
-	}
-	return firing, err
+	return call[rest.ScheduleFiring](ctx, s.client, rateLimited, func(ctx context.Context) (*http.Response, error) { return s.client.FireSchedule(ctx, s.queue, name) })
 }
 
 // Delete deletes a schedule. It returns false if there was none.
@@ -141,9 +137,5 @@ func (s *Schedules) Delete(ctx context.Context, name string) (bool, error) {
 
 // repeat sends a change that has the same effect if it is applied twice.
 func (s *Schedules) repeat(ctx context.Context, send func(context.Context) (*http.Response, error)) (rest.PeriodicSchedule, error) {
-	schedule, err := call[rest.PeriodicSchedule](ctx, s.client, transient, send)
-	if err == nil && schedule.Name == "" {
-		err = errNotRegent
-	}
-	return schedule, err
+	return call[rest.PeriodicSchedule](ctx, s.client, transient, send)
 }

@@ -11,7 +11,7 @@ import (
 
 func TestTheRemovalOfAWorkerFollowsItsLastReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &supervisor{Worker: NewWorker(lateResponse(`{}`).client(t))}
+		s := &supervisor{Worker: NewWorker(lateResponse(`{"warnings": [], "removed": true}`).client(t))}
 		ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 		defer cancel()
 		began := time.Now()

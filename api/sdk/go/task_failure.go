@@ -50,21 +50,17 @@ func (w *worker) refusalDelay(m *rest.PoppedMessage, err error) int32 {
 		PartitionID: m.PartitionID.String(), Offset: orZero(m.Offset), LeaseID: m.LeaseID, ConsumerGroup: optional(m.ConsumerGroup),
 		Error: errorText(reason), RolloutSeconds: int32(min(wholeSeconds(w.rollout), math.MaxInt32)),
 	}
-	// Unlike in rest.RefusalResponse, the member can be missing, as it is in a proxy's own response.
-	type postponement struct {
-		Ms *int32 `json:"postponeMs"`
-	}
-	var response postponement
+	var response rest.RefusalResponse
 	err = w.sendOptional(ctx, func() (err error) {
-		response, err = post[postponement](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
+		response, err = post[rest.RefusalResponse](ctx, w.client.once(), transient, w.client.RefuseJobWithBody, request)
 		return err
 	})
 	// After a conflict, the ack reports the lost lease.
 	if rejected(err) && !hasStatus(err, http.StatusConflict) {
 		return 0
 	}
-	if err != nil || response.Ms == nil {
+	if err != nil {
 		return refusalRetryMs
 	}
-	return *response.Ms
+	return response.PostponeMs
 }

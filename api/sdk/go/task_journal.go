@@ -116,9 +116,6 @@ func transientForRun(err error) bool { return transient(err) && !isUndecryptable
 
 func (r *jobRun) openJournal() error {
 	response, err := r.send(r.ctx, r.worker.client.OpenJournalWithBody, map[string]any{})
-	if err == nil && response.JournalID == uuid.Nil { // the recorded steps would run again
-		return r.stop(errNotRegent)
-	}
 	r.journalID, r.entries, r.retrying = response.JournalID, byKey(response.Entries), byKey(response.Retrying)
 	if response.PostponeMs > 0 && !response.Canceled { // children that a rewind has forgotten have not ended
 		return r.stop(suspension(time.Duration(response.PostponeMs) * time.Millisecond))

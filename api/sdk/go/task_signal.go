@@ -46,11 +46,8 @@ func (c *Client) sendSignal(ctx context.Context, reference, name string, value a
 	route := func(ctx context.Context, contentType string, body io.Reader, _ ...rest.RequestEditorFn) (*http.Response, error) {
 		return c.SignalJobWithBody(ctx, reference, contentType, body)
 	}
-	response, err := post[struct{ Duplicate *bool }](ctx, c, transient, route, map[string]any{"name": name, "value": text})
-	if err != nil || response.Duplicate == nil {
-		return false, cmp.Or(err, errNotRegent)
-	}
-	return *response.Duplicate, nil
+	response, err := post[rest.SignalResponse](ctx, c, transient, route, map[string]any{"name": name, "value": text})
+	return response.Duplicate, err
 }
 
 func encodeSignal(name string, value any) (json.RawMessage, error) {

@@ -55,14 +55,15 @@ func (f stepFixture) failedSteps(t *testing.T) {
 	require.Contains(t, f.query(t, `SELECT d::text FROM queen.log_dlq d WHERE error LIKE '%step "last"%'`), "task_step_failure_test.go", "the stack trace")
 }
 
-// The job must neither pass its wait nor run a step without its journal.
+// The job must neither pass its wait nor run a step without its journal, so the request is repeated.
 func TestAProxysJSONDoesNotAnswerForTheJournal(t *testing.T) {
 	t.Parallel()
-	for route, steps := range map[string][]string{"/journal/open": nil, "/journal/await": {"before"}} {
+	for _, route := range []string{"/journal/open", "/journal/record", "/journal/await"} {
+		var requests atomic.Int32
 		c := serve(t, func(w http.ResponseWriter, r *http.Request) bool {
-			answers := strings.HasSuffix(r.URL.Path, route)
+			answers := strings.HasSuffix(r.URL.Path, route) && requests.Add(1) == 1
 			if answers {
-				fmt.Fprint(w, `{"status": "maintenance"}`)
+				fmt.Fprint(w, `{}`)
 			}
 			return answers
 		})
@@ -76,8 +77,9 @@ func TestAProxysJSONDoesNotAnswerForTheJournal(t *testing.T) {
 			}
 			return ran.step(ctx, "after", nil)
 		}))
-		requireFailure(t, job, rest.JobDeadLetter, "the response is not from Regent")
-		require.ElementsMatch(t, steps, ran.all(), route)
+		awaitEntry(t, job, "approved")
+		require.EqualValues(t, 2, requests.Load(), route)
+		require.Equal(t, []string{"before"}, ran.all(), route)
 	}
 }
 

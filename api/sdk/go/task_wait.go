@@ -96,8 +96,6 @@ func (r *jobRun) await(ctx context.Context, c *runCall, timeout *time.Duration) 
 	switch {
 	case err == nil && response.Canceled:
 		err = r.stop(ErrJobCanceled)
-	case err == nil && response.Entry.State == "":
-		err = r.stop(errNotRegent)
 	case err == nil && response.Entry.State == "waiting":
 		began := time.Now()
 		r.awaitSpawns(ctx, c)

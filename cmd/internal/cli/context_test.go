@@ -386,7 +386,10 @@ func TestNoContexts(t *testing.T) {
 
 // stubServer serves handler on a loopback port until the test ends.
 func stubServer(t *testing.T, handler http.HandlerFunc) *httptest.Server {
-	s := httptest.NewServer(clitest.WithLivez(handler))
+	s := httptest.NewServer(clitest.WithLivez(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Regent-Release", "1000")
+		handler(w, r)
+	}))
 	t.Cleanup(s.Close)
 	return s
 }

@@ -1,7 +1,6 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -28,9 +27,6 @@ const (
 	// JSONType is the content type of requests.
 	JSONType = "application/json"
 )
-
-// errNotRegent is the error of a successful response that has no result, such as a proxy's page.
-var errNotRegent = term.WithCode(term.ExitServer, errors.New("the response is not from Regent"))
 
 // Routes calls the routes of the HTTP API. It reads the generated client's raw responses, so that
 // payloads are unchanged, and does its own retries.
@@ -109,7 +105,9 @@ func (c *Routes) once(ctx context.Context, timeout time.Duration, send send) ([]
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	resp, err := send(ctx)
-	if refusal, ok := errors.AsType[*regent.Error](err); ok { // the server is older than this program
+	if refusal, ok := errors.AsType[*regent.Error](err); ok && refusal.Retryable { // a proxy has responded in place of the server
+		return nil, &NetworkError{Err: errors.New(refusal.Text)}
+	} else if ok { // the server is older than this program
 		return nil, term.WithCode(term.ExitServer, errors.New(refusal.Text))
 	}
 	if err != nil && c.IsDirect() {
@@ -127,9 +125,6 @@ func (c *Routes) once(ctx context.Context, timeout time.Duration, send send) ([]
 		refusal := NewStatusError(resp.StatusCode, resp.Header.Get("Retry-After"), body)
 		refusal.isDirect = c.IsDirect()
 		return nil, refusal
-	}
-	if text := bytes.TrimSpace(body); resp.StatusCode != http.StatusNoContent && (len(text) == 0 || text[0] != '{' && text[0] != '[') {
-		return nil, errNotRegent
 	}
 	return body, nil
 }
@@ -167,15 +162,6 @@ func Decoded[T any](body []byte, err error) (T, error) {
 		err = Decode(body, &value)
 	}
 	return value, err
-}
-
-// confirmed is Decoded for a call that stores something. Its result must have a member, which a proxy's own JSON would lack.
-func confirmed[T any](member string, body []byte, err error) (T, error) {
-	members, err := Decoded[map[string]json.RawMessage](body, err)
-	if err == nil && members[member] == nil {
-		err = errNotRegent
-	}
-	return Decoded[T](body, err)
 }
 
 // Close implements Backend.

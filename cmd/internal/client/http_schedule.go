@@ -20,7 +20,7 @@ func (c *HTTP) PutSchedule(ctx context.Context, queue, name string, definition w
 	response, err := c.request(ctx, "set schedule", RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.SetScheduleWithBody(ctx, queue, name, JSONType, bytes.NewReader(body))
 	}, queue, name)
-	return confirmed[wire.PeriodicSchedule]("cron", response, err)
+	return Decoded[wire.PeriodicSchedule](response, err)
 }
 
 // Schedule returns a schedule with its payload, or nil. Only a server decrypts the payload.
@@ -57,7 +57,7 @@ func (c *Routes) FireScheduleNow(ctx context.Context, queue, name string) (wire.
 	body, err := c.request(ctx, "fire schedule", RetryUnsent, func(ctx context.Context) (*http.Response, error) {
 		return c.FireSchedule(ctx, c.segment(queue), c.segment(name))
 	}, queue, name)
-	return confirmed[wire.ScheduleFiring]("messageId", body, err)
+	return Decoded[wire.ScheduleFiring](body, err)
 }
 
 // RemoveSchedule deletes a schedule and reports whether it existed.

@@ -97,6 +97,8 @@ func TestRetries(t *testing.T) {
 		"push, response lost":             {drop, push("t"), 2, 0},
 		"push without id, refused":        {refused, push(""), 2, 0},
 		"push without id, response lost":  {drop, push(""), 1, term.ExitServer},
+		"push, 200 of a proxy":            {response(200), push("t"), 2, 0},
+		"push without id, 200 of a proxy": {response(200), push(""), 1, term.ExitServer},
 		"push, fault":                     {response(500), push("t"), 1, term.ExitServer},
 		"push, bad":                       {response(400), push("t"), 1, term.ExitUser},
 		"push, not allowed":               {response(403), push("t"), 1, term.ExitAuth},
@@ -127,7 +129,7 @@ func TestRetries(t *testing.T) {
 
 func TestAProxysSuccessIsAnError(t *testing.T) {
 	t.Parallel()
-	for _, body := range []string{"", "<h1>Please log in</h1>"} {
+	for _, body := range []string{"", "<h1>Please log in</h1>", "{}", "[]", `{"success": true}`} {
 		c := serveHTTP(t, 0, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) })
 		_, err := c.SetQueuePaused(t.Context(), "q", true)
 		require.ErrorContains(t, err, "the response is not from Regent", "%q", body)

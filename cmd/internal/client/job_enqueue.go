@@ -35,7 +35,7 @@ func (c *HTTP) Enqueue(ctx context.Context, task string, job wire.NewJob) (wire.
 	body, err := c.Call(ctx, policy, func(ctx context.Context) (*http.Response, error) {
 		return c.EnqueueTaskJobsWithBody(ctx, JSONType, bytes.NewReader(request))
 	})
-	response, err := confirmed[struct{ Jobs [1]wire.EnqueuedJob }]("jobs", body, err)
+	response, err := Decoded[struct{ Jobs [1]wire.EnqueuedJob }](body, err)
 	return response.Jobs[0], err
 }
 

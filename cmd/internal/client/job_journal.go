@@ -50,7 +50,7 @@ func (c *HTTP) Signal(ctx context.Context, reference, name string, value json.Ra
 	body, err := c.control(ctx, RetryIdempotent, []string{reference}, func(ctx context.Context) (*http.Response, error) {
 		return c.SignalJobWithBody(ctx, reference, JSONType, bytes.NewReader(request))
 	})
-	return confirmed[wire.SignalResponse]("duplicate", body, err)
+	return Decoded[wire.SignalResponse](body, err)
 }
 
 // Signal implements Backend.

@@ -25,6 +25,7 @@ func (s *store) RoundTrip(r *http.Request) (*http.Response, error) {
 	status, body := s.respond(r)
 	response := httptest.NewRecorder()
 	response.Header().Set("Content-Type", "application/json")
+	response.Header().Set("Regent-Release", "capture") // so that the client does not take it for a proxy's
 	response.WriteHeader(status)
 	if status == http.StatusNoContent {
 		return response.Result(), nil

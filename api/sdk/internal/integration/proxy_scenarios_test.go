@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -114,6 +115,21 @@ var proxyScenarios = []scenario{
 		f.query(`SELECT reference FROM queen.enqueue_many_v1('echo', ARRAY['1'::json], '[{"transactionId": "newer"}]')`)
 		f.await(1, "newer=")
 		require.Contains(f, f.acked(), "newer=unstarted")
+	}},
+	{name: "proxy: its own JSON confirms neither the start of a worker nor an output", task: orderedTask, run: func(f *fixture) {
+		var seen sync.Map
+		f.onRequest(func(w http.ResponseWriter, r *request) bool {
+			_, repeated := seen.LoadOrStore(r.URL.Path, true)
+			if !repeated {
+				w.Header().Set("Content-Type", "application/json")
+				fmt.Fprint(w, `{}`)
+			}
+			return !repeated
+		})
+		f.startEcho()
+		f.awaitQuery(`SELECT queue FROM queen.queue_definitions WHERE queue = 'echo'`)
+		require.Equal(f, `completed "x"`, f.echo(`"x"`))
+		require.Zero(f, f.count("request", "/api/v1/outputs"), "it is an outage, and no reason for a fallback")
 	}},
 	{name: "proxy: a worker uses its fallbacks if only some routes pass", task: orderedTask, run: func(f *fixture) {
 		f.startEcho()

@@ -227,7 +227,7 @@ class MissingResults(QuietTest):
 
     def test_an_ack_is_repeated(self) -> None:
         missing = "the response does not have results for 1 acks"
-        cases: list[tuple[object, str]] = [([], missing), ({}, missing), (b"", "the response is not from Regent")]
+        cases: list[tuple[object, str]] = [([], missing), ({}, "not from Regent"), (b"", "not from Regent")]
         regent.push(self.queue, Item(1))
         errors: list[object] = []
         for i, (body, expected) in enumerate(cases):

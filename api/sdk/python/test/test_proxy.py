@@ -9,7 +9,7 @@ from test_tasks import URL, Case
 
 from regent import Regent
 
-ROUTES = "/workers/", "/pop/", "/cancellations", "/controls", "/ack/", "/refusals"
+ROUTES = "/definition", "/workers/", "/pop/", "/cancellations", "/controls", "/ack/", "/refusals"
 
 
 class Successes(Case):

@@ -8,7 +8,7 @@ import httpx
 from regent import AsyncRegent, Item, Regent, RegentError
 
 URL = "http://proxy.invalid"
-PAGES = b"", b"\n", b"<h1>Please log in</h1>"
+PAGES = b"", b"\n", b"<h1>Please log in</h1>", b"{}", b'{"status": "maintenance", "success": true}'
 REFUSAL = "the response is not from Regent"
 
 
@@ -33,7 +33,7 @@ class ProxyResponses(unittest.IsolatedAsyncioTestCase):
             "signal": lambda: regent.job("cR9EZWZhdWx0H2EfMA").send_signal("approved"),
         }
 
-    def test_a_page_or_an_empty_body_is_an_error(self) -> None:
+    def test_a_page_or_other_json_is_an_error(self) -> None:
         for body in PAGES:
             regent = self.connect(body)
             for name, call in (self.writes(regent) | {"pause": regent.queue("q").pause}).items():
@@ -53,7 +53,23 @@ class ProxyResponses(unittest.IsolatedAsyncioTestCase):
         regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=proxy(b'{"found": false}')))
         self.assertRaisesRegex(RegentError, "a proxy decodes", regent.timers("a/b").get, "k")
 
-    def test_nothing_counts_as_stored_without_its_result(self) -> None:
-        for name, call in self.writes(self.connect(b'{"status": "maintenance"}')).items():
-            with self.subTest(name), self.assertRaises((RegentError, KeyError)):
-                call()
+    def test_only_a_call_that_is_safe_to_repeat_is_retried(self) -> None:
+        bodies: list[object] = []
+        regent = self.enterContext(Regent(URL))
+
+        def respond(request: httpx.Request) -> httpx.Response:
+            return httpx.Response(200, json={} if request.url.path.endswith("/livez") else bodies.pop(0))
+
+        regent.rest.set_httpx_client(httpx.Client(base_url=URL + "/prefix", transport=httpx.MockTransport(respond)))
+        bodies[:] = {}, {"status": "maintenance"}, {"duplicate": False}
+        regent.job("cR9EZWZhdWx0H2EfMA").send_signal("approved")
+        self.assertEqual(bodies, [])
+        bodies[:] = {}, {}
+        self.assertRaisesRegex(RegentError, REFUSAL, regent.kv("n").put, "k", 1)
+        self.assertEqual(len(bodies), 1)
+
+    def test_its_404_does_not_mean_that_a_schedule_is_missing(self) -> None:
+        regent = self.enterContext(Regent(URL))
+        transport = httpx.MockTransport(lambda _: httpx.Response(404, json={"message": "no route"}))
+        regent.rest.set_httpx_client(httpx.Client(base_url=URL, transport=transport))
+        self.assertRaises(RegentError, regent.schedules("q").get, "daily")

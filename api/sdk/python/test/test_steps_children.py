@@ -37,7 +37,7 @@ class Children(StepsCase):
                 return None
             body = json.loads(request.content)
             found.append((body["position"], len(body["jobs"]), body["last"]))
-            return None if forward else httpx.Response(200, json={})
+            return None if forward else httpx.Response(200, json={"canceled": False})
 
         self.intercept(respond)
         return found

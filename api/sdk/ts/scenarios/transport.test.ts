@@ -14,7 +14,7 @@ import { Regent, type RegentOptions } from '../src/index.js';
 const QUEUED = JSON.stringify([{ index: 0, status: 'queued' }]);
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-const queued: Handler = (_, response) => response.writeHead(201, { 'Content-Type': 'application/json' }).end(QUEUED);
+const queued: Handler = (_, response) => response.writeHead(201, { 'Content-Type': 'application/json', 'Regent-Release': '1000' }).end(QUEUED);
 /** Only fetch adds this header. */
 const isFetch = (request: IncomingMessage) => 'sec-fetch-mode' in request.headers;
 
@@ -109,10 +109,10 @@ await test('a redirect is followed, and another origin does not receive the toke
 });
 
 await test('a read follows every kind of redirect', async (t) => {
-  const target = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end('{"name": "daily"}'));
+  const target = await serve(t, (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end('{"cron": "@daily"}'));
   for (const status of [301, 302, 307, 308]) {
     const { client } = await serve(t, (_, response) => response.writeHead(status, { Location: target.url }).end());
-    assert.deepEqual(await client.schedules('q').get('daily'), { name: 'daily' }, String(status));
+    assert.deepEqual(await client.schedules('q').get('daily'), { cron: '@daily' }, String(status));
   }
 });
 
@@ -160,13 +160,14 @@ await test('nothing counts as stored without its result', async (t) => {
     () => task.enqueue(undefined, { delayMs: 1000 }),
     () => task.setSchedule('daily', '@daily', undefined),
     () => client.schedules('q').fire('daily'),
+    () => client.queue('q').pause(),
     () => client.timers('q').schedule('k', 1, { delayMs: 0 }),
     () => client.schedules('q').set('daily', '@daily', 1),
     () => client.kv('n').put('k', 1),
     () => client.kv('n').get('k'),
     () => client.job('cR9EZWZhdWx0H2EfMA').sendSignal('approved'),
   ];
-  for (body of ['{"status": "maintenance"}', '{"jobs": [], "results": []}', 'null', 'true']) {
+  for (body of ['{"status": "maintenance", "success": true}', '{"jobs": [], "results": []}', '{}', '[]', 'null', 'true']) {
     for (const call of calls) await assert.rejects(call, { name: 'RegentError', message: 'the response is not from Regent' }, `${body}: ${String(call)}`);
   }
 });
@@ -178,10 +179,21 @@ await test('a page does not pass the check of slashes', async (t) => {
   await assert.rejects(client.timers('a/b').get('k'), { code: 'proxy' });
 });
 
-await test('the status 204, JSON that is read as text and a response with the release are no pages', async (t) => {
+await test("a proxy's success is retried only if the call is safe to repeat, and its 404 finds nothing missing", async (t) => {
+  let bodies = ['{}', '{"duplicate": true}'];
+  const { client, requests } = await serve(t, (_, response) => {
+    response.writeHead(bodies.length > 0 ? 200 : 404, { 'Content-Type': 'application/json' }).end(bodies.shift() ?? '{}');
+  }, { tries: 3 });
+  await client.job('cR9EZWZhdWx0H2EfMA').sendSignal('approved');
+  bodies = ['{}'];
+  await assert.rejects(client.kv('n').put('k', 1), { message: 'the response is not from Regent' });
+  assert.equal(requests.length, 3);
+  await assert.rejects(client.schedules('q').get('daily'), { status: 404 });
+});
+
+await test("a route's result is accepted with any type of text, and any response with the release", async (t) => {
   const responses: [number, Record<string, string>, string][] = [
-    [204, {}, ''],
-    [200, { 'Content-Type': 'text/plain' }, ' {}'],
+    [200, { 'Content-Type': 'text/plain' }, ' {"paused": true}'],
     [200, { 'Regent-Release': '1000' }, '{}'],
   ];
   for (const [status, headers, body] of responses) {

@@ -35,8 +35,8 @@ class Request:
     params: dict[str, Any] | None = None
     repeatable: bool = False
     method: str | None = None
-    missing_ok: bool = False  # a 404 gives None
-    outage_ok: bool = False  # so does a 503 that is not a proxy's
+    missing_ok: bool = False  # Regent's own 404 gives None
+    outage_ok: bool = False  # so does its 503
     wait: float = 0  # how long the server may wait before it responds
     timeout: float = 0  # replaces the client's
     decode: Callable[[bytes], Any] = json.loads
@@ -249,7 +249,9 @@ async def _send_async(caller: Caller, request: Request) -> Any:
 def _decode(request: Request, http: _release.HttpClient, response: httpx.Response) -> Any:
     _release.note(http, response)
     if request.missing_ok and response.status_code == 404:
-        return None
+        error = _http.response_error(404, response.headers, response.content)
+        if not _http.is_proxy_refusal(error):
+            return None
     if request.outage_ok and response.status_code == 503 and "Regent-Release" in response.headers:
         return None
     _http.raise_unless_result(response)

@@ -12,6 +12,7 @@ import httpx
 
 from ..rest.types import Response
 from ._numbers import check_numbers
+from ._recognize import is_regents
 from ._types import RegentError
 
 PUSH_TRIES = 8
@@ -65,14 +66,6 @@ def results(response: httpx.Response, count: int, what: str, member: str | None 
     raise httpx.RemoteProtocolError(missing_results(count, what))
 
 
-def result_with(response: httpx.Response, member: str) -> dict[str, Any]:
-    """Return a body that has a member, or raise an error after which the request can be repeated."""
-    with contextlib.suppress(ValueError):
-        if isinstance(body := response.json(), dict) and member in body:
-            return body
-    raise httpx.RemoteProtocolError(f"the response does not have the member {member}")
-
-
 def check(response: Response[Any]) -> Any:
     """Return the body of a successful response and raise RegentError for any other.
 
@@ -100,19 +93,19 @@ def response_error(status: int, headers: Mapping[str, str], content: bytes) -> R
         float(after) if after.isdigit() else 0,
     )
     # A proxy may remove the header, and a mock may lack it. Too large a request must shrink, whoever says so.
-    is_regents = "Regent-Release" in headers or "retryable" in body or str(error.code).startswith("QN")
-    if not is_regents and rejected(error) and status != 413:
+    has_mark = "Regent-Release" in headers or "retryable" in body or str(error.code).startswith("QN")
+    if not has_mark and rejected(error) and status != 413:
         error._is_proxy_refusal = True
     error._invalid = body.get("invalid", "")
     return error
 
 
 def raise_unless_result(response: httpx.Response) -> None:
-    """Raise RegentError for an error response, and for a proxy's page or empty body in place of a result."""
+    """Raise RegentError for an error response, and a retryable one for a proxy's response in place of a result."""
     if not response.is_success:
         raise response_error(response.status_code, response.headers, response.content)
-    if response.status_code != 204 and not response.content.lstrip().startswith((b"{", b"[")):
-        raise response_error(response.status_code, response.headers, b'{"error": "the response is not from Regent"}')
+    if not is_regents(response):
+        raise RegentError("the response is not from Regent", response.status_code, retryable=True)
 
 
 def is_proxy_refusal(error: Exception) -> bool:

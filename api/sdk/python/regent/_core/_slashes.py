@@ -29,7 +29,7 @@ def unless_rejected() -> Iterator[None]:
     try:
         yield
     except RegentError as error:
-        if transient(error) or error.code == "proxy" or error.status < 300:  # a page proves nothing
+        if transient(error) or error.code == "proxy":
             raise
 
 

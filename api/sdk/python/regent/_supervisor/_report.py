@@ -65,7 +65,7 @@ class Reporter:
             if transient(error) or error.status >= 500:
                 return
             warnings = [f"it cannot report itself: {error}"]
-        except httpx.HTTPError, ValueError, TypeError, KeyError:  # also for a proxy's page with status 200
+        except httpx.HTTPError, ValueError:
             return
         for warning in warnings:
             if warning not in self._logged:

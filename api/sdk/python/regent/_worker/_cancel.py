@@ -5,7 +5,7 @@ import time
 
 import httpx
 
-from .._core._http import is_proxy_refusal, rejected, result_with
+from .._core._http import is_proxy_refusal, rejected
 from .._core._types import RegentError
 from .._core._waiting import Interrupted, Interrupter
 from ._base import WorkerBase
@@ -72,7 +72,7 @@ class Cancellations:
         ]
         body = {"consumerGroup": worker.options.group or None, "ranges": ranges}
         response = await worker.request("POST", "/api/v1/cancellations", json=body, timeout=_TIMEOUT)
-        found = result_with(response, "canceled")["canceled"]
+        found = response.json()["canceled"]
         if not (canceled := {(m["partitionId"], m["offset"]): not m.get("deferred") for m in found}):
             return
         for lease in leases:

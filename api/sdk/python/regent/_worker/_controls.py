@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 import httpx
 
-from .._core._http import rejected, result_with
+from .._core._http import rejected
 from .._core._types import RegentError
 from .._core._waiting import Interrupted
 from .._operations._queues import group_path
@@ -98,7 +98,7 @@ class Controls:
         path = group_path(worker.options.queue, worker.options.group) + "/controls"
         try:
             response = await worker.stopping.limit(worker.request("GET", path, timeout=_READ_TIMEOUT))
-            read = result_with(response, "paused")
+            read = response.json()
         except (RegentError, httpx.TransportError, Interrupted) as error:
             # A rejection means no limits. The next pop or ack reports any other problem.
             return _Limits() if rejected(error) else None

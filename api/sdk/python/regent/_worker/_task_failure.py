@@ -101,7 +101,7 @@ async def refusal_delay_ms(request: Callable[..., Awaitable[httpx.Response]], me
     try:
         async with asyncio.timeout(_REFUSAL_TIMEOUT):
             response = await send_optional(request, "/api/v1/refusals", members)
-        return int(_http.result_with(response, "postponeMs")["postponeMs"])
+        return int(response.json()["postponeMs"])
     except RegentError as error:
         # After a conflict, the ack reports the lost lease.
         return 0 if _http.rejected(error) and error.status != 409 else REFUSAL_RETRY_MS

@@ -1,7 +1,7 @@
 import type { Client } from '../gen/client/index.js';
 // eslint-disable-next-line no-restricted-imports -- the caller only holds this for tasks, and never calls it
 import type { JobStore } from '../tasks/job-store.js';
-import { checkJSON, RegentError } from './errors.js';
+import { check, RegentError } from './errors.js';
 import type { MiddlewareOptions } from './middleware.js';
 import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
@@ -68,7 +68,7 @@ export class Caller {
   /** Makes one attempt. */
   async once<D>(call: Call<D>, waitMs = 0): Promise<D> {
     const result = await bounded({ timeoutMs: this.timeoutMs + waitMs, signal: this.signal }, (signal) => call(this.limited(signal)));
-    return checkJSON(result) as D;
+    return check(result) as D;
   }
 
   /** Calls send, unless the server is too old or a proxy would change the meaning of a path with these names. */
@@ -76,7 +76,7 @@ export class Caller {
     const { checks, client } = this;
     await checks.release.require(client, signal);
     if (!checks.slashes && dependsOnSlashes(path)) {
-      await rejectDecodingProxy(client, signal);
+      await rejectDecodingProxy(this.transport, signal);
       checks.slashes = true;
     }
     const result = await send();

@@ -3,8 +3,6 @@ import { inspect, types } from 'node:util';
 /** The code of the error for a server or schema that is too old for this client. */
 export const UNSUPPORTED = 'unsupported';
 
-const NOT_REGENT = 'the response is not from Regent';
-
 /** An error response from the server. */
 export class RegentError extends Error {
   constructor(
@@ -56,26 +54,15 @@ export function check<D>(result: { data?: D; error?: unknown; response?: Respons
   throw responseError(response, error);
 }
 
-/** Is check for a route that returns JSON. It also throws for a proxy's page or empty body in place of the result. */
-export function checkJSON<D>(result: { data?: D; error?: unknown; response?: Response }): D | undefined {
-  const data = check(result);
-  if (!isPage(data, result.response!)) return data;
-  if (data instanceof ReadableStream) data.cancel().catch(() => undefined); // frees the connection
-  throw responseError(result.response!, { error: NOT_REGENT });
+/** Returns the error for a successful response that a proxy has sent in place of Regent's. */
+export function foreign(status: number): RegentError {
+  return new RegentError('the response is not from Regent', status, '', true, 0);
 }
 
-function isPage(data: unknown, response: Response): boolean {
-  if (response.status === 204) return false;
-  if (typeof data === 'string') return !/^\s*[{[]/.test(data);
-  if (typeof data !== 'object' || data === null || response.headers.get('Content-Length') === '0') return true;
-  // The generated client returns a Blob for a type that is neither JSON nor text, and a stream if there is no type.
-  return (data instanceof Blob || data instanceof ReadableStream) && !response.headers.has('Regent-Release');
-}
-
-/** Returns a member that every result of a route has. It throws without one, so that a proxy's JSON does not count as success. */
-export function requireMember<V>(value: V | null | undefined): V {
-  if (value === undefined || value === null) throw new RegentError(NOT_REGENT, 200, '', false, 0);
-  return value;
+/** Returns the result for one item of a request. */
+export function resultAt<V>(results: V[] | null | undefined, index: number): V {
+  if (!results?.[index]) throw foreign(200);
+  return results[index];
 }
 
 function responseError(response: Response, error: unknown): RegentError {

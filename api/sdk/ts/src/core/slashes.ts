@@ -1,6 +1,6 @@
 import type { Client } from '../gen/client/index.js';
 import { listTimers } from '../gen/sdk.gen.js';
-import { checkJSON, RegentError } from './errors.js';
+import { check, RegentError } from './errors.js';
 import { transient } from './retry.js';
 
 /** Matches a key that a proxy changes when it merges slashes and resolves dots. */
@@ -17,9 +17,9 @@ export async function rejectDecodingProxy(client: Client, signal: AbortSignal): 
   let probe: object | undefined;
   try {
     // Once decoded, this list of timers becomes a lookup of one.
-    probe = checkJSON(await listTimers({ client, path: { queue: 'a/b' }, query: { limit: 1 }, signal }));
+    probe = check(await listTimers({ client, path: { queue: 'a/b' }, query: { limit: 1 }, signal }));
   } catch (error) {
-    if (transient(error) || (error as RegentError).status < 300) throw error; // a page proves nothing
+    if (transient(error)) throw error;
   }
   if (probe && 'found' in probe) {
     throw new RegentError('a name contains /, and a proxy decodes %2F in paths; make it pass them unchanged', 400, 'proxy', false, 0);

@@ -2,6 +2,7 @@
 // cost more than everything else in a small request. The dispatcher still has the application's certificates, and reports
 // to its instrumentation.
 import type { Client } from '../gen/client/index.js';
+import { recognize, type Result } from './recognize.js';
 
 /** The global dispatcher, by the version of its interface. If there is a second, the first is a wrapper of it. */
 const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
@@ -31,11 +32,15 @@ const REDIRECTS = [301, 302, 307, 308];
 /** Undefined in another runtime, or if a mock or a framework has already replaced it. */
 const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? globalThis.fetch : undefined;
 
-/** Returns a client whose requests bypass fetch whenever that is allowed and no code of the application would see them there. */
+/**
+ * Returns a client that accepts only Regent's responses. Its requests bypass fetch whenever that is allowed and no code of
+ * the application would see them there.
+ */
 export function dispatching(client: Client, isAllowed: () => boolean): Client {
-  const route = (method: Method) => (options: Options) => {
+  const route = (method: Method) => async (options: Options) => {
     const dispatcher = plainDispatcher();
-    return dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : client[method](options);
+    const result = await (dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : client[method](options));
+    return recognize(`${method.toUpperCase()} ${options.url}`, result as Result, options.parseAs === 'text');
   };
   return { ...client, get: route('get'), post: route('post'), put: route('put'), delete: route('delete') } as Client;
 }

@@ -1,7 +1,7 @@
 // What any program can do with the journal of a job: read it, and send a signal.
 import { inspect } from 'node:util';
 import type { Caller } from '../core/caller.js';
-import { isRefusalOf, requireMember } from '../core/errors.js';
+import { isRefusalOf } from '../core/errors.js';
 import { getJournal, listChildren, signalJob } from '../gen/sdk.gen.js';
 import type { Child, JournalEntry } from '../gen/types.gen.js';
 
@@ -33,7 +33,7 @@ export async function readChildren(caller: Caller, reference: string, name: stri
   try {
     do {
       const page = await caller.read((client) => listChildren({ client, path: { reference }, query: { name, after } }));
-      children.push(...requireMember(page.children));
+      children.push(...page.children);
       after = page.next;
     } while (after);
   } catch (error) {
@@ -46,5 +46,5 @@ export async function readChildren(caller: Caller, reference: string, name: stri
 /** Sends a signal whose value is JSON text, and reports whether it is a duplicate. */
 export async function sendSignal(caller: Caller, reference: string, name: string, text: string): Promise<boolean> {
   const body = { name, value: JSON.parse(text) as unknown };
-  return requireMember((await caller.read((client) => signalJob({ client, path: { reference }, body }))).duplicate);
+  return (await caller.read((client) => signalJob({ client, path: { reference }, body }))).duplicate;
 }

@@ -1,6 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { checked, toText } from '../core/encoding.js';
-import { requireMember } from '../core/errors.js';
+import { resultAt } from '../core/errors.js';
 import { checkNumbers } from '../core/numbers.js';
 import { applyKv, listKv } from '../gen/sdk.gen.js';
 import type { KvEntry, KvOperation } from '../gen/types.gen.js';
@@ -55,7 +55,7 @@ export class KV<T> {
   async get(key: string): Promise<Entry<T> | undefined> {
     const operations: KvOperation[] = [{ op: 'get', ns: this.ns, key }];
     const { results } = await this.caller.read((client) => applyKv({ client, body: { operations } }));
-    const entry = requireMember(results?.[0]);
+    const entry = resultAt(results, 0);
     return entry.found ? (entry as Entry<T>) : undefined;
   }
 
@@ -98,6 +98,6 @@ export class KV<T> {
 
   private async write<V>(operation: KvOperation): Promise<WriteResult<V>> {
     const { results } = await this.caller.write((client) => applyKv({ client, body: { operations: [operation] } }));
-    return requireMember(results?.[0]) as WriteResult<V>;
+    return resultAt(results, 0) as WriteResult<V>;
   }
 }

@@ -1,6 +1,6 @@
 import type { Caller } from '../core/caller.js';
 import { checked, requiredText, toText } from '../core/encoding.js';
-import { RegentError, requireMember } from '../core/errors.js';
+import { isProxyRefusal, RegentError } from '../core/errors.js';
 import { withPriority } from '../core/headers.js';
 import { checkNumbers } from '../core/numbers.js';
 import type { Priority } from '../core/types.js';
@@ -30,7 +30,6 @@ export class Schedules<T> {
     const body = scheduleRequest(cron, value, options);
     const path = this.path(name);
     const schedule = await this.caller.read((client) => setSchedule({ client, path, body }));
-    requireMember(schedule.name);
     schedule.warnings?.forEach(warnOnce);
     return schedule;
   }
@@ -41,7 +40,7 @@ export class Schedules<T> {
     try {
       return await this.caller.read((client) => getSchedule({ client, path }));
     } catch (error) {
-      if (error instanceof RegentError && error.status === 404) return undefined;
+      if (error instanceof RegentError && error.status === 404 && !isProxyRefusal(error)) return undefined;
       throw error;
     }
   }
@@ -71,9 +70,7 @@ export class Schedules<T> {
   /** Sends the message of a schedule now, in addition to its regular times. */
   async fire(name: string): Promise<ScheduleFiring> {
     const path = this.path(name);
-    const firing = await this.caller.write((client) => fireSchedule({ client, path }));
-    requireMember(firing.messageId);
-    return firing;
+    return this.caller.write((client) => fireSchedule({ client, path }));
   }
 
   /** Deletes a schedule. Resolves to false if there was none. */

@@ -1,7 +1,7 @@
 import { inspect, types } from 'node:util';
 import type { Caller } from '../core/caller.js';
 import { encodeValue, toText } from '../core/encoding.js';
-import { requireMember } from '../core/errors.js';
+import { resultAt } from '../core/errors.js';
 import { throughMiddleware, withMessageKey } from '../core/headers.js';
 import { members } from '../core/items.js';
 import { checkNumbers } from '../core/numbers.js';
@@ -98,6 +98,6 @@ export class Timers<T> {
 
   private async apply(operation: TimerOperation): Promise<TimerResult> {
     const { results } = await this.caller.write((client) => applyTimers({ client, body: { operations: [operation] } }));
-    return requireMember(results?.[0]);
+    return resultAt(results, 0);
   }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { closeSync, openSync, utimesSync } from 'node:fs';
 import type { Caller } from '../core/caller.js';
-import { checkJSON, messageOf } from '../core/errors.js';
+import { check, messageOf } from '../core/errors.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { removeWorker, reportWorker } from '../gen/sdk.gen.js';
 import type { WorkerReport } from '../gen/types.gen.js';
@@ -20,7 +20,7 @@ type Warn = (text: string, detail: unknown) => void;
 
 /** Keeps a worker in the server's list and its definitions active, until the signal is aborted. A failure stops nothing. */
 export async function report(caller: Caller, describe: () => Omit<WorkerReport, 'name'>, shares: Share[], warn: Warn, ended: AbortSignal): Promise<void> {
-  const request = { client: caller.client, path: { id: randomUUID() } };
+  const request = { client: caller.transport, path: { id: randomUUID() } };
   const name = defaultName();
   let logged: string[] = [];
   const reasons = () => describe().tasks.map(({ waitsFor }) => waitsFor).join();
@@ -29,7 +29,7 @@ export async function report(caller: Caller, describe: () => Omit<WorkerReport, 
   do {
     [reported, priorities] = [reasons(), {}];
     const send = async (signal: AbortSignal) => {
-      const response = checkJSON(await reportWorker({ ...request, body: { name, ...describe() }, signal }));
+      const response = check(await reportWorker({ ...request, body: { name, ...describe() }, signal }));
       priorities = response?.priorities ?? {};
       for (const share of shares) if (Object.hasOwn(priorities, share.task)) share.noteReady(priorities[share.task]);
       return response?.warnings;

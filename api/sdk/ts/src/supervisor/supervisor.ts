@@ -1,6 +1,6 @@
 import { once, setMaxListeners } from 'node:events';
 import type { Caller } from '../core/caller.js';
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, forwardAbort, RESPONSE_TIMEOUT_MS, retryDelayMs, sleep } from '../core/retry.js';
 import { settlesWithin } from '../core/waiting.js';
@@ -170,8 +170,8 @@ export class Supervisor {
     const { caller, stopping } = this;
     for (let attempt = 1, outage = new ProxyOutage(); !stopping.signal.aborted; attempt++) {
       try {
-        const send = (signal: AbortSignal) => caller.guarded(path, signal, () => setSchedule({ client: caller.client, path, body, signal }));
-        const schedule = checkJSON(await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, send));
+        const send = (signal: AbortSignal) => caller.guarded(path, signal, () => setSchedule({ client: caller.transport, path, body, signal }));
+        const schedule = check(await bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, send));
         this.hasReachedServer = true;
         return schedule?.warnings?.forEach((warning) => this.warn(`schedule has a warning (${what})`, warning));
       } catch (error) {

@@ -1,5 +1,5 @@
 import type { Caller, Checks } from '../core/caller.js';
-import { requireMember } from '../core/errors.js';
+import { resultAt } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import type { JobAction } from '../core/types.js';
 import { enqueueJobs, redriveJob } from '../gen/sdk.gen.js';
@@ -54,7 +54,7 @@ export class DatabaseStore implements JobStore {
       const text = `{"queue":${JSON.stringify(queue)},"applyDefinition":false,"jobs":[${texts.join(',')}]}`;
       return caller.read((client) => enqueueJobs({ client, body: {} as EnqueueRequest, bodySerializer: () => text }));
     });
-    requireMember(response.jobs?.[jobs.length - 1]);
+    resultAt(response.jobs, jobs.length - 1);
     return response.jobs.map((row, i) => ({
       ...row,
       // A generated id can only have been taken by an earlier attempt at this request.

@@ -1,4 +1,4 @@
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { bounded, hasStatus, retryDelayMs, sleep, transient } from '../core/retry.js';
 import { settlesWithin } from '../core/waiting.js';
 import { setProgress } from '../gen/sdk.gen.js';
@@ -65,7 +65,7 @@ export class Progress {
     const body = { partitionId, offset, leaseId, consumerGroup, progress: JSON.parse(unsent) as unknown };
     try {
       const limits = { timeoutMs: TIMEOUT_MS, signal: worker.canceled.signal, lingerMs: WAIT_MS };
-      checkJSON(await bounded(limits, (signal) => setProgress({ client: worker.client, body, signal })));
+      check(await bounded(limits, (signal) => setProgress({ client: worker.client, body, signal })));
     } catch (error) {
       if (transient(error)) {
         this.unsent ??= unsent;

@@ -1,5 +1,4 @@
 import type { Caller } from '../core/caller.js';
-import { requireMember } from '../core/errors.js';
 import { requiredText } from '../core/encoding.js';
 import { warnOnce } from '../core/warnings.js';
 import { setSchedule } from '../gen/sdk.gen.js';
@@ -23,7 +22,6 @@ export async function setTaskSchedule<T, R>(
   const body = { ...members, cron, timezone, catchUp, paused, applyDefinition: false, payload: JSON.parse(text) as unknown };
   await enqueuer.database.ensureQueue();
   const schedule = await caller.read((client) => setSchedule({ client, path, body }));
-  requireMember(schedule.name);
   schedule.warnings?.forEach(warnOnce);
   return schedule;
 }

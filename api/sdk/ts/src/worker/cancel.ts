@@ -1,4 +1,4 @@
-import { checkJSON, isProxyRefusal } from '../core/errors.js';
+import { check, isProxyRefusal } from '../core/errors.js';
 import { JobCanceled } from '../core/outcome.js';
 import { bounded, rejected, sleep } from '../core/retry.js';
 import { listCancellations } from '../gen/sdk.gen.js';
@@ -37,7 +37,7 @@ async function readCancellations({ client, options, batches }: WorkerBase, lease
     partitionId: partition, firstOffset: messages[0].offset ?? 0, lastOffset: messages[messages.length - 1].offset ?? 0,
   }));
   const body = { consumerGroup: options.group || undefined, ranges };
-  const response = checkJSON(await bounded({ timeoutMs: TIMEOUT_MS, signal: finished }, (signal) => listCancellations({ client, body, signal })));
+  const response = check(await bounded({ timeoutMs: TIMEOUT_MS, signal: finished }, (signal) => listCancellations({ client, body, signal })));
   const canceled = new Map(response?.canceled.map((m) => [`${m.partitionId} ${m.offset}`, m]));
   if (canceled.size === 0) return;
   for (const lease of leases) {

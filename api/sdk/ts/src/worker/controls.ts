@@ -1,6 +1,6 @@
 import { performance as perf } from 'node:perf_hooks';
 import { isDeepStrictEqual } from 'node:util';
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { bounded, rejected } from '../core/retry.js';
 import { getGroupControls } from '../gen/sdk.gen.js';
 import type { GroupControls } from '../gen/types.gen.js';
@@ -80,7 +80,7 @@ export class Controls {
     const before = perf.eventLoopUtilization();
     let found = toLimits();
     try {
-      found = toLimits(checkJSON(await bounded(limits, (signal) => getGroupControls({ client, path, signal }))));
+      found = toLimits(check(await bounded(limits, (signal) => getGroupControls({ client, path, signal }))));
       this.failed = false;
     } catch (error) {
       // A rejection means no limits. The next pop or ack reports any other problem.

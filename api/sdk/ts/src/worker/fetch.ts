@@ -1,4 +1,4 @@
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { pop } from '../core/pop.js';
 import { bounded, RESPONSE_TIMEOUT_MS, sleep } from '../core/retry.js';
 import { Signal } from '../core/waiting.js';
@@ -165,7 +165,7 @@ export class Fetcher {
       sent = new Instant();
       return pop({ client, path: { queue }, query, signal });
     });
-    const response = await this.worker.retry(stopping.signal, async () => checkJSON(await bounded(limits, send)));
+    const response = await this.worker.retry(stopping.signal, async () => check(await bounded(limits, send)));
     const popped: Partial<PopResponse> = response ?? {};
     if (conflation && popped.conflationConflict) {
       // The dispatcher releases the leases of a worker that is stopping.

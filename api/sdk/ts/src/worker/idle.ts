@@ -1,4 +1,4 @@
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { bounded, RESPONSE_TIMEOUT_MS } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import { waitForMessages } from '../gen/sdk.gen.js';
@@ -80,7 +80,7 @@ export class IdleTasks {
     const body = { groups: loops.map(({ queue, options }) => ({ queue, consumerGroup: options.group })), timeoutMs: waitMs };
     const sent = performance.now();
     const limits = { timeoutMs: waitMs + RESPONSE_TIMEOUT_MS, signal: stopping };
-    const ready = checkJSON(await bounded(limits, (signal) => waitForMessages({ client, body, signal })))?.ready ?? [];
+    const ready = check(await bounded(limits, (signal) => waitForMessages({ client, body, signal })))?.ready ?? [];
     return ready.length > 0 || performance.now() - sent >= waitMs / 2 ? new Set(ready.map(({ queue }) => queue)) : undefined;
   }
 }

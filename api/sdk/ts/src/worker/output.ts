@@ -1,5 +1,5 @@
 // Gets the result of a task to the server. The Go client's worker_output.go describes the ways.
-import { checkJSON, errorText } from '../core/errors.js';
+import { check, errorText } from '../core/errors.js';
 import { bounded, hasStatus, rejected, RESPONSE_TIMEOUT_MS } from '../core/retry.js';
 import { ackBatch, ackWithOutputs, setOutput } from '../gen/sdk.gen.js';
 import type { AckOutputItem, AckResult } from '../gen/types.gen.js';
@@ -33,14 +33,14 @@ export async function postAcks(worker: WorkerBase, items: AckOutputItem[], canSp
   const outputs = items.filter((item) => item.output !== undefined || item.outputError);
   if (outputs.length > 0) {
     try {
-      return checkJSON(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
+      return check(await request(worker, (signal) => ackWithOutputs({ client, body, signal })));
     } catch (error) {
       if (!isRefusal(error) || (canSplit && hasStatus(error, 413))) throw error;
     }
     for (const item of outputs) await store(worker, item); // the ack reports a lease that has ended
     body.acknowledgments = items.map((item) => ({ ...item, output: undefined, outputError: undefined }));
   }
-  return checkJSON(await request(worker, (signal) => ackBatch({ client, body, signal })));
+  return check(await request(worker, (signal) => ackBatch({ client, body, signal })));
 }
 
 /** Stores the output of an ack by itself, or why it is refused. Resolves to false if the lease no longer allows that. */
@@ -49,7 +49,7 @@ async function store(worker: WorkerBase, item: AckOutputItem): Promise<boolean> 
   const value = output === undefined ? { output: null, error: outputError } : { output };
   const body = { partitionId, offset, leaseId: leaseId ?? '', consumerGroup: worker.options.group, ...value };
   try {
-    await request(worker, (signal) => sendOptional(worker.client, signal, async () => checkJSON(await setOutput({ client: worker.client, body, signal }))));
+    await request(worker, (signal) => sendOptional(worker.client, signal, async () => check(await setOutput({ client: worker.client, body, signal }))));
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (hasStatus(error, 409)) return false;

@@ -1,5 +1,5 @@
 // Tells a proxy's outage from its refusal of one route. The Go client's worker_proxy.go has the rules.
-import { asRetryable, checkJSON, isProxyRefusal } from '../core/errors.js';
+import { asRetryable, check, isProxyRefusal } from '../core/errors.js';
 import { hasStatus, rejected } from '../core/retry.js';
 import type { Client } from '../gen/client/index.js';
 import { ackBatch } from '../gen/sdk.gen.js';
@@ -34,7 +34,7 @@ export async function sendOptional<R>(client: Client, signal: AbortSignal, send:
     if (!isProxyRefusal(error)) throw error;
   }
   try {
-    checkJSON(await ackBatch({ client, body: { acknowledgments: [] }, signal }));
+    check(await ackBatch({ client, body: { acknowledgments: [] }, signal }));
   } catch (error) {
     if (isProxyRefusal(error)) throw asRetryable(error);
     if (!rejected(error)) throw error;

@@ -1,4 +1,4 @@
-import { checkJSON, LeaseLost } from '../core/errors.js';
+import { check, LeaseLost } from '../core/errors.js';
 import { bounded, sleep } from '../core/retry.js';
 import { extendLeases } from '../gen/sdk.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
@@ -167,7 +167,7 @@ export class Renewer {
     };
     const limits = { timeoutMs: Math.max(options.leaseSeconds / 4, 1) * 1000, signal: until };
     try {
-      const results = checkJSON(await bounded(limits, (signal) => extendLeases({ client, body, signal })))?.results;
+      const results = check(await bounded(limits, (signal) => extendLeases({ client, body, signal })))?.results;
       if (results?.length !== leases.length) throw new Error(`the response does not have results for ${leases.length} leases`);
       for (const [i, lease] of leases.entries()) lease.offered ||= unstarted[i] > 0 && results[i].success;
       return results;

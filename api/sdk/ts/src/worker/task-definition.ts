@@ -1,4 +1,4 @@
-import { checkJSON } from '../core/errors.js';
+import { check } from '../core/errors.js';
 import { bounded, RESPONSE_TIMEOUT_MS } from '../core/retry.js';
 import { defineJobQueue } from '../gen/sdk.gen.js';
 import type { QueueDefinition } from '../gen/types.gen.js';
@@ -8,7 +8,7 @@ import type { WorkerBase } from './base.js';
 export async function applyDefinition(worker: WorkerBase, definition: QueueDefinition, reports: boolean): Promise<void> {
   const { caller, client, queue, stopping } = worker;
   const request = { client, path: { queue }, query: (reports ? { reports } : {}) as never, body: definition };
-  const define = async (signal: AbortSignal) => checkJSON(await caller.guarded({ queue }, signal, () => defineJobQueue({ ...request, signal })));
+  const define = async (signal: AbortSignal) => check(await caller.guarded({ queue }, signal, () => defineJobQueue({ ...request, signal })));
   const applied = await worker.retry(stopping.signal, () => bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, define));
   for (const warning of applied?.warnings ?? []) worker.log('task has a warning', {}, warning);
 }

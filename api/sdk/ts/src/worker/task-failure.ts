@@ -1,4 +1,4 @@
-import { checkJSON, DeadLetter, errorText } from '../core/errors.js';
+import { check, DeadLetter, errorText } from '../core/errors.js';
 import { RetryAfter } from '../core/outcome.js';
 import { bounded, hasStatus, rejected, RESPONSE_TIMEOUT_MS } from '../core/retry.js';
 import { isUndecodable, parse, type StandardSchema } from '../core/schema.js';
@@ -66,7 +66,7 @@ export function hookHandler<T>(onFailure: (failure: Failure<T>, message: Deliver
 export async function createHookQueue(worker: WorkerBase, queue: string): Promise<void> {
   const { caller, client, stopping } = worker;
   const path = { queue };
-  const create = async (signal: AbortSignal) => checkJSON(await caller.guarded(path, signal, () => ensureJobQueue({ client, path, body: {}, signal })));
+  const create = async (signal: AbortSignal) => check(await caller.guarded(path, signal, () => ensureJobQueue({ client, path, body: {}, signal })));
   await worker.retry(stopping.signal, () => bounded({ timeoutMs: RESPONSE_TIMEOUT_MS, signal: stopping.signal }, create));
 }
 
@@ -77,7 +77,7 @@ export async function refusalDelayMs({ client, canceled, rolloutMs }: WorkerBase
   const body = { partitionId, offset, leaseId, consumerGroup, error: errorText(error), rolloutSeconds: Math.min(Math.ceil(rolloutMs / 1000), 2 ** 31 - 1) };
   try {
     const limits = { timeoutMs: REFUSAL_TIMEOUT_MS, signal: canceled.signal };
-    const send = (signal: AbortSignal) => sendOptional(client, signal, async () => checkJSON(await refuseJob({ client, body, signal })));
+    const send = (signal: AbortSignal) => sendOptional(client, signal, async () => check(await refuseJob({ client, body, signal })));
     return (await bounded(limits, send))?.postponeMs ?? REFUSAL_RETRY_MS;
   } catch (failure) {
     // After a conflict, the ack reports the lost lease.
