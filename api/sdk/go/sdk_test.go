@@ -84,7 +84,7 @@ func TestFailuresAreRedeliveredAndDeadLettersAreNot(t *testing.T) {
 	require.NoError(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	var seen []int
-	require.NoError(t, regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: time.Second}, func(_ context.Context, m regent.Message[order]) error {
+	require.NoError(t, regent.Consume(ctx, c, "q", regent.Consumer{Group: "g", Wait: time.Second, Backoff: time.Millisecond}, func(_ context.Context, m regent.Message[order]) error {
 		seen = append(seen, m.Value.Number)
 		switch {
 		case m.Value.Number == 1 && m.DeliveryAttempt == 1:

@@ -62,8 +62,8 @@ type Consumer struct {
 	// The default is 1.
 	Concurrency int
 	// Backoff is the delay after a message's first failure. Each further delay is four times as
-	// long, up to 64 times Backoff. The queue's retryBackoffMs, if set, takes precedence. The
-	// default is 1 second; a negative value means no delay.
+	// long, up to 64 times Backoff. The queue's retryBackoffMs, if set, takes precedence. A negative
+	// value means no delay. By default the delay is that of a task, which doubles from 5 seconds.
 	Backoff time.Duration
 	// Grace is how long running handlers may continue after Consume's context is done, before
 	// their own context is canceled. The default is 20 seconds; a negative value means none.
@@ -113,7 +113,7 @@ var ErrLeaseLost = errors.New("lease lost")
 // unless the queue is unordered. Delivery is at least once.
 //
 // Returning nil acknowledges the message. An error or a panic is a failed attempt: the message is
-// redelivered after a back-off, until the queue's retryLimit is reached. A payload that cannot be
+// redelivered after a back-off, 12 times in three hours unless the queue sets its own retries. A payload that cannot be
 // decoded as T is dead-lettered.
 //
 // When ctx is done, Consume waits for the running handlers, releases the remaining messages and
@@ -213,7 +213,6 @@ func (o Consumer) withDefaults() Consumer {
 	o.Lease = max(cmp.Or(max(o.Lease, 0), time.Minute).Truncate(time.Second), time.Second)
 	o.From = cmp.Or(o.From, "all")
 	o.Concurrency = max(o.Concurrency, 1)
-	o.Backoff = max(cmp.Or(o.Backoff, time.Second), 0)
 	o.Grace = cmp.Or(o.Grace, 20*time.Second)
 	o.Timeout = max(o.Timeout, 0)
 	o.MaxAbandoned = cmp.Or(max(o.MaxAbandoned, 0), o.Concurrency+10)

@@ -1,6 +1,7 @@
 package regent
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -228,8 +229,8 @@ func (w *worker) failureAck(err error, d delivery) *rest.AckItem {
 		ack.Status = new("dlq")
 	case delayed:
 		request.apply(ack)
-	case ack.RetryAfterMs == nil:
-		ack.DefaultRetryAfterMs = new(backoffMs(w.Backoff, d.attempt))
+	case ack.RetryAfterMs == nil && (w.Backoff != 0 || w.definition != nil): // otherwise the group's default applies
+		ack.DefaultRetryAfterMs = new(backoffMs(max(cmp.Or(w.Backoff, time.Second), 0), d.attempt))
 	}
 	return ack
 }

@@ -124,7 +124,7 @@ func TestHelpers(t *testing.T) {
 		failures := 0
 		o := regenttest.DrainOptions{Group: "g", OnError: regent.ErrorHandlerFunc(func(error, *rest.PoppedMessage) { failures++ })}
 		require.Equal(t, 1, regenttest.Drain(t, c, "fail", o, handle))
-		require.Equal(t, 4, failures)
+		require.Equal(t, 13, failures)
 	})
 
 	t.Run("Drain gives up and says what is left", func(t *testing.T) {

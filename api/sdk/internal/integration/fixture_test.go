@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -43,6 +44,8 @@ type fixture struct {
 	pushed    int
 	task      taskKind // empty if "q" is a plain queue
 	worker    *exec.Cmd
+	// keepsDefaults prevents the call of shortenRetries.
+	keepsDefaults bool
 	// input, if set, is the standard input of the next worker.
 	input io.Reader
 	// output holds what all workers printed, and the lines of fixture.proxy.
@@ -124,7 +127,20 @@ func (f *fixture) spread(n int, action string) {
 	f.pushed += n
 }
 
+// shortenRetries gives a handler the three quick retries and the unlimited crashes that the scenarios assume, except for
+// the options that a scenario has set.
+func (f *fixture) shortenRetries(cfg *workerConfig) {
+	cfg.BackoffMs = cmp.Or(cfg.BackoffMs, 1000)
+	f.query(`SELECT queen.configure_queue_v1('q', options)::text
+		FROM (SELECT '{"retryLimit":3,"maxDeliveries":0}'::jsonb
+			- coalesce((SELECT set_options FROM queen.queues WHERE name = 'q' AND deleted_at IS NULL), '{}')) o (options)
+		WHERE options <> '{}'`)
+}
+
 func (f *fixture) start(cfg workerConfig) {
+	if cfg.Program == "" && f.task == "" && !f.keepsDefaults {
+		f.shortenRetries(&cfg)
+	}
 	cfg.URL, cfg.Gate, cfg.Task = f.url, f.gate, f.task
 	if cfg.LeaseMs == keptLease {
 		f.longLeases.Store(true)

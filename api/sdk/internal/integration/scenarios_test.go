@@ -61,6 +61,8 @@ var scenarios = []scenario{
 		require.Len(f, f.deadLetters(), 1)
 		f.requireDelays(8, 32, 128, 512)
 	}},
+	{name: "by default no event overtakes one whose service is down", run: func(f *fixture) { f.outlastFailures("") }},
+	{name: "by default a stream skips no event whose service is down", run: func(f *fixture) { f.outlastFailures("stream") }},
 	{name: "each message has its own attempt", task: orderedTask, run: func(f *fixture) {
 		f.configure(`{"retryLimit":1000}`)
 		f.push("a", "fail", "ok", "fail once", "ok")
@@ -245,6 +247,26 @@ var scenarios = []scenario{
 		f.outage.Store(0)
 		f.awaitDone(1)
 	}},
+}
+
+// outlastFailures lets a message fail for ten minutes, without waiting for its back-offs.
+func (f *fixture) outlastFailures(loop string) {
+	f.keepsDefaults = true
+	f.push("a", "fail")
+	f.start(workerConfig{Loop: loop})
+	for failures := 1; failures <= 7; failures++ {
+		f.awaitQuery(fmt.Sprintf(`SELECT '' FROM queen.log_consumers
+			WHERE batch_retry_count >= %d AND retry_at - last_error_at > interval '4 s' * 2 ^ (batch_retry_count - 1)`, failures))
+		if failures == 7 {
+			f.push("a", "ok")
+			f.openGate()
+		}
+		f.update(`SELECT queen._end_backoff(partition_id, consumer_group, committed + 1, retry_at) FROM queen.log_consumers WHERE retry_at > now()`)
+	}
+	f.awaitDone(2)
+	f.await(1, "run 2")
+	require.Regexp(f, `^(1 ){8,}2$`, f.handled())
+	require.Empty(f, f.deadLetters())
 }
 
 // requireDelays checks the delays that the failed acks asked for, allowing for jitter.

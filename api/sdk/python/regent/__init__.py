@@ -176,7 +176,7 @@ class Regent:
         start: str = "all",
         stop: threading.Event | None = None,
         concurrency: int = 1,
-        backoff: float = 1,
+        backoff: float | None = None,
         grace: float = 20,
         on_error: ErrorHook | None = None,
         timeout: float | None = None,
@@ -189,7 +189,7 @@ class Regent:
         """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
         Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
-        until the queue's retryLimit is reached. Delivery is at least once.
+        12 times unless the queue sets its own retries. Delivery is at least once.
 
         The arguments are those of AsyncRegent.consume. A plain handler runs in the calling thread, and in further
         threads if concurrency is above 1. With a timeout it runs only in other threads. An async handler and on_error

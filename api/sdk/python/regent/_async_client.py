@@ -118,7 +118,7 @@ class AsyncRegent:
         start: str = "all",
         stop: asyncio.Event | None = None,
         concurrency: int = 1,
-        backoff: float = 1,
+        backoff: float | None = None,
         grace: float = 20,
         on_error: ErrorHook | None = None,
         timeout: float | None = None,
@@ -131,7 +131,7 @@ class AsyncRegent:
         """Call handle for each message of a queue until stop is set. An ordered queue keeps each partition in order.
 
         Returning acknowledges the message. An exception is a failed attempt: the message is redelivered
-        until the queue's retryLimit is reached. Delivery is at least once. All times are in seconds.
+        12 times unless the queue sets its own retries. Delivery is at least once. All times are in seconds.
 
         Each call has a task of its own and a copy of the current context, and Django's connections are treated as in a
         request. An error such as SystemExit is a failed attempt and is also raised here, without a grace period. If it
@@ -149,7 +149,8 @@ class AsyncRegent:
             stop: Stops the loop. Canceling the task does so too, without a grace period.
             concurrency: The number of handlers that run at once, in an ordered queue each for another partition.
             backoff: The delay after a message's first failure. Each further delay is four times as
-                long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence.
+                long, up to 64 times this. The queue's retryBackoffMs, if set, takes precedence. By default
+                the delay is that of a task, which doubles from 5 seconds.
             grace: How long running handlers may continue after a stop before they are canceled.
             on_error: Receives the errors that the loop recovers from, as the logger "regent" does.
             timeout: Cancels a handler after this time. Once it has been told, its attempt fails however it ends.

@@ -89,7 +89,7 @@ class Numbers(unittest.TestCase):
             "lease": ["5", math.inf, None],
             "wait": ["5", -1, None],
             "concurrency": ["5", 0, 1.5, math.inf, None],
-            "backoff": ["5", -1, None],
+            "backoff": ["5", -1],
             "grace": ["5", -1, None],
             "timeout": ["5000", -1],
             "max_abandoned": ["5", 0, 1.5],

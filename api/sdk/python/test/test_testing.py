@@ -177,6 +177,7 @@ class Draining(unittest.TestCase):
 
     def test_with_on_error_messages_are_retried_and_dead_lettered(self) -> None:
         attempts: list[object] = []
+        regent.queue(self.queue).configure(retry_limit=3)
         self.assertEqual(drain(regent, self.queue, self.fail_on_2, on_error=lambda e, _: attempts.extend(e.args)), 2)
         self.assertEqual((self.seen, attempts), ([1, 2, 2, 2, 2, 3], [1, 2, 3, 4]))
 

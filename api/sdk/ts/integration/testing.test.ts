@@ -89,7 +89,7 @@ await test('with onError, drain retries and dead-letters', async () => {
   const queue = await queueOf(1, 2, 3);
   const failed: unknown[] = [];
   const handled = await drain<number>(regent, queue, (m) => assert.notEqual(m.value, 2), { logger, onError: (_, m) => failed.push(m?.data), giveUpAfterMs: 20_000 });
-  assert.deepEqual([handled, failed], [2, [2, 2, 2, 2]]);
+  assert.deepEqual([handled, failed], [2, Array(13).fill(2)]);
   assert.deepEqual(check(await api.listDeadLetters({ client, query: { queue } }))?.messages.map((m) => m.data), [2]);
 });
 

@@ -159,7 +159,7 @@ export class Regent {
   /**
    * Calls handle for each message of a queue, in order within each partition of an ordered queue, until the signal is
    * aborted. Returning acknowledges the message. An error is a failed attempt: the message is
-   * redelivered after a back-off, until the queue's retryLimit is reached. Delivery is at least once.
+   * redelivered after a back-off, 12 times in three hours unless the queue sets its own retries. Delivery is at least once.
    *
    * Each call starts from the AsyncLocalStorage context in which consume was called. consume throws HandlersAbandoned
    * if it leaves handlers running; see timeoutMs.

@@ -43,6 +43,7 @@ BEGIN
     ELSIF r.stop_status = 'failed' THEN
         SELECT * INTO r_queue FROM queen.queues q
         WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = r_cursor.partition_id);
+        r_queue := queen._group_policy(r_queue, r_cursor.consumer_group, r_ack.default_retry_after_ms[r.stop_item] >= 0);
         -- With a back-off, each message gets the whole schedule: failures of messages completed since are forgotten,
         -- also if an earlier lease completed them. Without one, the API defines the count per batch.
         IF (0 <= ANY (r_ack.retry_after_ms || r_ack.default_retry_after_ms) OR r_queue.retry_backoff_ms > 0)

@@ -14,9 +14,10 @@
  * several, each with up to that many messages. If that is 1, see _message_lease. Without it such a partition gives one
  * message, because a consumer may take the messages of a partition for one ordered batch.
  *
- * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition.
+ * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition. Its group
+ * gets the defaults of _group_policy.
  *
- * Locks:     as _pop.
+ * Locks:     as _pop, and then as _note_handler.
  * Isolation: READ COMMITTED only.
  * Bounds:    as _choose_batches and _deliver.
  * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant; QN409 in the
@@ -61,6 +62,8 @@ BEGIN
     ELSIF p_refuse_jobs THEN
         IF r_pop.records_completions THEN
             PERFORM queen._refuse_in_task_group(r_pop.queue_id, r_pop.consumer_group, 'refuseJobs');
+        ELSIF r_pop.max_deliveries = 0 THEN
+            SELECT queen._handler_deliveries(q) INTO r_pop.max_deliveries FROM queen.queues q WHERE q.id = r_pop.queue_id;
         END IF;
     END IF;
     FOR i IN 1..coalesce(cardinality(p_ready_seconds), 0) LOOP
@@ -76,6 +79,9 @@ BEGIN
         END IF;
         RETURN NEXT r_slice;
     END LOOP;
+    IF p_refuse_jobs AND FOUND THEN
+        PERFORM queen._note_handler(r_pop.queue_id, r_pop.consumer_group);
+    END IF;
 END $$;
 COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], integer, integer, text, integer,
     boolean, uuid, text[], boolean, integer, boolean) IS

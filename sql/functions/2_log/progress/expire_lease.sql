@@ -23,7 +23,7 @@ RETURNS queen.log_consumers
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r queen.log_consumers := queen._without_lease(r_cursor);
-    r_queue queen.queues := (SELECT q FROM queen.queues q WHERE q.id = p_queue_id);
+    r_queue queen.queues := queen._group_policy((SELECT q FROM queen.queues q WHERE q.id = p_queue_id), r_cursor.consumer_group);
     v_offset bigint := CASE WHEN r_cursor.lease_conflated OR r_cursor.attempt_offset = r_cursor.batch_end
         THEN r_cursor.batch_end ELSE r_cursor.committed + 1 END;
     v_count integer := CASE

@@ -31,7 +31,8 @@ BEGIN
                     WHERE k.partition_id = u.partition_id AND k."offset" = u."offset" AND k.consumer_group IN ('', u.consumer_group)
                     LIMIT 1) IS NOT NULL AS canceled,
                 CASE WHEN u.status = 'failed' THEN (
-                    SELECT q FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id))
+                    SELECT queen._group_policy(q, u.consumer_group, u.default_retry_after_ms >= 0)
+                    FROM queen.queues q WHERE q.id = (SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id))
                 END AS queue
             OFFSET 0
         ) x

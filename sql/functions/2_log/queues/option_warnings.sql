@@ -52,6 +52,8 @@ BEGIN
             FROM queen._unmet_options(r_queue) u
             JOIN queen._option_catalog() o ON o.key = ANY (u.keys)
             WHERE p_options ?| (u.needs || o.key) AND to_jsonb(r_queue) -> o.column_name NOT IN (o.default_value, 'null')
+              AND NOT (o.key = 'retryBackoffMaxMs' AND EXISTS ( -- it limits the default back-off of a handler
+                  SELECT FROM queen.consumer_groups_metadata m WHERE m.queue_id = r_queue.id AND m.has_handler))
         ) w (key, text)
         WHERE w.text IS NOT NULL);
 END $$;

@@ -24,6 +24,7 @@ BEGIN
         s.headers[queen._frame_position(s, j."offset")] AS headers
     INTO r_message
     FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
+    q := queen._group_policy(q, j.consumer_group);
     RETURN json_strip_nulls(json_build_object(
         'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END,
             j.queue),

@@ -29,7 +29,8 @@ LANGUAGE sql VOLATILE AS $$
                 queen._dead_letter_statement(s.queue, s.consumer_group, s.partition, o.at) END)
     FROM (
         SELECT c.*, q AS queue, p.name AS partition,
-            q.max_deliveries = 0 AND c.worker_id IS NOT NULL AND c.batch_retry_count = 0 AS may_crash,
+            c.worker_id IS NOT NULL AND c.batch_retry_count = 0
+                AND (queen._group_policy(q, c.consumer_group)).max_deliveries = 0 AS may_crash,
             c.lease_expires_at <= clock_timestamp() AND c.batch_end > c.attempt_offset AS batch_expired
         FROM queen._failing_cursors() c
         CROSS JOIN LATERAL (SELECT * FROM queen.log_partitions x WHERE x.id = c.partition_id OFFSET 0) p

@@ -82,7 +82,9 @@ LANGUAGE sql VOLATILE AS $$
         WHERE x.partition_id = s.partition_id AND x.consumer_group = s.consumer_group AND x."offset" = s.worst[2]
         OFFSET 0
     ) m
-    CROSS JOIN LATERAL (SELECT (s.queue).max_deliveries = 0 AND m.lease_id IS NOT NULL AND m.failures = 0) c (may_crash)
+    CROSS JOIN LATERAL (
+        SELECT m.lease_id IS NOT NULL AND m.failures = 0 AND (queen._group_policy(s.queue, s.consumer_group)).max_deliveries = 0
+    ) c (may_crash)
     WHERE s.place = 1 AND queen._restriction((s.queue).id, s.consumer_group) IS DISTINCT FROM 'paused'
       AND NOT queen._is_healthy_task((s.queue).id, s.consumer_group)
     ORDER BY s.messages DESC, s.partition_id, s.consumer_group

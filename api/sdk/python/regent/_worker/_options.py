@@ -50,7 +50,7 @@ class WorkOptions(TypedDict, total=False):
 
 
 class _CommonOptions(WorkOptions, total=False):
-    backoff: float
+    backoff: float | None
     value_type: Any
 
 
@@ -87,7 +87,7 @@ class Options:
     start: str = "all"
     stop: threading.Event | asyncio.Event | None = None
     concurrency: int = 1
-    backoff: float = 1
+    backoff: float | None = None
     grace: float = 20
     on_error: ErrorHook | None = None
     timeout: float | None = None
@@ -132,7 +132,8 @@ class Options:
         self.lease = max(int(_number("lease", self.lease, -math.inf)), 1)
         self.wait = min(_number("wait", self.wait, unlimited=True), _MAX_WAIT)
         self.concurrency = whole("concurrency", self.concurrency, 1)
-        self.backoff = _number("backoff", self.backoff, unlimited=True)
+        if self.backoff is not None:
+            self.backoff = _number("backoff", self.backoff, unlimited=True)
         self.grace = _number("grace", self.grace, unlimited=True)
         self.timeout = _number("timeout", self.timeout, unlimited=True) if self.timeout else None
         if self.max_abandoned is not None:

@@ -228,7 +228,10 @@ class Runner:
             return lease.ack(i, "dlq", **details)
         if request := retry_after(error):
             return lease.ack(i, "failed", **details, **request._ack_members())
-        return lease.ack(i, "failed", **details, defaultRetryAfterMs=_backoff_ms(worker.options.backoff, attempt))
+        if (backoff := worker.options.backoff) is None and not retries:
+            return lease.ack(i, "failed", **details)  # the group's default applies
+        delay_ms = _backoff_ms(1 if backoff is None else backoff, attempt)
+        return lease.ack(i, "failed", **details, defaultRetryAfterMs=delay_ms)
 
     async def _stop_excuses(self, error: BaseException, lease: Lease, attempt: int) -> bool:
         """Report whether a job that would fail for good runs again, because the worker is stopping."""

@@ -39,7 +39,8 @@ export interface ConsumeOptions {
   concurrency?: number;
   /**
    * The delay after a message's first failure. Each further delay is four times as long, up to 64
-   * times this. The queue's retryBackoffMs, if set, takes precedence. Default 1000.
+   * times this. The queue's retryBackoffMs, if set, takes precedence. By default the delay is that of a task, which
+   * doubles from 5 seconds.
    */
   backoffMs?: number;
   /** How long running handlers may continue after a stop before message.signal is aborted. Default 20000. */
@@ -81,7 +82,7 @@ export interface WorkerOptions extends Omit<ConsumeOptions, 'from'> {
  * has set no batch, so leases are kept within ROTATION_MS.
  */
 export type Settings = Omit<WorkerOptions, 'from' | 'leaseMs'> &
-  Required<Omit<WorkerOptions, 'group' | 'from' | 'leaseMs' | 'signal' | 'logger' | 'onError'>> &
+  Required<Omit<WorkerOptions, 'group' | 'from' | 'leaseMs' | 'backoffMs' | 'signal' | 'logger' | 'onError'>> &
   { subscriptionMode: string; leaseSeconds: number; rotates: boolean };
 
 /** Checks options and adds the defaults. */
@@ -107,7 +108,7 @@ export function toSettings(options: WorkerOptions): Settings {
     batch: Math.max(Math.floor(toNumber('batch', options.batch ?? 100, { finite: true })), 1),
     waitMs: Math.ceil(toNumber('waitMs', options.waitMs ?? 20_000, { least: 0, finite: true })),
     leaseSeconds: Math.min(Math.max(Math.floor(leaseMs / 1000), 1), 2 ** 31 - 1),
-    backoffMs: toNumber('backoffMs', options.backoffMs ?? 1000, { least: 0 }),
+    backoffMs: (options.backoffMs ?? undefined) === undefined ? undefined : toNumber('backoffMs', options.backoffMs, { least: 0 }),
     graceMs: toNumber('graceMs', options.graceMs ?? 20_000, { least: 0 }),
     timeoutMs: toNumber('timeoutMs', options.timeoutMs ?? 0, { least: 0 }) || Infinity,
     maxAbandoned: toNumber('maxAbandoned', options.maxAbandoned ?? concurrency + 10, { least: 1 }),

@@ -57,7 +57,8 @@ async function decide(worker: WorkerBase, { lease, start, end, attempt, stepRetr
   else worker.report('handler failed', error, m, { attempt, retryInAboutMs: estimateDelayMs(worker, error, attempt) });
   if (isFinal) return { ...failed, status: 'dlq' };
   if (error instanceof RetryAfter) return { ...failed, ...delayMember(error) };
-  return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs, attempt) };
+  if (worker.options.backoffMs === undefined && !worker.isTask) return failed; // the group's default applies
+  return { ...failed, [worker.overridesBackoff ? 'retryAfterMs' : 'defaultRetryAfterMs']: backoffMs(worker.options.backoffMs ?? 1000, attempt) };
 }
 
 /** Returns the time until a job's next attempt, for the log. The server decides it, with these defaults and some jitter. */
