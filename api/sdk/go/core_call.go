@@ -32,8 +32,8 @@ func call[R any](ctx context.Context, c *Client, retryable func(error) bool, sen
 	if err != nil || len(body) == 0 {
 		return result, err
 	}
-	if err := json.Unmarshal(body, &result); err != nil {
-		return result, fmt.Errorf("decode response: %w", err)
+	if err := json.Unmarshal(body, &result); err != nil { // it can have the values of keys, or the state of a stream
+		return result, undecodableError{"response", err, describeMismatch[R](err)}
 	}
 	return result, nil
 }

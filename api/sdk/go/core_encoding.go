@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
+	"errors"
 	"fmt"
 	"io"
 	"unicode/utf8"
@@ -20,7 +21,9 @@ func (e encodingError) Unwrap() error { return e.error }
 func encodeJSON(value any) ([]byte, error) {
 	text, err := json.Marshal(value)
 	if err == nil && (bytes.Contains(text, []byte(`\ufffd`)) || bytes.Contains(text, []byte("\uFFFD"))) {
-		err = jsonv2.MarshalWrite(io.Discard, value, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false))
+		if jsonv2.MarshalWrite(io.Discard, value, json.DefaultOptionsV1(), jsontext.AllowInvalidUTF8(false)) != nil {
+			err = errors.New("a string has invalid UTF-8") // the encoder's error has the keys of the maps around it
+		}
 	}
 	if err != nil {
 		return nil, encodingError{err}

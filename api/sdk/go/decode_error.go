@@ -10,14 +10,15 @@ import (
 	"strings"
 )
 
-// undecodableError is the error of a payload that does not match the handler's type.
+// undecodableError is the error of a payload or a response that does not match the application's type.
 type undecodableError struct {
+	subject  string
 	cause    error
 	mismatch string // from describeMismatch
 }
 
 func (e undecodableError) Error() string {
-	return "the payload cannot be decoded: " + e.mismatch
+	return "the " + e.subject + " cannot be decoded: " + e.mismatch
 }
 
 func (e undecodableError) Unwrap() error { return e.cause }

@@ -50,7 +50,7 @@ func (j *Jobs[P, R]) listed(row rest.StoredJob) *ListedJob[P, R] {
 	if row.PayloadError != nil {
 		job.PayloadError = errors.New(*row.PayloadError)
 	} else if err := json.Unmarshal([]byte(job.PayloadText), &payload); err != nil {
-		job.PayloadError = undecodableError{err, describeMismatch[P](err)}
+		job.PayloadError = undecodableError{"payload", err, describeMismatch[P](err)}
 	} else {
 		job.Payload = payload
 	}

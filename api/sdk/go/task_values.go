@@ -8,13 +8,14 @@ import (
 	"fmt"
 	"math/big"
 	"reflect"
+	"strings"
 )
 
 // checkArrival returns an error unless a handler that decodes sent as a P receives the payload.
 func checkArrival[P any](payload P, sent []byte) error {
 	var decoded P
 	if err := json.Unmarshal(sent, &decoded); err != nil {
-		return fmt.Errorf("the payload could not be decoded again: %w", err)
+		return undecodableError{"payload", err, describeMismatch[P](err)}
 	}
 	received, err := json.Marshal(decoded)
 	if err != nil || bytes.Equal(sent, received) {
@@ -25,7 +26,8 @@ func checkArrival[P any](payload P, sent []byte) error {
 	}
 	// A struct in an interface becomes a map, whose members are in another order.
 	if path, changed := difference(exactJSON(sent), exactJSON(received)); changed {
-		return errors.New("payload" + path + " would arrive with another value")
+		declared := declaredPath(reflect.TypeFor[P](), strings.TrimPrefix(path, "."))
+		return errors.New(strings.TrimSuffix("payload."+declared, ".") + " would arrive with another value")
 	}
 	return nil
 }
@@ -103,7 +105,7 @@ func exactJSON(text []byte) (value any) {
 	return value
 }
 
-// difference returns the path of a part of sent that received does not have.
+// difference returns the path of a part of sent that received does not have. It can have the keys of maps, which are data.
 func difference(sent, received any) (path string, changed bool) {
 	switch sent := sent.(type) {
 	case map[string]any:
@@ -118,7 +120,7 @@ func difference(sent, received any) (path string, changed bool) {
 		other, ok := received.([]any)
 		for i := range min(len(sent), len(other)) {
 			if path, changed := difference(sent[i], other[i]); changed {
-				return fmt.Sprintf("[%d]%s", i, path), true
+				return fmt.Sprintf(".%d%s", i, path), true
 			}
 		}
 		return "", !ok || len(sent) != len(other)

@@ -73,7 +73,7 @@ func decode[T any](queue string, m *rest.PoppedMessage, attempt int) (Message[T]
 		message.Headers = withoutRecordHeaders(*m.Headers)
 	}
 	if err := json.Unmarshal(m.Data, &message.Value); err != nil {
-		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{err, describeMismatch[T](err)})
+		return message, fmt.Errorf("%w: %w", ErrDead, undecodableError{"payload", err, describeMismatch[T](err)})
 	}
 	return message, nil
 }

@@ -21,7 +21,7 @@ import typing_extensions
 
 from regent import Regent
 from regent._core._decoders import MISMATCH, decoder
-from regent._core._encoding import encode_typed
+from regent._core._encoding import encode_json, encode_typed
 from regent.testing import capture
 
 T = TypeVar("T")
@@ -174,6 +174,14 @@ class Decoders(unittest.TestCase):
                     self.assertNotIn("secret", "".join(traceback.format_exception(raised.exception)))
         for kind, text in (Row, "day: expected a valid date"), (Model, "day: .*dict"), (Box[int], r"`int`.*\.day"):
             self.assertRaisesRegex(ValueError, text, decoder(kind), {"day": hidden})
+
+    def test_an_error_of_the_encoder_names_no_key(self) -> None:
+        hidden = "secret"
+        for encode in encode_json, encode_typed:
+            for value in object(), float("nan"):
+                with self.assertRaises((TypeError, ValueError)) as raised:
+                    encode({hidden: value})
+                self.assertNotIn(hidden, "".join(traceback.format_exception(raised.exception)))
 
     def test_the_sets_in_models_have_one_order(self) -> None:
         letters = list("abcdefghijklmnop")

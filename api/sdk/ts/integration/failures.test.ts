@@ -159,7 +159,7 @@ await describe('failures', { concurrency: 3 }, () => {
   void test('an object that would arrive as something else is refused, unless a schema reads it', async () => {
     const regent = client();
     const [plain, checked] = [regent.task(randomUUID(), {}, (_: unknown) => _), regent.task(randomUUID(), { schema: z.unknown() }, (_) => _)];
-    await assert.rejects(plain.enqueue({ link: new URL('http://a/') }), /^TypeError: payload holds in "link" an object of type URL, .* give the task a schema$/);
+    await assert.rejects(plain.enqueue({ link: new URL('http://a/') }), /^TypeError: payload holds an object of type URL, .* give the task a schema$/);
     for (const payload of [new Money(), [Buffer.from('x')]]) await assert.rejects(plain.enqueue(payload), /an object of type (Money|Buffer)/);
     for (const payload of [new Date(), new User('Ada')]) await plain.enqueue(payload);
     await checked.enqueue([Buffer.from('x'), new URL('http://a/')]);

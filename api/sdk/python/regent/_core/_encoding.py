@@ -130,16 +130,24 @@ _encoder, _typed_encoder = (
 )
 
 
+def _encode(encoder: json.JSONEncoder, value: object) -> bytes:
+    try:
+        return encoder.encode(value).encode()
+    except Exception as error:
+        vars(error).pop("__notes__", None)  # json has noted the keys on the way, which can be data
+        raise
+
+
 def encode_json(value: object) -> bytes:
     """Return JSON text. NaN, the infinities and text that is not valid Unicode raise ValueError."""
-    return _encoder.encode(value).encode()
+    return _encode(_encoder, value)
 
 
 def encode_typed(value: object) -> bytes:
     """Do the same as encode_json for the values of a task, which can also be paths, sets, durations and bytes."""
     with contextlib.suppress(TypeError):  # few values need the slower conversion
-        return _typed_encoder.encode(value).encode()
-    return _typed_encoder.encode(_with_text_keys(value)).encode()
+        return _encode(_typed_encoder, value)
+    return _encode(_typed_encoder, _with_text_keys(value))
 
 
 def to_text(field: str, value: object) -> str | None:

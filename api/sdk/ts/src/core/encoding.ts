@@ -14,11 +14,16 @@ export function encodeValue(value: unknown, field = 'value'): string {
   }
   // A replacer is slow, and every silent replacement leaves one of these.
   if (text !== undefined && !text.includes('null') && !text.includes('{}')) return text;
-  text = JSON.stringify(value, (_, member: unknown) => {
-    if (typeof member === 'number' && !Number.isFinite(member)) throw new TypeError(`${field} holds ${member}, which JSON does not have`);
-    if (member instanceof Map || member instanceof Set) throw new TypeError(`${field} holds a Map or a Set, which JSON does not have`);
-    return typeof member === 'bigint' ? member.toString() : member;
-  });
+  try {
+    text = JSON.stringify(value, (_, member: unknown) => {
+      if (typeof member === 'number' && !Number.isFinite(member)) throw new TypeError(`${field} holds ${member}, which JSON does not have`);
+      if (member instanceof Map || member instanceof Set) throw new TypeError(`${field} holds a Map or a Set, which JSON does not have`);
+      return typeof member === 'bigint' ? member.toString() : member;
+    });
+  } catch (error) {
+    // That error would name the keys on the way, which can be data.
+    throw String(error).includes('Converting circular structure') ? new TypeError(`${field} holds a circular structure`) : error;
+  }
   if (text === undefined) throw new TypeError(`${field} cannot be encoded as JSON`);
   return text;
 }

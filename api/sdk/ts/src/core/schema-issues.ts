@@ -12,12 +12,7 @@ const MAX_SCHEMA_PARTS = 20_000;
 
 const namesBySchema = new WeakMap<object, Set<unknown>>();
 
-/** Returns the library's own messages, which can quote the value. */
-export function describeIssues(issues: readonly Issue[]): string {
-  return Array.from(issues, (issue) => atPath(keysOf(issue), issue.message)).join('; ');
-}
-
-/** Names only fields and rules. A worker's errors are logged as plain text, also for an encrypted queue. */
+/** Names only fields and rules. The library's own messages can quote the value, and errors are logged as plain text, also for an encrypted queue. */
 export function describeWithoutData(issues: readonly Issue[], schema: object): string {
   const names = namesBySchema.get(schema) ?? declaredNames(schema);
   namesBySchema.set(schema, names);

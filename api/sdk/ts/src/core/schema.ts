@@ -1,5 +1,5 @@
 import { DeadLetter } from './errors.js';
-import { describeIssues, describeWithoutData, type Issue } from './schema-issues.js';
+import { describeWithoutData, type Issue } from './schema-issues.js';
 
 /** The part of the Standard Schema interface (standardschema.dev) that the client uses. zod, Valibot and ArkType have it. */
 export interface StandardSchema<T> {
@@ -42,7 +42,7 @@ export function validator(schema: StandardSchema<unknown> | undefined) {
   if (schema === undefined) return undefined;
   if (typeof schema?.['~standard']?.validate !== 'function') throw new TypeError('schema must be a Standard Schema, such as one of zod');
   return async <M extends { value: unknown }>(message: M): Promise<M> => {
-    const value = await parse(schema, message.value, undecodable, (issues) => describeWithoutData(issues, schema));
+    const value = await parse(schema, message.value, undecodable);
     // A spread would leave out the signal.
     const copy = Object.defineProperties({}, Object.getOwnPropertyDescriptors(message)) as M;
     return Object.assign(copy, { value });
@@ -50,8 +50,8 @@ export function validator(schema: StandardSchema<unknown> | undefined) {
 }
 
 /** Returns the schema's output for a value, or throws the error that mismatch makes of the issues. */
-export async function parse<T>(schema: StandardSchema<T>, value: unknown, mismatch: (issues: string) => Error, describe = describeIssues): Promise<T> {
+export async function parse<T>(schema: StandardSchema<T>, value: unknown, mismatch: (issues: string) => Error): Promise<T> {
   const result = await schema['~standard'].validate(value);
-  if (result.issues) throw mismatch(describe(result.issues));
+  if (result.issues) throw mismatch(describeWithoutData(result.issues, schema));
   return result.value;
 }

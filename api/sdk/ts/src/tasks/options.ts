@@ -174,7 +174,7 @@ export function expiry(value: number | undefined): number | undefined {
 function callKey<T>(option: string, of: KeyFunction<T>, payload: T): string {
   const key = of(payload);
   if ((typeof key === 'string' && key !== '') || typeof key === 'bigint' || Number.isFinite(key)) return toText(option, key as string);
-  throw new TypeError(`${option} must return a string that is not empty, or a number, not ${inspect(key)}`);
+  throw new TypeError(`${option} must return a string that is not empty, or a number, not ${typeof key === 'object' && key !== null ? 'an object' : inspect(key)}`);
 }
 
 function schedule<T>(options: TaskOptions<T, unknown>, settings: TaskSettings<T>, parameters: number): TaskSchedule | undefined {

@@ -47,24 +47,18 @@ export function encodeTaskValue(value: unknown, field: string, { keepsObjects = 
   const text = encodeValue(value, field);
   JSON.stringify(value, function (this: Record<string, unknown>, key, member: unknown) {
     const lost = describeLoss(this, key, member) ?? (keepsObjects && describeConversion(this[key], member));
-    if (lost) throw new TypeError(`${place(field, key)} ${lost}`);
+    if (lost) throw new TypeError(`${field} ${key ? 'holds' : 'is'} ${lost}`); // the key may be that of a record, and so be data
     return typeof member === 'bigint' ? null : member;
   });
   return text;
 }
 
-/** Encodes an output, progress or a value of a journal. Its errors quote no part of it, because they are logged as plain text. */
+/** Encodes an output, progress or a value of a journal. */
 export function encodeHandlerValue(value: unknown, field: 'output' | 'progress' | 'result' | 'value'): string {
-  let problem = 'text that is not valid Unicode';
-  try {
-    const text = encodeTaskValue(value, field);
-    // JSON.stringify escapes only the surrogates that are unpaired.
-    if (!text.replaceAll('\\\\', '').includes('\\ud')) return text;
-  } catch (error) {
-    if (!String(error).includes('Converting circular structure')) throw error;
-    problem = 'a circular structure';
-  }
-  throw new TypeError(`${field} holds ${problem}`);
+  const text = encodeTaskValue(value, field);
+  // JSON.stringify escapes only the surrogates that are unpaired.
+  if (text.replaceAll('\\\\', '').includes('\\ud')) throw new TypeError(`${field} holds text that is not valid Unicode`);
+  return text;
 }
 
 /** Returns the JSON of a step's result or a signal's value, in which undefined is null. */
@@ -76,11 +70,6 @@ export function encodeEntryValue(value: unknown, field: 'result' | 'value'): str
     if (field === 'result' && error instanceof TypeError) error.message += '; return only the values that the job needs, or nothing';
     throw error;
   }
-}
-
-function place(field: string, key: string): string {
-  if (key && field !== 'payload') return `${field} holds`; // see encodeHandlerValue
-  return key ? `${field} holds in ${JSON.stringify(key)}` : `${field} is`;
 }
 
 /** member is value, or the result of its toJSON. If that is an object, it is taken for the value's data, except for that of a Buffer. */
