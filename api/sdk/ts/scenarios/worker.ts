@@ -16,7 +16,7 @@ import { scripts } from './script-program.js';
 import { registrations, runSeveral } from './several.js';
 
 type Job = { n?: number; do: string };
-type Config = ConsumeOptions & { loop?: string; task?: string; middleware?: boolean; database?: string } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
+type Config = ConsumeOptions & { loop?: string; task?: string; middleware?: boolean; database?: string; leaseMs?: number; graceMs?: number } & { url: string; gate: string; program?: string; dsn?: string; tries?: number; callers?: number; rounds?: number };
 const config = JSON.parse(process.env.REGENT_TEST_WORKER ?? '') as Config;
 const layers = config.middleware ? ['outer', 'inner'] : [];
 const pushMiddleware = layers.map((name): PushMiddleware => (messages, next) => {

@@ -3,6 +3,7 @@ import type { Caller } from './core/caller.js';
 import { throughMiddleware } from './core/headers.js';
 import { checkNumbers } from './core/numbers.js';
 import { hasStatus } from './core/retry.js';
+import { toMs, type Duration } from './core/time.js';
 import type { Item } from './core/types.js';
 import { Collector, type Collected } from './operations/collector.js';
 import { encodeItems, ItemsFailed, pushEncoded } from './operations/push.js';
@@ -22,8 +23,9 @@ export class Batcher<T> {
     regent: Regent,
     private readonly queue: string,
     size = 500,
-    lingerMs = 5,
+    lingerMs: Duration = 5,
   ) {
+    lingerMs = toMs('lingerMs', lingerMs);
     checkNumbers({ size }, { unlimited: true });
     checkNumbers({ lingerMs });
     this.caller = regent['caller']; // private, so that applications do not see it

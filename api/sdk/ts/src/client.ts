@@ -3,6 +3,7 @@ import { Caller, type RegentOptions } from './core/caller.js';
 import { checkNumbers, fromText } from './core/numbers.js';
 import { querySerializer } from './core/query.js';
 import type { SchemaOptions } from './core/schema.js';
+import { toMs } from './core/time.js';
 import type { Item, Message } from './core/types.js';
 import { consoleListener, consoleRoute } from './embedding/console.js';
 import { ChildTransport, type Dsn, type StartOptions } from './embedding/embed.js';
@@ -54,7 +55,8 @@ export class Regent {
   private readonly tasks = new Map<string, AnyTask>();
 
   constructor(url: string, options: RegentOptions = {}) {
-    checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
+    const timeoutMs = toMs('timeoutMs', options.timeoutMs);
+    checkNumbers({ tries: options.tries, timeoutMs }, { unlimited: true });
     this.client = createClient(
       createConfig({
         baseUrl: url,
@@ -63,7 +65,7 @@ export class Regent {
         headers: options.token ? { Authorization: `Bearer ${options.token}` } : undefined,
       }),
     );
-    this.caller = new Caller(this.client, fromText(options.tries), fromText(options.timeoutMs), { ...options });
+    this.caller = new Caller(this.client, fromText(options.tries), fromText(timeoutMs), { ...options });
   }
 
   /**

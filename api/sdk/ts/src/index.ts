@@ -44,6 +44,7 @@ export type { ListedState, ListedTaskJob } from './tasks/listed-job.js';
 export type { FindOptions, JobChanges, JobFilter, JobStateCounts, PageOptions, TaskJobPage, TaskJobs } from './tasks/query.js';
 export type { TaskMessage } from './tasks/message.js';
 export type { KeyFunction, TaskOptions } from './tasks/options.js';
+export type { Duration, Time } from './core/time.js';
 export type { Json, Recorded, Sendable } from './tasks/values.js';
 export type { ScheduleAtOptions, ScheduleOptions, TimerOptions, Timers } from './operations/timers.js';
 export { Transaction } from './transaction.js';

@@ -4,6 +4,7 @@ import { throughMiddleware } from './core/headers.js';
 import { checkNumbers, fromText } from './core/numbers.js';
 import { pop } from './core/pop.js';
 import type { SchemaOptions } from './core/schema.js';
+import { toMs, type Duration } from './core/time.js';
 import type { Message } from './core/types.js';
 import { commitStreamCycle, getStreamState, listStreamPartitions, registerStreamQuery } from './gen/sdk.gen.js';
 import type { StreamCycleRequest, StreamPartition } from './gen/types.gen.js';
@@ -18,7 +19,7 @@ export interface StreamOptions {
   /** Whether to delete the state of another version instead of failing. */
   reset?: boolean;
   /** Deletes keys that are not written for this long; 0 keeps them. By default the setting is unchanged. */
-  stateTtlMs?: number;
+  stateTtlMs?: Duration;
 }
 
 /** A stream query; see Regent.stream. */
@@ -33,7 +34,7 @@ export class Stream<T, S> {
     private readonly source: string,
     private readonly options: StreamOptions,
   ) {
-    checkNumbers({ stateTtlMs: options.stateTtlMs });
+    checkNumbers({ stateTtlMs: toMs('stateTtlMs', options.stateTtlMs) });
     this.group = `streams.${name}`;
   }
 
@@ -52,7 +53,9 @@ export class Stream<T, S> {
   }
 
   /** Leases a batch of one partition and reads its state. Resolves to undefined if none arrives in time. */
-  async next({ batch = 100, waitMs = 20_000, leaseMs = 60_000 } = {}): Promise<Cycle<T, S> | undefined> {
+  async next({ batch = 100, waitMs = 20_000, leaseMs = 60_000 }: { batch?: number; waitMs?: Duration; leaseMs?: Duration } = {}): Promise<Cycle<T, S> | undefined> {
+    waitMs = toMs('waitMs', waitMs);
+    leaseMs = toMs('leaseMs', leaseMs);
     checkNumbers({ batch, waitMs, leaseMs });
     await this.queryId();
     const query = {
@@ -121,7 +124,8 @@ export class Stream<T, S> {
 
   /** Registers the query on its first use. */
   private async queryId(): Promise<string> {
-    const { version = '1', reset, stateTtlMs } = this.options;
+    const { version = '1', reset } = this.options;
+    const stateTtlMs = toMs('stateTtlMs', this.options.stateTtlMs);
     const body = {
       name: this.name, source_queue: this.source, config_hash: version, reset,
       state_idle_seconds: stateTtlMs && Math.ceil(stateTtlMs / 1000),

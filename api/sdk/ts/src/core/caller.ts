@@ -6,6 +6,7 @@ import type { MiddlewareOptions } from './middleware.js';
 import { ReleaseCheck } from './release.js';
 import { bounded, retryDelayMs, sleep, transient } from './retry.js';
 import { dependsOnSlashes, rejectDecodingProxy } from './slashes.js';
+import type { Duration } from './time.js';
 import { dispatching } from './transport.js';
 
 export interface RegentOptions extends MiddlewareOptions {
@@ -14,7 +15,7 @@ export interface RegentOptions extends MiddlewareOptions {
   /** Limits the attempts at a request that fails with a transient error. By default push makes 8 and consume has no limit. */
   tries?: number;
   /** Limits each attempt at a request, in addition to the wait of a stream's pop. Default 90000. consume allows a minute. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   fetch?: typeof fetch;
 }
 

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import { toMs, type Duration } from './time.js';
 
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 
@@ -18,9 +19,9 @@ export function checkNumbers(options: Record<string, unknown>, { unlimited = fal
   }
 }
 
-/** Checks and converts an option. Infinity is accepted unless finite is set. */
+/** Checks and converts an option. Infinity is accepted unless finite is set, and a Temporal.Duration if the name ends in Ms. */
 export function toNumber(name: string, value: unknown, { least = -Infinity, finite = false } = {}): number {
-  const number = fromText(value) as number;
+  const number = (name.endsWith('Ms') ? toMs(name, fromText(value) as Duration) : fromText(value)) as number;
   checkNumbers({ [name]: number }, { unlimited: true });
   if (number < least) throw new RangeError(`${name} must be at least ${least}`);
   if (finite && number === Infinity) throw new RangeError(`${name} must be finite`);

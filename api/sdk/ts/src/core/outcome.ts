@@ -1,13 +1,13 @@
+import { toMs, type Duration } from './time.js';
+
 /** Thrown by a handler to fail the attempt and have the message redelivered after delayMs instead of the usual back-off. */
 export class RetryAfter extends Error {
   override name = 'RetryAfter';
+  readonly delayMs: number;
 
-  constructor(
-    readonly delayMs: number,
-    message = `retry after ${delayMs} ms`,
-    options?: ErrorOptions,
-  ) {
+  constructor(delayMs: Duration, message = `retry after ${toMs('delayMs', delayMs)} ms`, options?: ErrorOptions) {
     super(message, options);
+    this.delayMs = toMs('delayMs', delayMs);
   }
 }
 
@@ -17,9 +17,11 @@ export class RetryAfter extends Error {
  */
 export class Postpone extends Error {
   override name = 'Postpone';
+  readonly delayMs: number;
 
-  constructor(readonly delayMs: number) {
-    super(`postponed for ${delayMs} ms`);
+  constructor(delayMs: Duration) {
+    super(`postponed for ${toMs('delayMs', delayMs)} ms`);
+    this.delayMs = toMs('delayMs', delayMs);
   }
 }
 

@@ -2,6 +2,7 @@ import type { Caller } from '../core/caller.js';
 import { checked, toText } from '../core/encoding.js';
 import { resultAt } from '../core/errors.js';
 import { checkNumbers } from '../core/numbers.js';
+import { toMs, type Duration } from '../core/time.js';
 import { applyKv, listKv } from '../gen/sdk.gen.js';
 import type { KvEntry, KvOperation } from '../gen/types.gen.js';
 
@@ -25,18 +26,19 @@ export interface DeleteOptions {
 /** The condition and expiry of a put. */
 export interface PutOptions extends DeleteOptions {
   /** The time to live, rounded up to seconds. By default the key never expires. */
-  ttlMs?: number;
+  ttlMs?: Duration;
 }
 
 /** The inclusive bounds of an increment's result, and the time to live of a new key. */
 export interface IncrementOptions {
   min?: number;
   max?: number;
-  ttlMs?: number;
+  ttlMs?: Duration;
 }
 
 /** Checks a write, and replaces ttlMs with the members that the server expects. */
-export function withExpiry({ ttlMs, ...operation }: KvOperation & { ttlMs?: number }): KvOperation {
+export function withExpiry({ ttlMs, ...operation }: KvOperation & { ttlMs?: Duration }): KvOperation {
+  ttlMs = toMs('ttlMs', ttlMs);
   toText('key', operation.key);
   checked(operation.value ?? 0);
   checkNumbers({ ttlMs, expect: operation.expect, delta: operation.delta, min: operation.min, max: operation.max });

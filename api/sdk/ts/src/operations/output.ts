@@ -2,13 +2,14 @@ import type { Caller } from '../core/caller.js';
 import { checked } from '../core/encoding.js';
 import { checkNumbers } from '../core/numbers.js';
 import { rejected } from '../core/retry.js';
+import { toMs, type Duration } from '../core/time.js';
 import type { Message } from '../core/types.js';
 import { reserveOutput, setOutput } from '../gen/sdk.gen.js';
 import type { OutputRequest, PoppedMessage } from '../gen/types.gen.js';
 
 export interface OutputOptions {
   /** How long the job's status has the output, rounded up to seconds. The default is a day. */
-  ttlMs?: number;
+  ttlMs?: Duration;
 }
 
 /** What a running task has done about its output itself. */
@@ -45,6 +46,7 @@ export async function requestReservation(caller: Caller, message: { leaseId?: st
 export function outputRequest(message: Message<unknown>, value: unknown, { ttlMs }: OutputOptions): OutputRequest {
   const { partitionId, offset, leaseId, consumerGroup } = message;
   if (offset === undefined) throw new TypeError('setOutput needs a delivered message with an offset');
+  ttlMs = toMs('ttlMs', ttlMs);
   checkNumbers({ ttlMs });
   const ttlSeconds = ttlMs === undefined ? undefined : Math.ceil(ttlMs / 1000);
   const own = ownOutputs.get(leaseId);

@@ -3,19 +3,21 @@ import { checked, requiredText, toText } from '../core/encoding.js';
 import { isProxyRefusal, RegentError } from '../core/errors.js';
 import { withPriority } from '../core/headers.js';
 import { checkNumbers } from '../core/numbers.js';
+import { toMs, type Duration } from '../core/time.js';
 import type { Priority } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import { deleteSchedule, fireSchedule, getSchedule, listSchedules, pauseSchedule, resumeSchedule, setSchedule } from '../gen/sdk.gen.js';
 import type { PeriodicSchedule, ScheduleFiring, ScheduleRequest } from '../gen/types.gen.js';
 
 /** The optional parts of a schedule's definition. */
-export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload'> & { priority?: Priority };
+export type SetScheduleOptions = Omit<ScheduleRequest, 'cron' | 'payload' | 'expiresMs'> & { priority?: Priority; expiresMs?: Duration };
 
 /** Checks a definition and returns its request. */
 export function scheduleRequest(cron: string, value: unknown, { priority, ...options }: SetScheduleOptions): ScheduleRequest {
-  checkNumbers({ expiresMs: options.expiresMs });
+  const expiresMs = toMs('expiresMs', options.expiresMs);
+  checkNumbers({ expiresMs });
   const keys = { partition: toText('partition', options.partition), messageKey: toText('messageKey', options.messageKey), uniqueKey: toText('uniqueKey', options.uniqueKey) };
-  return { ...options, ...keys, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
+  return { ...options, ...keys, expiresMs, cron, payload: checked(value), headers: withPriority(options.headers, priority) };
 }
 
 /** The periodic schedules of one queue; see Regent.schedules. */

@@ -1,17 +1,18 @@
-import { inspect, types } from 'node:util';
+import { inspect } from 'node:util';
 import type { Caller } from '../core/caller.js';
 import { encodeValue, toText } from '../core/encoding.js';
 import { resultAt } from '../core/errors.js';
 import { throughMiddleware, withMessageKey } from '../core/headers.js';
 import { members } from '../core/items.js';
 import { checkNumbers } from '../core/numbers.js';
+import { toMs, toTimeText, type Duration, type Time } from '../core/time.js';
 import type { MessageHeaders, Priority } from '../core/types.js';
 import { applyTimers, getTimer, listTimers } from '../gen/sdk.gen.js';
 import type { Timer, TimerLookup, TimerOperation, TimerResult } from '../gen/types.gen.js';
 
 /** When and where a timer pushes its message. */
 export interface ScheduleOptions {
-  delayMs: number;
+  delayMs: Duration;
   partition?: string;
   /** The transaction id of the message. */
   id?: string;
@@ -25,8 +26,8 @@ export interface ScheduleOptions {
 
 /** ScheduleOptions with a time instead of the delay. */
 export interface ScheduleAtOptions extends Omit<ScheduleOptions, 'delayMs'> {
-  /** When to fire, by the database's clock. Text must be RFC 3339, with a zone. A past time is due at once. */
-  at: Date | string;
+  /** When to fire, by the database's clock. A past time is due at once. */
+  at: Time;
   delayMs?: undefined;
 }
 
@@ -46,15 +47,16 @@ export function deliverAt(options: TimerOptions): string | undefined {
 /** Returns an option that is a time as text, or undefined if it is absent. */
 export function timeText(name: string, time: unknown): string | undefined {
   if (time === undefined || time === null) return undefined;
-  const text: unknown = types.isDate(time) ? time.toJSON() : time; // toJSON returns null for an invalid date
+  const text = toTimeText(time);
   if (typeof text === 'string' && RFC_3339.test(text)) return text;
-  throw new TypeError(`${name} must be a valid Date or an RFC 3339 time with a zone, not ${inspect(time)}`);
+  throw new TypeError(`${name} must be a valid Date or an RFC 3339 time with a zone, or a Temporal.Instant or ZonedDateTime, not ${inspect(time)}`);
 }
 
 /** Returns the operation that schedules a timer. */
 export function scheduleOperation(queue: string, timerKey: string, value: unknown, options: TimerOptions): TimerOperation {
-  checkNumbers({ delayMs: options.delayMs });
-  const due = { delayMs: options.delayMs, deliverAt: deliverAt(options) };
+  const delayMs = toMs('delayMs', options.delayMs);
+  checkNumbers({ delayMs });
+  const due = { delayMs, deliverAt: deliverAt(options) };
   const payload = Buffer.from(encodeValue(value)).toString('base64');
   const { partition, id, headers } = members(options);
   return { op: 'schedule', queue, timerKey: toText('key', timerKey), payload, ...due, partition, txn: id, headers: withMessageKey(headers, options.messageKey) };

@@ -3,6 +3,7 @@ import { encodeValue, requiredText } from '../core/encoding.js';
 import { throughMiddleware, withMessageKey } from '../core/headers.js';
 import { members } from '../core/items.js';
 import type { MiddlewareOptions } from '../core/middleware.js';
+import { toMs } from '../core/time.js';
 import type { Item, Message } from '../core/types.js';
 import type { Job, QueueDefinition } from '../gen/types.gen.js';
 import { cancelAction, jobStatement, reference, type CancelOptions, type JobOptions, type WithReference } from '../operations/jobs.js';
@@ -70,10 +71,11 @@ export class DatabaseTransaction {
   /** Schedules or replaces a timer. The delay counts from this call, not from the start of the transaction. */
   async schedule(queue: string, key: string, value: unknown, options: TimerOptions): Promise<WithReference<Scheduled>> {
     const at = deliverAt(options);
-    if (!at && !Number.isFinite(options?.delayMs)) throw new TypeError('delayMs must be a finite number, unless at is given');
+    const delay = toMs('delayMs', options?.delayMs);
+    if (!at && !Number.isFinite(delay)) throw new TypeError('delayMs must be a finite number, unless at is given');
     const { partition, id, headers } = members(options);
     const timer = {
-      queue: requiredText('queue', queue), key: requiredText('key', key), payload: encodeValue(value), delay: options.delayMs,
+      queue: requiredText('queue', queue), key: requiredText('key', key), payload: encodeValue(value), delay,
       at, partition, txn: id, headers: withMessageKey(headers, options.messageKey),
     };
     const [scheduled] = await throughMiddleware(this.caller, [timer], () => this.unlessEncrypted('message', timer.queue, () => this.run<Scheduled>({

@@ -3,6 +3,7 @@ import type { Caller } from '../core/caller.js';
 import { check } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, forwardAbort, RESPONSE_TIMEOUT_MS, retryDelayMs, sleep } from '../core/retry.js';
+import type { Duration } from '../core/time.js';
 import { settlesWithin } from '../core/waiting.js';
 import { setSchedule } from '../gen/sdk.gen.js';
 import type { ScheduleRequest } from '../gen/types.gen.js';
@@ -43,7 +44,7 @@ export interface RunOptions {
   /** Also the logger of each handler without one. Default console. */
   logger?: ConsumeOptions['logger'];
   /** How long running handlers may continue after a stop, for each task or handler without its own graceMs. Default 20000. */
-  graceMs?: number;
+  graceMs?: Duration;
   /** Receives the logged errors of each task or handler without its own onError. */
   onError?: ConsumeOptions['onError'];
 }

@@ -3,6 +3,7 @@ import { requiredText } from '../core/encoding.js';
 import { members } from '../core/items.js';
 import { checkNumbers, fromText } from '../core/numbers.js';
 import { parse, type StandardSchema } from '../core/schema.js';
+import { toMs } from '../core/time.js';
 import { warnOnce } from '../core/warnings.js';
 import { queueOf } from '../operations/jobs.js';
 import { deliverAt, timeText, type TimerOptions } from '../operations/timers.js';
@@ -55,8 +56,9 @@ export class Enqueuer<T, R> {
     requireKnown('enqueue', options, OPTIONS);
     options = { ...options };
     checkPriority(options.priority, settings.key);
-    checkNumbers({ delayMs: options.delayMs });
-    const due = { delayMs: fromText(options.delayMs ?? undefined), deliverAt: deliverAt(options as TimerOptions) };
+    const delayMs = toMs('delayMs', options.delayMs);
+    checkNumbers({ delayMs });
+    const due = { delayMs: fromText(delayMs ?? undefined), deliverAt: deliverAt(options as TimerOptions) };
     due.delayMs &&= Math.max(Math.ceil(due.delayMs), 0);
     // JSON has no undefined. A handler without parameters does not miss it, and for one with a default or its message a header marks it.
     const isMarked = payload === undefined && (parameters > 1 || hasDefault) && !schema && !settings.schedule;

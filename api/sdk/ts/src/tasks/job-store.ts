@@ -1,3 +1,4 @@
+import type { Duration, Time } from '../core/time.js';
 import type { JobAction, MessageHeaders, Priority } from '../core/types.js';
 import type { Child, Job, JournalEntry, NewJob, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import type { TransactionHandle } from '../sql/adapters.js';
@@ -5,17 +6,17 @@ import type { TransactionHandle } from '../sql/adapters.js';
 /** The options of Task.enqueue. */
 export interface EnqueueOptions {
   /** Starts the job after this delay. */
-  delayMs?: number;
+  delayMs?: Duration;
   /** Starts the job at this time, by the database's clock. Text must be RFC 3339, with a zone. */
-  at?: Date | string;
+  at?: Time;
   /** Jobs with the same id and key are stored once within the deduplication window, and while the first is unfinished. A scheduled one is replaced. */
   id?: string;
   /** No job is stored while another of the task with this key is unfinished. It replaces the key of the task's option unique. */
   uniqueKey?: string;
   /** No attempt starts later than this long after the job became due. It replaces the task's expiresMs. */
-  expiresMs?: number;
+  expiresMs?: Duration;
   /** Is expiresMs with a time, in the form of at. */
-  expiresAt?: Date | string;
+  expiresAt?: Time;
   priority?: Priority;
   /** Text that travels with the job. */
   headers?: MessageHeaders;

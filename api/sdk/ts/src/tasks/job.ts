@@ -1,6 +1,7 @@
 import { errorText } from '../core/errors.js';
 import { toNumber } from '../core/numbers.js';
 import { bounded, sleep, transient } from '../core/retry.js';
+import type { Duration } from '../core/time.js';
 import type { JobAction } from '../core/types.js';
 import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
 import { cancelAction, type CancelOptions } from '../operations/jobs.js';
@@ -62,7 +63,7 @@ export type WatchedStatus<R> = JobStatus<R>;
 /** The options of TaskJob.wait and watch. */
 export interface WaitOptions {
   /** By default there is no limit. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /** Ends the wait, but not the job. */
   signal?: AbortSignal;
 }
@@ -206,7 +207,7 @@ export class TaskJob<R> {
         await sleep(delayMs, ended);
       }
       signal?.throwIfAborted();
-      throw new WaitTimeout(`the job has not finished after ${timeoutMs} ms: ${latest}`);
+      throw new WaitTimeout(`the job has not finished after ${limits.timeoutMs} ms: ${latest}`);
     });
     return result.finally(() => loan?.endWait());
   }
@@ -217,7 +218,8 @@ export class TaskJob<R> {
    */
   async *watch({ timeoutMs = Infinity, signal }: WaitOptions = {}): AsyncGenerator<WatchedStatus<R>, void, undefined> {
     const began = performance.now();
-    const end = began + toNumber('timeoutMs', timeoutMs, { least: 0 });
+    timeoutMs = toNumber('timeoutMs', timeoutMs, { least: 0 });
+    const end = began + timeoutMs;
     let latest: string | undefined;
     for (let delayMs = FIRST_WATCH_MS; ; delayMs = Math.min(1.5 * delayMs, MAX_POLL_MS)) {
       signal?.throwIfAborted();

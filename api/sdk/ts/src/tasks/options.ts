@@ -2,6 +2,7 @@ import { inspect } from 'node:util';
 import { toText } from '../core/encoding.js';
 import { fromText, toNumber } from '../core/numbers.js';
 import type { StandardSchema } from '../core/schema.js';
+import { toMs, type Duration } from '../core/time.js';
 import type { Priority } from '../core/types.js';
 import type { QueueDefinition, RateLimit, TaskSchedule } from '../gen/types.gen.js';
 import { toSettings, type WorkerOptions } from '../worker/consumer.js';
@@ -22,9 +23,9 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   /** The retries after the first attempt. A queue that the task creates has 12. */
   retryLimit?: number;
   /** The delay before the first retry, which doubles with each. A queue that the task creates has 5 seconds, up to an hour. */
-  backoffMs?: number;
+  backoffMs?: Duration;
   /** The longest delay between attempts. A queue that the task creates has an hour. */
-  maxBackoffMs?: number;
+  maxBackoffMs?: Duration;
   /**
    * The classes of the errors that are retried, or a function that tells. Any other error makes a dead letter at once, also a
    * HandlerTimeout. It does not apply to crashes, RetryAfter and Postpone.
@@ -40,7 +41,7 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   /** Stores no job while an unfinished one has an equal payload, or the same result of this function; see TaskJob.duplicate. */
   unique?: boolean | KeyFunction<T>;
   /** A job that has not started this long after it became due never starts. One that has started is retried as usual. */
-  expiresMs?: number;
+  expiresMs?: Duration;
   /** The handlers that run at the same time in each worker. Default 10. */
   concurrency?: number;
   /** The handlers that run at the same time in all workers. */
@@ -60,7 +61,7 @@ export interface TaskOptions<T, Input = T> extends Pick<WorkerOptions, 'timeoutM
   /** Limits the attempts for each key. */
   partitionRate?: NonNullable<RateLimit>;
   /** How long a job that does not match the schema waits for a newer worker, before it becomes a dead letter. Default 600000. */
-  rolloutMs?: number;
+  rolloutMs?: Duration;
   /**
    * Runs at least once for each dead letter, also after a crash, in any worker that has it. It is the handler of a task with
    * the default options, whose name is this one's followed by .on_failure.
@@ -113,8 +114,8 @@ export function toTaskSettings<T>(options: TaskOptions<T, unknown> & { onCancel?
     ordered: key !== undefined && key.option !== 'partitionBy',
     conflation: key?.option === 'oneRunPer' || undefined,
     retryLimit: whole('retryLimit', options.retryLimit, 0, MAX_INTEGER),
-    retryBackoffMs: whole('backoffMs', options.backoffMs, 0, MAX_INTEGER),
-    retryBackoffMaxMs: whole('maxBackoffMs', options.maxBackoffMs, 1, MAX_INTEGER),
+    retryBackoffMs: whole('backoffMs', toMs('backoffMs', options.backoffMs), 0, MAX_INTEGER),
+    retryBackoffMaxMs: whole('maxBackoffMs', toMs('maxBackoffMs', options.maxBackoffMs), 1, MAX_INTEGER),
     maxConcurrency: whole('maxConcurrency', options.maxConcurrency, 1, 1_000_000),
     rateLimit: rate('rateLimit', options.rateLimit),
     partitionConcurrency: whole('partitionConcurrency', options.partitionConcurrency, 1, 1000),
@@ -167,7 +168,7 @@ export function checkKey(name: string, key: string, maxBytes: number): string {
 }
 
 /** Checks the option expiresMs of a task or a job. */
-export function expiry(value: number | undefined): number | undefined {
+export function expiry(value: Duration | undefined): number | undefined {
   return value === undefined || value === null ? undefined : Math.ceil(toNumber('expiresMs', value, { least: 1, finite: true }));
 }
 

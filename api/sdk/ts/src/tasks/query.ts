@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Caller } from '../core/caller.js';
 import { requiredText } from '../core/encoding.js';
+import type { Time } from '../core/time.js';
 import { cancelJobs, countMatchingJobs, queryJobs, redriveJobs, retryJobs } from '../gen/sdk.gen.js';
 import type { JobQuery, JobSelection, JobStep, StoredJob, StoredJobPage } from '../gen/types.gen.js';
 import { queueOf } from '../operations/jobs.js';
@@ -13,7 +14,7 @@ import { keyPartition, requireKnown, whole } from './options.js';
 import { encodeTaskValue } from './values.js';
 
 /** Any part of a payload of type T. */
-type Part<T> = unknown extends T ? unknown : T extends Date ? T : T extends readonly (infer E)[] ? readonly Part<E>[] : T extends object ? { [K in keyof T]?: Part<T[K]> } : T;
+type Part<T> = unknown extends T ? unknown : T extends { toJSON(): string } ? T : T extends readonly (infer E)[] ? readonly Part<E>[] : T extends object ? { [K in keyof T]?: Part<T[K]> } : T;
 
 /** The conditions of a query, all of which a job must meet. None may be undefined, because that would select all jobs. */
 export interface JobFilter<T = unknown> {
@@ -25,9 +26,9 @@ export interface JobFilter<T = unknown> {
   /** The key from orderBy, oneRunPer or partitionBy. */
   key?: string | number;
   /** The earliest time at which a job has finished, or if it has not, at which it was enqueued. A string must be in RFC 3339. */
-  since?: Date | string;
+  since?: Time;
   /** Selects the jobs for which that time is before this one. */
-  until?: Date | string;
+  until?: Time;
 }
 
 /** The options of TaskJobs.page. */

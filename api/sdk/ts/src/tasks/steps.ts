@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { toNumber } from '../core/numbers.js';
 import { HandlerTimeout, Postpone } from '../core/outcome.js';
 import { refusal } from '../core/schema.js';
+import { toMs, type Duration, type Time } from '../core/time.js';
 import { entryName } from '../operations/journal.js';
 import { timeText } from '../operations/timers.js';
 import { toTransactor, type TransactionOf, type TransactionSource } from '../sql/transactions.js';
@@ -32,13 +33,13 @@ export interface StepOptions {
    * Aborts the signal of the step's context after this time. If the step then throws, its error is a HandlerTimeout, and is retried
    * like any other. A late result is recorded. By default, or with 0, there is no limit.
    */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
 }
 
 /** The options of a wait for a signal or for children. */
 export interface StepWaitOptions {
   /** It counts from the first run that reaches the wait. By default there is no limit. */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
 }
 
 /**
@@ -60,8 +61,8 @@ export interface Steps {
   step<R, D extends TransactionSource>(
     this: void, name: string, run: (transaction: TransactionOf<D>, context: StepContext) => R | PromiseLike<R>, options: StepOptions & { transaction: D },
   ): Promise<Recorded<R>>;
-  /** Postpones the job for some milliseconds, or until a time by the database's clock. Text must be RFC 3339, with a zone. */
-  sleep(this: void, name: string, until: number | Date | string): Promise<void>;
+  /** Postpones the job for a duration, or until a time by the database's clock. */
+  sleep(this: void, name: string, until: Duration | Time): Promise<void>;
   /** Postpones the job until it has a signal from TaskJob.sendSignal, and resolves to its value. It throws SignalTimeout after timeoutMs. */
   waitForSignal<V = unknown>(this: void, name: string, options?: StepWaitOptions): Promise<V>;
 }
@@ -128,9 +129,10 @@ export function waitLimit(options: StepWaitOptions = {}): WaitLimit {
   return timeoutMs === Infinity ? {} : { timeoutMs: Math.max(Math.ceil(timeoutMs), 0) };
 }
 
-function sleepLimit(until: number | Date | string): WaitLimit {
-  if (typeof until !== 'number') return { until: timeText('until', until ?? String(until)) };
-  return waitLimit({ timeoutMs: toNumber('until', until, { finite: true }) });
+function sleepLimit(until: Duration | Time): WaitLimit {
+  const ms = toMs('until', until as Duration);
+  if (typeof ms !== 'number') return { until: timeText('until', until ?? String(until)) };
+  return waitLimit({ timeoutMs: toNumber('until', ms, { finite: true }) });
 }
 
 function toStep(name: string, run: (...parameters: unknown[]) => unknown, options: StepOptions & { transaction?: unknown } = {}): Step {
@@ -171,7 +173,7 @@ const METHODS = {
     if (!this[DELIVERY]) return stepOutsideJob(this.signal ?? new AbortController().signal, ...parameters);
     return inRun(this, 'step', async (run) => run.step(run.checked('step', () => toStep(...parameters))));
   },
-  sleep(this: Holder, name: string, until: number | Date | string): Promise<void> {
+  sleep(this: Holder, name: string, until: Duration | Time): Promise<void> {
     return inRun(this, 'sleep', async (run) => run.wait('sleep', name, run.checked('sleep', () => sleepLimit(until)), () => {}));
   },
   waitForSignal(this: Holder, name: string, options?: StepWaitOptions): Promise<unknown> {

@@ -1,5 +1,6 @@
 import { types } from 'node:util';
 import { encodeValue } from '../core/encoding.js';
+import { temporalKind } from '../core/time.js';
 
 type JsonValue = string | number | boolean | null | undefined | readonly JsonValue[] | { readonly [key: string]: JsonValue };
 type Method = (...parameters: never[]) => unknown;
@@ -74,7 +75,7 @@ export function encodeEntryValue(value: unknown, field: 'result' | 'value'): str
 
 /** member is value, or the result of its toJSON. If that is an object, it is taken for the value's data, except for that of a Buffer. */
 function describeConversion(value: unknown, member: unknown): string | undefined {
-  if (typeof value !== 'object' || value === null || types.isDate(value)) return undefined;
+  if (typeof value !== 'object' || value === null || types.isDate(value) || temporalKind(value)) return undefined;
   if (typeof member === 'object' && member !== null && !ArrayBuffer.isView(value)) return undefined;
   return `an object of type ${value.constructor?.name ?? 'Object'}, which would arrive as the result of its toJSON; enqueue that, or give the task a schema`;
 }

@@ -1,6 +1,7 @@
 import { toNumber } from '../core/numbers.js';
 import { sleep } from '../core/retry.js';
 import type { SchemaOptions } from '../core/schema.js';
+import type { Duration } from '../core/time.js';
 import { settlesWithin } from '../core/waiting.js';
 import { getQueueDepth } from '../gen/sdk.gen.js';
 import type { PartitionDepth } from '../gen/types.gen.js';
@@ -15,7 +16,7 @@ import { ignoreMissing } from './missing.js';
 /** The options of consume, with no back-off by default. With onError, a handler's error does not end the call. */
 export interface DrainOptions extends Omit<WorkerOptions, 'signal'> {
   /** How long to wait for the queue to become empty. Default 30000. */
-  giveUpAfterMs?: number;
+  giveUpAfterMs?: Duration;
 }
 
 /** How often the backlog is read, and how long a pop waits. */

@@ -4,6 +4,7 @@ import { chainHandler } from '../core/chain.js';
 import { DeadLetter, errorText } from '../core/errors.js';
 import { throughMiddleware } from '../core/headers.js';
 import { Postpone, RetryAfter } from '../core/outcome.js';
+import { toMs } from '../core/time.js';
 import type { JobAction } from '../core/types.js';
 import { warnOnce } from '../core/warnings.js';
 import type { Child, Job, JournalEntry, RedriveJobRequest, RedriveJobResponse } from '../gen/types.gen.js';
@@ -502,7 +503,8 @@ export class MemoryStore implements JobStore {
     let output: unknown;
     const stepDelivery = new StepDelivery(steps ? this.stepJob(job, controller) : undefined);
     const call = async () => void (output = await stepDelivery.call(handler, delivered));
-    const timed = Number(timeoutMs) > 0 ? () => withTimeout(Number(timeoutMs), controller, call) : call;
+    const limitMs = Number(toMs('timeoutMs', timeoutMs));
+    const timed = limitMs > 0 ? () => withTimeout(limitMs, controller, call) : call;
     job.stepRetry = undefined;
     const delivery = { queue, group, messages: [delivered], attempt: delivered.attempt };
     try {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { checkNumbers, toNumber } from '../core/numbers.js';
+import { toMs, type Duration } from '../core/time.js';
 import { ADVICE, findProgram } from '../embedding/program.js';
 import { Regent, type RegentOptions } from '../index.js';
 
@@ -11,7 +12,7 @@ export interface ServerOptions extends RegentOptions {
   /** The regent program. The default is that of Regent.start. */
   program?: string;
   /** How long the server may take to start. Default 120000. */
-  startTimeoutMs?: number;
+  startTimeoutMs?: Duration;
 }
 
 /** How much of the end of the server's log an error shows. */
@@ -30,7 +31,7 @@ export class Server {
 
   /** Resolves when the server accepts requests. */
   static async start({ program, startTimeoutMs = 120_000, ...options }: ServerOptions = {}): Promise<Server> {
-    checkNumbers({ tries: options.tries, timeoutMs: options.timeoutMs }, { unlimited: true });
+    checkNumbers({ tries: options.tries, timeoutMs: toMs('timeoutMs', options.timeoutMs) }, { unlimited: true });
     const timeoutMs = toNumber('startTimeoutMs', startTimeoutMs);
     const child = new Child(findProgram(program));
     const { url, dsn } = await child.addresses(timeoutMs);

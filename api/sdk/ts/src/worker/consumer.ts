@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { isGeneratorFunction } from 'node:util/types';
 import { toText } from '../core/encoding.js';
 import { toNumber } from '../core/numbers.js';
+import type { Duration } from '../core/time.js';
 import type { Delivered, Message } from '../core/types.js';
 import type { PoppedMessage } from '../gen/types.gen.js';
 import { QUEUE_MODE } from '../operations/queue.js';
@@ -28,9 +29,9 @@ export interface ConsumeOptions {
    */
   batch?: number;
   /** How long one pop waits for messages. Default 20000. */
-  waitMs?: number;
+  waitMs?: Duration;
   /** How long a batch stays reserved if the process dies; renewed within every third. Default 60000. */
-  leaseMs?: number;
+  leaseMs?: Duration;
   /** Where a new group starts. Default 'all'. */
   from?: 'all' | 'new';
   /** Stops the loop: running handlers finish and the remaining messages are released. */
@@ -42,15 +43,15 @@ export interface ConsumeOptions {
    * times this. The queue's retryBackoffMs, if set, takes precedence. By default the delay is that of a task, which
    * doubles from 5 seconds.
    */
-  backoffMs?: number;
+  backoffMs?: Duration;
   /** How long running handlers may continue after a stop before message.signal is aborted. Default 20000. */
-  graceMs?: number;
+  graceMs?: Duration;
   /**
    * Aborts message.signal after this time, and makes the attempt a failure however the handler ends. A handler that is
    * still running graceMs later is abandoned: another partition gets its slot, and its own waits until it has ended.
    * By default there is no limit.
    */
-  timeoutMs?: number;
+  timeoutMs?: Duration;
   /**
    * Makes the attempt of an abandoned handler fail at once. Its partition then goes on, and is no longer in order if
    * that handler ever continues.
@@ -81,9 +82,9 @@ export interface WorkerOptions extends Omit<ConsumeOptions, 'from'> {
  * Options that are checked and complete. Without a timeout, timeoutMs is Infinity. rotates means that the application
  * has set no batch, so leases are kept within ROTATION_MS.
  */
-export type Settings = Omit<WorkerOptions, 'from' | 'leaseMs'> &
-  Required<Omit<WorkerOptions, 'group' | 'from' | 'leaseMs' | 'backoffMs' | 'signal' | 'logger' | 'onError'>> &
-  { subscriptionMode: string; leaseSeconds: number; rotates: boolean };
+export type Settings = Pick<WorkerOptions, 'group' | 'signal' | 'logger' | 'onError'> &
+  Required<Pick<WorkerOptions, 'batch' | 'concurrency' | 'releaseAbandoned' | 'maxAbandoned' | 'name' | 'conflation'>> &
+  { subscriptionMode: string; leaseSeconds: number; rotates: boolean; waitMs: number; backoffMs?: number; graceMs: number; timeoutMs: number };
 
 /** Checks options and adds the defaults. */
 export function toSettings(options: WorkerOptions): Settings {
