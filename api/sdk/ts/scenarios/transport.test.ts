@@ -244,3 +244,19 @@ await test('a timeout closes the connection, so that the server stops waiting', 
   await assert.rejects(client.push('q', { value: 1 }), { message: 'the request timed out' });
   await (closed ?? assert.fail('the request has not arrived'));
 });
+
+await test("the timeouts of the application's global Agent do not end a pop's wait", async (t) => {
+  const { client, requests } = await serve(t, (_, response) => void setTimeout(() => response.writeHead(204).end(), 2500));
+  await fetch('data:,'); // creates the global dispatchers
+  const [first, second] = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+  const before = [first, second].map((key) => Reflect.get(globalThis, key) as { constructor: new (options: unknown) => object });
+  const agent = new before[1].constructor({ headersTimeout: 100 });
+  Reflect.set(globalThis, second, agent);
+  Reflect.set(globalThis, first, new before[0].constructor(agent));
+  t.after(() => [first, second].forEach((key, i) => Reflect.set(globalThis, key, before[i])));
+  for (let i = 0; i < 2; i++) {
+    await client['caller'].once((client) => popQueue({ client, path: { queue: 'q' }, query: { wait: true } }));
+    client.client.interceptors.request.use((request) => request);
+  }
+  assert.deepEqual(requests.map(isFetch), [false, true]);
+});

@@ -6,9 +6,11 @@ import { recognize, type Result } from './recognize.js';
 
 /** The global dispatcher, by the version of its interface. If there is a second, the first is a wrapper of it. */
 const DISPATCHERS = [1, 2].map((version) => Symbol.for(`undici.globalDispatcher.${version}`));
+/** Every request has its own limit. That of the application's dispatcher could end a pop that is waiting for messages. */
+const NO_TIMEOUTS = { headersTimeout: 0, bodyTimeout: 0 };
 /** What is needed of the first version. */
 interface Dispatcher {
-  dispatch(request: { origin: string; path: string; method: string; headers: Record<string, string>; body?: string }, handler: {
+  dispatch(request: { origin: string; path: string; method: string; headers: Record<string, string>; body?: string } & typeof NO_TIMEOUTS, handler: {
     onConnect(abort: (reason: unknown) => void): void;
     onHeaders(status: number, headers: unknown[], resume: unknown, statusText: string): boolean;
     onData(chunk: Buffer): boolean;
@@ -39,10 +41,26 @@ const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? gl
 export function dispatching(client: Client, isAllowed: () => boolean): Client {
   const route = (method: Method) => async (options: Options) => {
     const dispatcher = plainDispatcher();
-    const result = await (dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : client[method](options));
+    const result = await (dispatcher && isAllowed() && isPlain(client) ? send(dispatcher, client, method, options) : sendWithFetch(client, method, options));
     return recognize(`${method.toUpperCase()} ${options.url}`, result as Result, options.parseAs === 'text');
   };
   return { ...client, get: route('get'), post: route('post'), put: route('put'), delete: route('delete') } as Client;
+}
+
+function sendWithFetch(client: Client, method: Method, options: Options): Promise<unknown> {
+  return client[method]('dispatcher' in client.getConfig() ? options : Object.assign({ dispatcher: patientDispatcher }, options));
+}
+
+/** Passes the requests of Node's fetch to the dispatcher that it would use, without that one's timeouts. */
+const patientDispatcher = {
+  get isMockActive() {
+    return fetchDispatcher().isMockActive;
+  },
+  dispatch: (request: object, handler: object) => fetchDispatcher().dispatch({ ...request, ...NO_TIMEOUTS }, handler),
+};
+
+function fetchDispatcher() {
+  return Reflect.get(globalThis, DISPATCHERS.findLast((key) => key in globalThis)!) as { isMockActive?: boolean; dispatch(request: object, handler: object): unknown };
 }
 
 /** Reports whether the client has an interceptor. */
@@ -78,10 +96,10 @@ async function send(dispatcher: Dispatcher, client: Client, method: Method, opti
     if (body === undefined) delete headers['content-type'];
     headers['accept-encoding'] = 'identity'; // only fetch decompresses
     const { origin, pathname, search } = new URL(client.buildUrl(options));
-    const request = { origin, path: pathname + search, method: method.toUpperCase(), headers, body };
+    const request = { origin, path: pathname + search, method: method.toUpperCase(), headers, body, ...NO_TIMEOUTS };
     let text: string;
     [response, text] = await exchange(dispatcher, request, options.signal ?? undefined);
-    if (REDIRECTS.includes(response.status)) return await client[method](options); // fetch knows how to follow it
+    if (REDIRECTS.includes(response.status)) return await sendWithFetch(client, method, options); // fetch knows how to follow it
     if (!response.ok) return { response, error: parseError(text) };
     const isJSON = options.parseAs !== 'text' && response.headers.get('Content-Type')?.includes('json');
     return { response, data: response.status === 204 && options.parseAs !== 'text' ? {} : isJSON && text ? (JSON.parse(text) as unknown) : text };
