@@ -260,3 +260,12 @@ await test("the timeouts of the application's global Agent do not end a pop's wa
   }
   assert.deepEqual(requests.map(isFetch), [false, true]);
 });
+
+await test('a Request gets no member client, which Deno would refuse', async (t) => {
+  const { client } = await serve(t, queued);
+  const constructor = t.mock.method(globalThis, 'Request');
+  client.client.interceptors.request.use((request) => request);
+  await client.push('q', { value: 1 });
+  await push({ client: client.client, body: { items: [] } });
+  assert.deepEqual(constructor.mock.calls.map((call) => (call.arguments[1] as { client?: unknown }).client), [undefined, undefined, undefined]);
+});

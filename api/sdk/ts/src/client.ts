@@ -4,10 +4,11 @@ import { checkNumbers, fromText } from './core/numbers.js';
 import { querySerializer } from './core/query.js';
 import type { SchemaOptions } from './core/schema.js';
 import { toMs } from './core/time.js';
+import { newClient } from './core/transport.js';
 import type { Item, Message } from './core/types.js';
 import { consoleListener, consoleRoute } from './embedding/console.js';
 import { ChildTransport, type Dsn, type StartOptions } from './embedding/embed.js';
-import { createClient, createConfig, type Client } from './gen/client/index.js';
+import { createConfig, type Client } from './gen/client/index.js';
 import type { Job, PushResult, TransactionResult } from './gen/types.gen.js';
 import { callJob, cancelAction, type CancelOptions, type JobOptions } from './operations/jobs.js';
 import { KV } from './operations/kv.js';
@@ -57,7 +58,7 @@ export class Regent {
   constructor(url: string, options: RegentOptions = {}) {
     const timeoutMs = toMs('timeoutMs', options.timeoutMs);
     checkNumbers({ tries: options.tries, timeoutMs }, { unlimited: true });
-    this.client = createClient(
+    this.client = newClient(
       createConfig({
         baseUrl: url,
         fetch: options.fetch,

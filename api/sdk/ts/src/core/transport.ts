@@ -1,7 +1,7 @@
 // Sends the generated client's requests to the dispatcher beneath Node's fetch. The Request, Response and streams of fetch
 // cost more than everything else in a small request. The dispatcher still has the application's certificates, and reports
 // to its instrumentation.
-import type { Client } from '../gen/client/index.js';
+import { createClient, type Client, type Config } from '../gen/client/index.js';
 import { recognize, type Result } from './recognize.js';
 
 /** The global dispatcher, by the version of its interface. If there is a second, the first is a wrapper of it. */
@@ -33,6 +33,16 @@ const REDIRECTS = [301, 302, 307, 308];
 
 /** Undefined in another runtime, or if a mock or a framework has already replaced it. */
 const nodeFetch = String(globalThis.fetch).includes('internal/deps/undici') ? globalThis.fetch : undefined;
+
+/** Returns a client for the generated functions. They pass all their options on to Request, in which Deno has its own member client. */
+export function newClient(config: Config): Client {
+  const client = createClient(config);
+  for (const method of ['get', 'post', 'put', 'delete'] as const) {
+    const request = client[method];
+    client[method] = ((options: Options) => request({ ...options, client: undefined } as Options)) as Client[Method];
+  }
+  return client;
+}
 
 /**
  * Returns a client that accepts only Regent's responses. Its requests bypass fetch whenever that is allowed and no code of
