@@ -1,8 +1,7 @@
 -- Returns the dead letters that match all non-NULL filters. The function is inlined. p_scope is the result of _dead_letter_scope;
 -- callers pass it as a variable to a custom plan, which leaves one branch of each CASE. A message that has failed again after a
--- redrive also matches its first id.
+-- redrive also matches its first id. Without a scope, the caller must leave out the queues of other tenants, and deleted ones.
 CREATE OR REPLACE FUNCTION queen._filtered_dead_letters(
-    p_tenant_id uuid,
     p_scope uuid,
     p_consumer_group text,
     p_partition text,
@@ -11,15 +10,14 @@ CREATE OR REPLACE FUNCTION queen._filtered_dead_letters(
     p_from timestamptz,
     p_to timestamptz,
     p_signature text
-) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer, scope uuid)
+) RETURNS TABLE (id uuid, partition_id uuid, failed_at timestamptz, bytes integer, queue_id uuid, scope uuid)
 LANGUAGE sql STABLE AS $$
-    SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload),
+    SELECT d.id, d.partition_id, d.failed_at, octet_length(d.payload), d.queue_id,
         CASE WHEN p_scope IS NULL THEN NULL WHEN p_partition IS NULL THEN d.queue_id ELSE d.partition_id END
     FROM queen.log_dlq d
     -- Unlike an equality, ANY leaves the column in the sort order, which only the intended index then has.
-    WHERE CASE WHEN p_scope IS NULL THEN (
-                d.queue_id IN (SELECT q.id FROM queen.queues q WHERE q.tenant_id = p_tenant_id AND q.deleted_at IS NULL)) IS TRUE
-                AND (p_partition IS NULL OR (SELECT p.name FROM queen.log_partitions p WHERE p.id = d.partition_id) = p_partition COLLATE "C")
+    WHERE CASE WHEN p_scope IS NULL
+                THEN p_partition IS NULL OR (SELECT p.name FROM queen.log_partitions p WHERE p.id = d.partition_id) = p_partition COLLATE "C"
             WHEN p_partition IS NULL THEN d.queue_id = ANY (ARRAY[p_scope])
             ELSE d.partition_id = ANY (ARRAY[p_scope]) AND d.failed_at > '-infinity' END
       AND (p_consumer_group IS NULL OR d.consumer_group = p_consumer_group COLLATE "C")
@@ -95,15 +93,17 @@ BEGIN
         RETURN QUERY
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
         FROM queen._filtered_dead_letters(
-            p_tenant_id, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
-        WHERE p_after_failed_at IS NULL OR d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id)
+            v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        WHERE (p_after_failed_at IS NULL OR d.failed_at <= p_after_failed_at AND (d.failed_at, d.id) < (p_after_failed_at, v_after_id))
+          AND (v_scope IS NOT NULL OR (SELECT q.tenant_id = p_tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope DESC, d.failed_at DESC, d.id DESC LIMIT p_max_rows;
     ELSE
         RETURN QUERY
         SELECT d.id, d.partition_id, d.failed_at, d.bytes
         FROM queen._filtered_dead_letters(
-            p_tenant_id, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
-        WHERE p_after_failed_at IS NULL OR d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id)
+            v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+        WHERE (p_after_failed_at IS NULL OR d.failed_at >= p_after_failed_at AND (d.failed_at, d.id) > (p_after_failed_at, v_after_id))
+          AND (v_scope IS NOT NULL OR (SELECT q.tenant_id = p_tenant_id AND q.deleted_at IS NULL FROM queen.queues q WHERE q.id = d.queue_id))
         ORDER BY d.scope, d.failed_at, d.id LIMIT p_max_rows;
     END IF;
 END $$;

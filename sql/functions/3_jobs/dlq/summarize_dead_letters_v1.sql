@@ -42,7 +42,9 @@ BEGIN
             'at', queen._utc(queen._clamp_time(least(p_to, statement_timestamp()))),
             'total', CASE WHEN t.n < 10000 THEN t.n ELSE (
                 SELECT count(*) FROM queen._filtered_dead_letters(
-                    v_tenant, v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature)) END,
+                    v_scope, p_consumer_group, p_partition, p_transaction_id, p_error, p_from, p_to, p_signature) d
+                WHERE v_scope IS NOT NULL
+                   OR (d.queue_id IN (SELECT q.id FROM queen.queues q WHERE q.tenant_id = v_tenant AND q.deleted_at IS NULL)) IS TRUE) END,
             'sampled', t.n,
             'caught', l.caught,
             'needRewind', l.unrewound,

@@ -70,7 +70,7 @@ LANGUAGE sql IMMUTABLE AS $$
         -- would also make the planner scan all partitions for each queue.
         ('indexes', '{enable_seqscan=off}', ARRAY[
             '_apply_cancellation', '_changed_logs', '_configure_order', '_count_canceled', '_count_caught', '_count_open',
-            '_count_open_backlog', '_count_range', '_count_retrying', '_count_unarchived', '_count_written', '_doctor_spread',
+            '_count_open_backlog', '_count_range', '_count_retrying', '_count_unarchived', '_count_written', '_dead_letter_page', '_doctor_spread',
             '_estimate_retrying', '_first_open', '_forget_canceled_timers', '_forget_jobs', '_forget_references',
             '_forget_unique_keys', '_has_open_lease', '_has_ranges', '_hash_row_versions', '_is_canceled', '_is_wide',
             '_kv_execute', '_lag_limit', '_limited_until', '_matching_offsets', '_matching_partitions', '_measure_kv_usage',
