@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"crypto/rand"
 	"net/http"
 	"net/url"
 	"strings"
@@ -15,7 +16,8 @@ import (
 // action is a route that changes something. GET returns a dialog that describes the change, and
 // POST applies it. The query string holds the scope, and the form what the user typed.
 //
-// Every action is applied once for each dialog (receipt.go), and only if its subject is still as the dialog has shown it (subject.go).
+// Every action is applied once for each dialog (receipt.go), and only in the dialog's tenant, if its subject is still as the dialog
+// has shown it (subject.go), and if it does no more harm than the dialog has announced (effects.go).
 type action struct {
 	needs    permission
 	required []string              // query parameters
@@ -40,6 +42,8 @@ type reply struct {
 	Summary  string `json:"summary,omitempty"`
 	Location string `json:"location,omitempty"`
 	Progress string `json:"progress,omitempty"` // HTML
+	Step     int32  `json:"step,omitempty"`
+	Form     string `json:"form,omitempty"` // the digest of what was submitted in that step
 }
 
 const resultCookie = "regent_result"
@@ -84,7 +88,8 @@ func (a action) serveDialog(w http.ResponseWriter, r *request) error {
 	}
 	if dialog.Submit != "" && !dialog.Preview {
 		dialog.Body = ui.Join(dialog.Body,
-			ui.Hidden(dialogField, newDialogID()), ui.Hidden(stepField, "0"), ui.Hidden(traitsField, encodeTraits(traits)))
+			ui.Hidden(dialogField, newDialogID()), ui.Hidden(stepField, "0"), ui.Hidden(saltField, rand.Text()),
+			ui.Hidden(tenantField, r.user.Tenant), ui.Hidden(traitsField, encodeTraits(traits)), ui.Hidden(effectsField, encodeEffects(r.effects)))
 	}
 	r.render(w, http.StatusOK, dialog)
 	return nil
@@ -130,13 +135,16 @@ func (a action) change(r *request, s submission) (reply, error) {
 	if err := a.checkSubject(r); err != nil {
 		return reply{}, err
 	}
+	if err := a.checkEffects(r, s); err != nil {
+		return reply{}, err
+	}
 	result, err := a.apply(r)
 	if err != nil {
 		return reply{}, err
 	}
 	var progress strings.Builder
 	err = ui.Join(result.progress).Render(r.Context(), &progress)
-	return reply{result.summary, result.location, progress.String()}, err
+	return reply{result.summary, result.location, progress.String(), s.step, s.form}, err
 }
 
 // takeResult returns the summary of the previous action once.

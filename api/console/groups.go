@@ -120,6 +120,8 @@ func deleteGroupDialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{}, err
 	}
 	depth, err := get[wire.QueueDepth](r, apiPath("resources/queues/%s/depth", r.queue()), params("group", r.group(), "partitions", "false"))
+	r.onlyIfShown("pending", depth.Pending, "messages arrived for the group")
+	r.onlyIfShown("processing", depth.Processing, "a consumer of the group received messages")
 	controls := orZero(g.Controls)
 	hasLimits := controls.MaxConcurrency != nil || controls.RateLimit != nil || controls.PartitionConcurrency != nil || controls.PartitionRate != nil
 	return ui.Dialog{

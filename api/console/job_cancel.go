@@ -30,6 +30,11 @@ func cancelJobDialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{}, err
 	}
 	others, err := previewCancellation(r, j.Reference, r.group())
+	var hooks int64
+	if others.RunsHook {
+		hooks = 1
+	}
+	r.atMost("hook", hooks, "the job began, so that its cancellation hook would run,")
 	effect := "It will not run again."
 	if !wire.IsInternalGroup(r.group()) && j.State != "scheduled" {
 		effect = "Group " + groupName(r.group()) + " does not receive it again. Other groups are not affected."
@@ -46,7 +51,7 @@ func cancelJobDialog(r *request) (ui.Dialog, error) {
 	}
 	return ui.Dialog{Title: "Cancel job " + jobTitle(j), Submit: "Cancel the job", Danger: true, Command: jobCommand(r, "cancel", j),
 		Body: ui.Join(ui.Facts(ui.Labeled("State", jobBadge(j, orZero(j.Details).Postponed))), ui.Notice(ui.Danger, effect),
-			canceledChildren(others.Children), ui.If(others.RunsHook, ui.Paragraph("The cancellation hook of its task then runs, "+
+			canceledChildren(r, others.Children), ui.If(others.RunsHook, ui.Paragraph("The cancellation hook of its task then runs, "+
 				"and may undo its steps. The job is canceling, and keeps its keys, until its children and that hook have ended.")))}, err
 }
 
@@ -78,7 +83,7 @@ func forceCancelDialog(r *request) (ui.Dialog, error) {
 			ui.Notice(ui.Danger, "Whatever still runs of the job and its descendants is interrupted, and their cancellation hooks are skipped."),
 			ui.If(others.RunsHook, ui.Paragraph("The job's own hook is skipped too, or canceled if it has begun. "+
 				"What that has not undone, such as a booking or a charge, stays until you undo it yourself.")),
-			canceledChildren(others.Children))}, err
+			canceledChildren(r, others.Children))}, err
 }
 
 func forceCancelJob(r *request) (outcome, error) {

@@ -42,7 +42,8 @@ func previewCancellation(r *request, reference, group string) (wire.Cancellation
 }
 
 // canceledChildren is the warning about the children that an action cancels, if there are any.
-func canceledChildren(n int64) ui.Node {
+func canceledChildren(r *request, n int64) ui.Node {
+	r.onlyIfShown("children", n, "child jobs were spawned")
 	return ui.If(n > 0, ui.Notice(ui.Danger, "This also cancels "+ui.Plural(n, "unfinished child job")+"."))
 }
 

@@ -34,7 +34,7 @@ func rewindJobDialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: "Rewind to “" + step + "”", Submit: "Rewind", Danger: true,
 			Command: command("job redrive", []string{r.query.Get("reference")}, "--from-step", step),
 			Body: ui.Join(rewindTable(preview), ui.Notice(ui.Danger, "The job runs again, and repeats the forgotten steps with new step keys."),
-				canceledChildren(preview.CanceledChildren),
+				canceledChildren(r, preview.CanceledChildren),
 				ui.If(preview.RedrivenChildren > 0, ui.Notice(ui.Warning, "This also redrives "+ui.Plural(preview.RedrivenChildren, "failed child job")+".")))}, err
 	}
 	entries := slices.Concat(preview.Kept, preview.Forgotten)

@@ -113,6 +113,9 @@ func jobStepRequest(query url.Values) wire.JobStepRequest {
 func (v jobVerb) preview(r *request, query url.Values) (sum wire.JobStep, err error) {
 	body, jobs := jobStepRequest(query), map[wire.JobStateCount]int64{}
 	body.DryRun = true
+	if r.isSubmitted() {
+		body.Before = r.query.Get("before")
+	}
 	for deadline := time.Now().Add(jobSearchTime); ; {
 		step, err := post[wire.JobStep](r, "jobs/"+v.name, body)
 		if err != nil {
@@ -161,6 +164,13 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Join(
 			ui.Paragraph("No job that matches this filter is in a state to which this applies."), paragraphs(preview.Notes))}, err
 	}
+	if v.name == "cancel" && !partial { // a job can come to match by failing, for example
+		r.atMost("jobs", preview.Matched, "further jobs came to match the filter")
+	}
+	var children ui.Node
+	if v.name == "cancel" || query.Has("step") {
+		children = canceledChildren(r, preview.Children)
+	}
 	facts, flags := jobFilters.describe(query)
 	if jobStepRequest(query).ExcludePostponed {
 		flags = append(flags, "--exclude-postponed")
@@ -187,7 +197,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 			ui.If(partial, ui.Join(ui.Hidden("partial", "true"),
 				ui.Notice(ui.Warning, "There was no time to examine all jobs. Every match is affected, even if it is not counted here."))),
 			ui.Notice(v.tone, effect+" Jobs that arrive later are left alone."), paragraphs(preview.Notes),
-			canceledChildren(preview.Children), leftOut, bulkFields(preview.Matched, "job", "0")),
+			children, leftOut, bulkFields(preview.Matched, "job", "0")),
 	}, nil
 }
 

@@ -80,7 +80,7 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 		query.Add("id", selectionValue(j))
 	}
 	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
-		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(children),
+		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children),
 			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, nil
 }
 

@@ -166,6 +166,12 @@ func configureDialog(r *request) (ui.Dialog, error) {
 		flags = append(flags, "--set", o.Name+"="+unquote(change.value))
 	}
 	body, preview := []ui.Node{table}, orZero(result.Retention)
+	if slices.ContainsFunc(changes, func(c optionChange) bool { return slices.Contains(retentionOptions, c.option.Name) }) {
+		compaction := orZero(preview.Compaction)
+		r.onlyIfShown("unread", preview.Totals.Unread+compaction.Unread, "unread messages came under the new rules")
+		r.onlyIfShown("messages", preview.Totals.Messages+compaction.Messages, "messages came under the new rules")
+		r.onlyIfShown("deadLetters", orZero(preview.DeadLetters).Messages, "dead letters came under the new rules")
+	}
 	for _, warning := range result.Warnings {
 		body = append(body, ui.Notice(ui.Warning, warning))
 	}

@@ -3,6 +3,7 @@ package console
 import (
 	"cmp"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -35,6 +36,9 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: "Delete queue", Body: ui.Paragraph("A queue without a name can be deleted only through SQL, with queen.delete_queue_v1.")}, nil
 	}
 	q, err := get[wire.QueueDeletionPreview](r, apiPath("resources/queues/%s/deletion-preview", r.queue()), nil)
+	if err == nil {
+		err = declareQueueLosses(r, q)
+	}
 	effect := "This permanently deletes the queue with its messages, dead letters and group positions."
 	figures := []ui.Fact{ui.Labeled("Messages", ui.Count(q.Messages)), ui.Labeled("Pending", ui.Count(q.Pending))}
 	if q.IsTask {
@@ -57,6 +61,29 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 				ui.Plural(q.Timers, "timer")+" and "+ui.Plural(q.Schedules, "schedule")+" stay, and will create the queue again.")),
 			exportQueueFirst(r.queue(), q.IsTask)),
 	}, err
+}
+
+// declareQueueLosses keeps a deletion from including what an export from its dialog may lack.
+func declareQueueLosses(r *request, q wire.QueueDeletionPreview) error {
+	newest, err := get[wire.DeadLetterPage](r, "dlq/search", params("queue", r.queue(), "limit", "1", "preview", "true"))
+	var failedAt int64 // a count would miss one that has taken the place of another
+	if len(newest.Messages) > 0 {
+		failedAt = newest.Messages[0].FailedAt.UnixMicro()
+	}
+	r.atMost("failedAt", failedAt, "further dead letters arrived")
+	r.atMost("deadLetters", q.DeadLetters, "further dead letters arrived")
+	arrived := "further messages arrived"
+	if q.IsTask {
+		arrived = "further jobs were enqueued"
+		r.atMost("timers", q.Timers, arrived)
+		r.atMost("schedules", q.Schedules, "a schedule was created")
+	}
+	r.atMost("messages", q.Messages, arrived)
+	// Retention can keep the total constant. What is pending depends on the groups, so it is not compared after one is deleted.
+	r.atMost("pending "+strconv.FormatInt(q.Groups, 10), q.Pending, "more became pending")
+	r.atMost("groups", q.Groups, "another group began to read it")
+	r.atMost("state", q.StreamStateKeys, "its stream queries stored more state")
+	return err
 }
 
 const tooLargeToCount = "The queue is too large to count, so these numbers are from the last statistics refresh."

@@ -60,6 +60,12 @@ func (k kindChange) dialog(r *request) (ui.Dialog, error) {
 	if !c.Changed {
 		return ui.Dialog{Title: title, Body: ui.Paragraph("There is nothing to change.")}, err
 	}
+	if k == detachment {
+		r.atMost("jobs", c.Jobs+c.Timers, "further jobs were enqueued")
+		r.atMost("schedules", c.Schedules, "a schedule was created")
+	} else {
+		r.onlyIfShown("jobs", c.Jobs+c.Timers, "messages arrived that would become jobs")
+	}
 	return ui.Dialog{Title: title, Submit: "Make it a " + k.kind, Danger: true, Command: command("task "+k.verb, []string{r.queue()}, "--yes"), Body: ui.Join(
 		ui.Notice(ui.Danger, k.effect),
 		ui.Figures(ui.Labeled("Unfinished jobs", ui.Join(ui.Text(atLeast(c.Approximate)), ui.Count(c.Jobs))),

@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -25,6 +26,12 @@ import (
 // The fields of a form that identify its submission. The steps of a bulk action are numbered from 0.
 const dialogField, stepField = "dialog.id", "dialog.step"
 
+// tenantField names the tenant in which the dialog was shown. A login in another tab changes that of its submission.
+const tenantField = "dialog.tenant"
+
+// saltField is random and never stored, so that the digest in a receipt does not reveal a payload that can be guessed.
+const saltField = "dialog.salt"
+
 // dialogLifetime is the time within which a dialog must be submitted. The database remembers a deleted group no longer.
 const dialogLifetime = time.Hour
 
@@ -37,6 +44,7 @@ const interrupted = "The previous attempt was interrupted and may have taken eff
 type submission struct {
 	dialog uuid.UUID // a UUIDv7 of the time at which the dialog was shown
 	step   int32
+	form   string // a digest of its values
 }
 
 // receipt is the result of log_claim_receipt_v1.
@@ -58,7 +66,17 @@ func readSubmission(form url.Values) (submission, error) {
 	if badID != nil || badStep != nil {
 		return submission{}, wire.BadRequest("The form is damaged. Open the dialog again.")
 	}
-	return submission{dialog, int32(step)}, nil
+	return submission{dialog, int32(step), formDigest(form)}, nil
+}
+
+// formDigest leaves out the typed name, which has two valid spellings.
+func formDigest(form url.Values) string {
+	return fmt.Sprintf("%.16x", sha256.Sum256([]byte(with(form, "confirm", "").Encode())))
+}
+
+// differsFrom reports whether the user has edited the form since the submission that had this outcome.
+func (s submission) differsFrom(earlier reply) bool {
+	return earlier.Step == s.step && earlier.Form != "" && earlier.Form != s.form
 }
 
 // nextStep returns a copy of a form that requests the following step of its bulk action.
@@ -77,12 +95,18 @@ func (a action) once(r *request) (reply, error) {
 	if err != nil {
 		return reply{}, err
 	}
+	if r.PostForm.Has(tenantField) && r.PostForm.Get(tenantField) != r.user.Tenant {
+		return reply{}, conflict("Nothing was changed, because this dialog belongs to another tenant than your current login. Reload the page.")
+	}
 	earlier, err := s.claim(r)
 	switch {
 	case dberr.DiskFull(err) && a.repeatable: // it may be the action that frees space
 		r.isUncertain = true
 	case err != nil:
 		return reply{}, databaseError(err)
+	case earlier.State == "done" && s.differsFrom(earlier.Outcome):
+		return reply{}, conflict("Your latest entries were not applied, because this dialog had already been submitted with others. " +
+			"Open it again. The earlier result: " + earlier.Outcome.Summary)
 	case earlier.State == "done":
 		earlier.Outcome.Summary = "This had already been done, and was not repeated. " + earlier.Outcome.Summary
 		return earlier.Outcome, nil

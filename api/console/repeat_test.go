@@ -33,6 +33,8 @@ type actionCase struct {
 	independent bool
 }
 
+const otherTenant = "00000000-0000-0000-0000-0000000000aa"
+
 // actionCases has a case for each action. A key is the action's name, optionally followed by a space and a variant.
 func actionCases() map[string]actionCase {
 	const group, schedule = "?queue=orders&group=orders", "?queue=orders&name=yearlyorders"
@@ -82,23 +84,68 @@ func actionCases() map[string]actionCase {
 	}
 	adopted := map[string]func(site){"became a task": api(http.MethodPost, "resources/queues/orders/adopt", object{})}
 	detached := map[string]func(site){"ceased to be one": api(http.MethodPost, "resources/queues/orders/detach", object{})}
+	pushOne := func(s site) { s.push(object{"queue": "orders", "partition": "orders", "payload": 1}) }
+	enqueueOne := func(s site) { s.enqueue("orders", object{"payload": 1}) }
+	configure := func(options object) func(site) {
+		return api(http.MethodPost, "configure", object{"queue": "orders", "options": options})
+	}
+	// parent prepares a running job without children, and spawns gives it some.
+	parent := func(target string) func(site) string {
+		return func(s site) string {
+			_, page := s.start("orders")
+			return strings.Replace(target, "REF", strings.TrimPrefix(page, "job?reference="), 1)
+		}
+	}
+	spawns := map[string]func(site){"child jobs were spawned": func(s site) {
+		var m wire.PoppedMessage
+		require.NoError(s.t, s.db.Pool.QueryRow(s.t.Context(),
+			`SELECT partition_id::text, lease_id::text FROM queen.log_open_messages`).Scan(&m.PartitionID, &m.LeaseID))
+		run{s, m}.spawn("pack", 2, "")
+	}}
 	putKey := api(http.MethodPost, "kv", []object{{"op": "put", "ns": "settings", "key": "orders", "value": 2, "forever": true}})
 	return map[string]actionCase{
 		"create-queue": {prepare: func(site) string { return "create-queue" }, form: []string{"queue", "orders"}, independent: true,
 			changes: map[string]func(site){"already exists": func(s site) { s.populate("orders") }}},
-		"delete-queue": {prepare: log("delete-queue?queue=orders"), changes: adopted},
+		"delete-queue": {prepare: log("delete-queue?queue=orders"), changes: map[string]func(site){
+			"became a task":                adopted["became a task"],
+			"further messages arrived":     pushOne,
+			"further dead letters arrived": func(s site) { s.consume("orders", "orders", "dlq", "") },
+			"dead letters arrived after": func(s site) {
+				s.callWith(http.MethodDelete, "dlq/"+s.deadLetterID(), object{})
+				s.consume("orders", "orders", "dlq", "")
+			}}},
+		"delete-queue of a task": {prepare: job("delete-queue?queue=orders", completed),
+			changes: map[string]func(site){"further jobs were enqueued": enqueueOne, "jobs were enqueued after": delayBy(3_600_000)}},
+		"configure retention": {prepare: log("configure?queue=orders&set.retentionEnabled=true"),
+			changes: map[string]func(site){"retentionMessages was set to 1": configure(object{"retentionMessages": 1})}},
+		"configure a limit": {prepare: log("configure?queue=orders&set.retentionEnabled=true&set.retentionMessages=2"),
+			changes: map[string]func(site){"came under the new rules": func(s site) { pushOne(s); pushOne(s); pushOne(s) }}},
 		"configure": {prepare: log("configure?queue=orders&set.retryLimit=7"), changes: map[string]func(site){
-			"retryLimit was set to 9": api(http.MethodPost, "configure", object{"queue": "orders", "options": object{"retryLimit": 9}})}},
-		"push":        {prepare: log("push?queue=orders"), form: []string{"payload", "1", "transactionId", ""}},
-		"enqueue":     {prepare: job("enqueue?queue=orders", completed), form: []string{"payload", "1"}, changes: detached},
-		"adopt-task":  {prepare: log("adopt-task?queue=orders"), changes: adopted},
-		"detach-task": {prepare: job("detach-task?queue=orders", completed), changes: detached},
+			"retryLimit was set to 9": configure(object{"retryLimit": 9})}},
+		"push":       {prepare: log("push?queue=orders"), form: []string{"payload", "1", "transactionId", ""}},
+		"enqueue":    {prepare: job("enqueue?queue=orders", completed), form: []string{"payload", "1"}, changes: detached},
+		"adopt-task": {prepare: log("adopt-task?queue=orders"), changes: adopted},
+		"detach-task": {prepare: job("detach-task?queue=orders", completed),
+			changes: map[string]func(site){"ceased to be one": detached["ceased to be one"], "further jobs were enqueued": enqueueOne}},
 		"push-copy": {form: []string{"transactionId", ""}, prepare: func(s site) string {
 			s.populate("orders")
 			return "push-copy?offset=0&partitionId=" + s.value(`SELECT partition_id FROM queen.log_dlq ORDER BY failed_at DESC LIMIT 1`)
 		}},
-		"seek":         {prepare: log("seek" + group + "&to=earliest"), changes: groupChanges},
-		"delete-group": {prepare: log("delete-group" + group), changes: groupChanges},
+		"seek": {prepare: log("seek" + group + "&to=earliest"), changes: groupChanges},
+		"seek to the end": {prepare: log("seek" + group + "&to=latest"), changes: map[string]func(site){
+			"further messages became pending": api(http.MethodPost, "consumer-groups/orders/queues/orders/seek", object{"timestamp": "2000-01-01T00:00:00Z"}),
+			"passed that position":            func(s site) { pushOne(s); s.drain("orders", "orders") }}},
+		"delete-group": {prepare: log("delete-group" + group), changes: controlChanges},
+		"delete-group that is idle": {prepare: log("delete-group" + group), changes: map[string]func(site){
+			"received messages": func(s site) { s.sql(`SELECT FROM queen.pop_v2('orders', 1, 'orders')`) }}},
+		"cancel-job that runs":           {prepare: parent("cancel-job?reference=REF"), changes: spawns},
+		"cancel-jobs selected that runs": {prepare: parent("cancel-jobs?selected=true&id=REF"), changes: spawns, ifGone: "no longer applied to 1 job"},
+		"cancel-jobs in one state": {ifGone: "Processed 0",
+			prepare: func(s site) string {
+				defer enqueueOne(s)
+				return job("cancel-jobs?task=orders&state=retrying", failed)(s)
+			},
+			changes: map[string]func(site){"came to match": func(s site) { s.lease("orders").ack(maps.Clone(failed)) }}},
 		"pause-queue": {prepare: log("pause-queue?queue=orders&paused=true"),
 			changes: map[string]func(site){"paused or resumed": api(http.MethodPost, "resources/queues/orders/pause", object{})}},
 		"pause-group":         {prepare: log("pause-group" + group + "&paused=true"), changes: controlChanges},
@@ -218,6 +265,7 @@ func TestEveryActionIsAppliedOnce(t *testing.T) {
 	}
 }
 
+// TestEveryActionNoticesAChange changes the subject, the tenant and the form of each dialog before it is confirmed.
 func TestEveryActionNoticesAChange(t *testing.T) {
 	for name, c := range actionCases() {
 		check := func(variant string, change func(site), accept func(*testing.T, response)) {
@@ -247,6 +295,25 @@ func TestEveryActionNoticesAChange(t *testing.T) {
 			check("deleted", site.deleteEverything, gone)
 			check("created again", func(s site) { s.deleteEverything(); c.prepare(s) }, gone)
 		}
+		t.Run(name+"/tenant and form", func(t *testing.T) {
+			s := newSite(t)
+			dialog := s.get(c.prepare(s))
+			refused := func(visitor site, entries actionCase, want string) {
+				before, r := s.contents(), entries.confirm(visitor, dialog)
+				require.Contains(t, []int{http.StatusConflict, http.StatusForbidden}, r.Code, r.result())
+				require.Regexp(t, want, r.text())
+				require.Equal(t, before, s.contents())
+			}
+			refused(s.as("admin", otherTenant), c, "belongs to another tenant|needs a key of the default tenant")
+
+			first := s.ok(c.confirm(s, dialog)) // the user does not get this response, and edits each field in turn
+			for _, field := range dialog.elements("name") {
+				if name := attribute(field, "name"); attribute(field, "type") != "hidden" && name != "confirm" {
+					refused(s, actionCase{form: append(slices.Clone(c.form), name, "77")}, "latest entries were not applied")
+				}
+			}
+			require.Contains(t, s.ok(c.confirm(s, dialog)).result(), first.result())
+		})
 	}
 }
 
@@ -384,5 +451,37 @@ func TestReceiptsBelongToTheirTenant(t *testing.T) {
 	s := newSite(t)
 	dialog := s.get("create-queue")
 	s.ok(s.submit(dialog, "queue", "private"))
-	require.Equal(t, "Created queue mine.", s.as("admin", "00000000-0000-0000-0000-0000000000aa").submit(dialog, "queue", "mine").result())
+	require.Equal(t, "Created queue mine.", s.as("admin", otherTenant).submit(dialog, "queue", "mine", "dialog.tenant", otherTenant).result())
+}
+
+func TestAnotherTenantCannotContinueAnActionOrAPage(t *testing.T) {
+	s := newSite(t)
+	other := s.as("admin", otherTenant)
+	for _, tenant := range []site{s, other} {
+		for range 2 {
+			tenant.push(object{"queue": "orders", "payload": 1})
+			tenant.consume("orders", "billing", "dlq", "")
+		}
+	}
+	progress := s.ok(s.submit(s.get("purge?queue=orders"), "confirm", "orders", "rate", "1"))
+	require.Contains(t, other.submit(progress).text(), "belongs to another tenant")
+	require.Equal(t, 3, s.number(`SELECT count(*) FROM queen.log_dlq`))
+
+	require.Equal(t, "true", other.with("Regent-Page-Tenant", "default").get("purge?queue=orders").Header().Get("HX-Refresh"))
+	other.ok(other.with("Regent-Page-Tenant", otherTenant).get("purge?queue=orders"))
+	s.ok(s.with("Regent-Page-Tenant", "default").get("purge?queue=orders"))
+}
+
+func TestSeekToTheEndSparesLaterMessages(t *testing.T) {
+	for _, target := range []string{"to=latest", "to=latest&partition=orders", "to=time&at=2999-01-01"} {
+		t.Run(target, func(t *testing.T) {
+			s := newSite(t)
+			s.populate("orders")
+			dialog := s.get("seek?queue=orders&group=orders&" + target)
+			require.Equal(t, 1, dialog.shown("Skipped #"))
+			s.sql(`SELECT queen.push_v1('orders', '1', p_partition => p) FROM unnest('{orders,orders,new}'::text[]) p`)
+			require.Contains(t, s.ok(s.submit(dialog)).result(), "Skipped 1 message.")
+			require.Equal(t, 3, s.drain("orders", "orders"))
+		})
+	}
 }

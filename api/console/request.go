@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"net/http"
 	"net/url"
@@ -28,6 +29,8 @@ type request struct {
 	fixedGroup func() string
 	// isUncertain says that an earlier submission of the same form may have taken effect.
 	isUncertain bool
+	// effects are those that the dialog has declared.
+	effects []effect
 }
 
 // handler writes a response, or writes nothing and returns an error.
@@ -55,11 +58,19 @@ func (c *console) public(handle handler) http.Handler {
 	})
 }
 
+// pageTenantHeader names the tenant of the page from which the script sends a request, or is "default".
+const pageTenantHeader = "Regent-Page-Tenant"
+
 // private adapts a handler for visitors whom the API accepts.
 func (c *console) private(handle handler) http.Handler {
 	return c.public(func(w http.ResponseWriter, r *request) error {
 		if err := r.identify(); err != nil {
 			return err
+		}
+		// A page must not show a panel or a dialog of another tenant. A submission has the tenant in its form.
+		if shown := r.Header.Get(pageTenantHeader); shown != "" && shown != cmp.Or(r.frame("").Tenant, "default") && !r.isSubmitted() {
+			w.Header().Set("HX-Refresh", "true")
+			return conflict("This page belongs to another tenant than your current login.")
 		}
 		return handle(w, r)
 	})

@@ -92,7 +92,7 @@ func actions() map[string]action {
 		"detach-task":         {needs: admin, required: queue, confirm: confirmQueue, dialog: detachment.dialog, apply: detachment.apply, subject: queueSubject, repeatable: true},
 		"push-copy":           {needs: writeOnly, required: []string{"partitionId", "offset"}, dialog: pushCopyDialog, apply: pushCopy},
 		"seek":                {needs: readWrite, required: group, dialog: seekDialog, apply: seek, subject: groupSubject},
-		"delete-group":        {needs: admin, required: group, confirm: confirmGroup, dialog: deleteGroupDialog, apply: deleteGroup, subject: groupSubject, repeatable: true},
+		"delete-group":        {needs: admin, required: group, confirm: confirmGroup, dialog: deleteGroupDialog, apply: deleteGroup, subject: controlsSubject, repeatable: true},
 		"pause-queue":         {needs: admin, required: []string{"queue", "paused"}, dialog: pauseQueueDialog, apply: pauseQueue, subject: queuePauseSubject, repeatable: true},
 		"pause-group":         {needs: admin, required: []string{"queue", "group", "paused"}, dialog: pauseGroupDialog, apply: pauseGroup, subject: controlsSubject, repeatable: true},
 		"limit-group":         {needs: admin, required: group, dialog: limitGroupDialog, apply: limitGroup, subject: controlsSubject, repeatable: true},

@@ -1,11 +1,16 @@
 package console
 
 import (
+	"context"
 	"fmt"
 	"net/url"
+	"time"
+
+	"github.com/google/uuid"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
+	"regent.local/regent/db"
 )
 
 // skipButton seeks past one message. The seek fails if the group has moved in the meantime.
@@ -19,6 +24,8 @@ type seekTarget struct {
 	at          string // the parameter, with a relative time resolved
 	description string
 	flags       []string
+	end         time.Time // of the preview
+	isEnd       bool
 }
 
 func readSeekTarget(query url.Values) (seekTarget, error) {
@@ -26,11 +33,11 @@ func readSeekTarget(query url.Values) (seekTarget, error) {
 	case to == "time":
 		parsed, err := parseTime("Position", at)
 		at = timestamp(parsed)
-		return seekTarget{wire.SeekRequest{Timestamp: &at}, at, ui.UTC(parsed), []string{"--to", at}}, err
+		return seekTarget{body: wire.SeekRequest{Timestamp: &at}, at: at, description: ui.UTC(parsed), flags: []string{"--to", at}}, err
 	case to == "offset":
 		offset, err := parseInt("Position", at)
 		at = fmt.Sprint(offset)
-		target := seekTarget{wire.SeekRequest{Offset: &offset}, at, "offset " + at, []string{"--offset", at}}
+		target := seekTarget{body: wire.SeekRequest{Offset: &offset}, at: at, description: "offset " + at, flags: []string{"--offset", at}}
 		if err == nil && query.Has("expected") {
 			target.body.ExpectedOffset = new(int64)
 			*target.body.ExpectedOffset, err = parseInt("expected", query.Get("expected"))
@@ -39,11 +46,34 @@ func readSeekTarget(query url.Values) (seekTarget, error) {
 	case at != "":
 		return seekTarget{}, wire.BadField("Position", "must be empty for a seek to the beginning or the end")
 	case to == "latest":
-		return seekTarget{wire.SeekRequest{ToEnd: new(true)}, "", "the end", []string{"--to", to}}, nil
+		return seekTarget{body: wire.SeekRequest{ToEnd: new(true)}}, nil
 	case to == "earliest":
-		return seekTarget{wire.SeekRequest{Timestamp: new(epoch)}, "", "the beginning", []string{"--to", to}}, nil
+		return seekTarget{body: wire.SeekRequest{Timestamp: new(epoch)}, description: "the beginning", flags: []string{"--to", to}}, nil
 	}
 	return seekTarget{}, wire.BadField("to", "must be earliest, latest, time or offset")
+}
+
+// previewedTarget returns the destination in the URL. The end, and any later time, is that of the preview, so that the seek
+// skips nothing that arrives afterward. The database's clock decides, because it stamps the messages.
+func previewedTarget(r *request) (seekTarget, error) {
+	target, err := readSeekTarget(r.query)
+	if err != nil || target.body.Offset != nil {
+		return target, err
+	}
+	if r.isSubmitted() {
+		target.end, err = parseTime("end", r.query.Get("end"))
+	} else if err = r.inDatabase(func(ctx context.Context, q db.Querier, _ uuid.UUID) (err error) {
+		target.end, err = q.DatabaseClock(ctx)
+		return err
+	}); err != nil {
+		err = databaseError(err)
+	}
+	if at, _ := time.Parse(time.RFC3339, target.at); target.body.ToEnd != nil || at.After(target.end) {
+		end := timestamp(target.end)
+		target.body, target.description, target.flags = wire.SeekRequest{Timestamp: &end}, "the end", []string{"--to", end}
+		target.isEnd = true
+	}
+	return target, err
 }
 
 func seekRoute(r *request) string {
@@ -78,7 +108,7 @@ func seekDialog(r *request) (ui.Dialog, error) {
 }
 
 func previewSeek(r *request) (ui.Dialog, error) {
-	target, err := readSeekTarget(r.query)
+	target, err := previewedTarget(r)
 	if err != nil {
 		return ui.Dialog{}, err
 	}
@@ -88,11 +118,16 @@ func previewSeek(r *request) (ui.Dialog, error) {
 	target.body.DryRun = new(true)
 	result, err := post[wire.SeekResponse](r, seekRoute(r), target.body)
 	preview := orZero(result.Preview)
+	if !preview.Partial {
+		r.atMost("skipped", preview.Skipped, "further messages became pending before that position")
+		r.onlyIfShown("repeated", preview.Repeated, "the group passed that position")
+	}
 	return ui.Dialog{
-		Title: "Seek " + groupName(r.group()) + " to " + target.description, Submit: "Seek", Danger: true, URL: r.here("at", target.at),
+		Title: "Seek " + groupName(r.group()) + " to " + target.description, Submit: "Seek", Danger: true, URL: r.here("at", target.at, "end", timestamp(target.end)),
 		Command: command("group seek", []string{r.group(), r.queue()}, append(target.flags, "--yes")...),
 		Body: ui.Join(
 			ui.Paragraph("Moves the group in "+seekScope(r)+". Other groups are not affected."),
+			ui.If(target.isEnd, ui.Paragraph("It still receives the messages that arrive after "+ui.UTC(target.end)+".")),
 			ui.Figures(
 				ui.Labeled("Skipped", ui.Count(preview.Skipped)), ui.Labeled("Repeated", ui.Count(preview.Repeated)),
 				ui.Labeled("Leases ended", ui.Count(preview.LeasesEnded)), ui.Labeled("Partitions", ui.Count(preview.Partitions))),
@@ -103,7 +138,7 @@ func previewSeek(r *request) (ui.Dialog, error) {
 }
 
 func seek(r *request) (outcome, error) {
-	target, err := readSeekTarget(r.query)
+	target, err := previewedTarget(r)
 	if err != nil {
 		return outcome{}, err
 	}

@@ -95,6 +95,7 @@ func confirmStream(r *request) string { return ui.DisplayName(r.stream()) }
 
 func deleteStreamDialog(r *request) (ui.Dialog, error) {
 	q, err := findStream(r)
+	r.atMost("state", q.StateKeys, "the query stored more state")
 	return ui.Dialog{Title: "Delete stream query " + ui.DisplayName(q.Name), Submit: "Delete query", Danger: true, Body: ui.Join(
 		ui.Notice(ui.Danger, "This permanently deletes the query and "+ui.Plural(q.StateKeys, "key")+" of state."),
 		ui.Paragraph("Stop its workers first. Its consumer group keeps its position, so a worker that registers the query again does not rebuild the state."),

@@ -16,7 +16,7 @@ import (
 )
 
 // subject returns the traits of what an action changes. A dialog carries their digests, and its submission is refused if
-// one differs. What changes in normal operation, such as a count or a group's position, is no trait.
+// one differs. What changes in normal operation, such as a count or a group's position, is no trait, but may be an effect.
 type subject func(*request) ([]trait, error)
 
 // trait is a property of a subject. It is compared only if the subject has it both for the dialog and for the submission.
@@ -111,11 +111,11 @@ func queuePauseSubject(r *request) ([]trait, error) {
 	return []trait{{"pause", q.PausedAt, "the queue was paused or resumed"}}, err
 }
 
+// optionsSubject has all options, because the effect of one depends on others.
 func optionsSubject(r *request) ([]trait, error) {
-	changes, err := readChanges(r)
+	options, err := queueOptions(r)
 	var traits []trait
-	for _, change := range changes {
-		o := change.option
+	for _, o := range options {
 		traits = append(traits, trait{o.Name, o.Value, o.Name + " was set to " + ui.DisplayName(formatOption(o, o.Value))})
 	}
 	return traits, err

@@ -3,7 +3,7 @@
 
 /**
  * The part of htmx's request context that this script reads.
- * @typedef {{sourceElement: HTMLElement, response?: {status: number, headers: Headers}, text?: string}} Exchange
+ * @typedef {{sourceElement: HTMLElement, request: {headers: Record<string, string>}, response?: {status: number, headers: Headers}, text?: string}} Exchange
  */
 
 const refreshMs = 5000;
@@ -96,6 +96,12 @@ function onExchange(name, handle) {
     if (ctx) handle(ctx, event);
   });
 }
+
+// The owner begins with the page's tenant, unless that is the default one. After a login to another, the server reloads the page.
+onExchange('htmx:config:request', ({ request }) => {
+  const tenant = document.getElementById('bulk')?.dataset.owner?.split(' ')[0];
+  if (tenant !== undefined) request.headers['Regent-Page-Tenant'] = tenant === '' ? 'default' : tenant;
+});
 
 onExchange('htmx:after:request', ({ sourceElement, response, text }, event) => {
   if (!sourceElement.isConnected) return event.preventDefault(); // another dialog has replaced it
