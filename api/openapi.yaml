@@ -3319,6 +3319,9 @@ components:
           examples:
             - emails
           type: string
+        signature:
+          description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+          type: string
         state:
           description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
           examples:
@@ -3424,6 +3427,9 @@ components:
           description: Only this queue.
           examples:
             - emails
+          type: string
+        signature:
+          description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
           type: string
         state:
           description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
@@ -3548,7 +3554,7 @@ components:
           description: The value of next from the previous step.
           type: string
         all:
-          description: Must be true if neither queue nor task is given.
+          description: Must be true if neither queue nor task is given. It selects the jobs of all tasks, and no events.
           type: boolean
         before:
           description: Leave the jobs alone that were enqueued, or became dead letters, from this time on. Pass the value from a dry run. The default is the time of the first step.
@@ -3600,6 +3606,12 @@ components:
           description: Only this queue.
           examples:
             - emails
+          type: string
+        reference:
+          description: "Rerun only: apply it to this job alone. Give its queue, and no other filter."
+          type: string
+        signature:
+          description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
           type: string
         state:
           description: "Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed."
@@ -19662,7 +19674,7 @@ paths:
       x-access-level: read-only
   /api/v1/jobs/export:
     get:
-      description: Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+      description: Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
       operationId: export-jobs
       parameters:
         - description: Only this queue.
@@ -19696,6 +19708,13 @@ paths:
           name: error
           schema:
             description: Only jobs whose last error contains this text, case-sensitively.
+            type: string
+        - description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+          explode: false
+          in: query
+          name: signature
+          schema:
+            description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
             type: string
         - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
           explode: false
@@ -20551,6 +20570,13 @@ paths:
           name: error
           schema:
             description: Only jobs whose last error contains this text, case-sensitively.
+            type: string
+        - description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+          explode: false
+          in: query
+          name: signature
+          schema:
+            description: Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
             type: string
         - description: Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
           explode: false

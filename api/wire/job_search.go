@@ -12,6 +12,7 @@ type JobFilter struct {
 	Task          string `json:"task,omitempty" query:"task" doc:"Only this task: the name of its queue, or the dotted path of a Django task."`
 	State         string `json:"state,omitempty" query:"state" doc:"Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed." example:"retrying"`
 	Error         string `json:"error,omitempty" query:"error" doc:"Only jobs whose last error contains this text, case-sensitively."`
+	Signature     string `json:"signature,omitempty" query:"signature" doc:"Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors."`
 	Match         string `json:"match,omitempty" query:"match" doc:"Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match." example:"{\"user\":7}"`
 	Text          string `json:"text,omitempty" query:"text" doc:"Only payloads whose JSON text contains this, case-sensitively. Encrypted payloads never match."`
 	From          string `json:"from,omitempty" query:"from" doc:"Only jobs that finished at or after this time, or if they have not finished, that were enqueued then."`
@@ -52,7 +53,7 @@ type JobSearchPage struct {
 // JobStepRequest asks for one step of a bulk action.
 type JobStepRequest struct {
 	JobFilter
-	All    bool   `json:"all,omitempty" doc:"Must be true if neither queue nor task is given."`
+	All    bool   `json:"all,omitempty" doc:"Must be true if neither queue nor task is given. It selects the jobs of all tasks, and no events."`
 	DryRun bool   `json:"dryRun,omitempty" doc:"Only count the jobs, up to 200000 in a step."`
 	Before string `json:"before,omitempty" doc:"Leave the jobs alone that were enqueued, or became dead letters, from this time on. Pass the value from a dry run. The default is the time of the first step."`
 	Limit  *int32 `json:"limit,omitempty" minimum:"1" maximum:"5000" doc:"Jobs in this step. The default is 1000." example:"1000"`
@@ -61,6 +62,7 @@ type JobStepRequest struct {
 	IncludeCaught bool   `json:"includeCaught,omitempty" doc:"Redrive only: also redrive the children whose parents have continued without them."`
 	FromStep      string `json:"fromStep,omitempty" doc:"Redrive only: rewind each job to the step, wait or spawn with this name, and keep the jobs that have none. A step then has at most 100 jobs."`
 	ActionID      string `json:"actionId,omitempty" doc:"Any text that is unique to this action, such as a UUID. For a week, a step that has changed jobs then only returns its result if it is repeated."`
+	Reference     string `json:"reference,omitempty" doc:"Rerun only: apply it to this job alone. Give its queue, and no other filter."`
 
 	Strict     bool   `json:"strict,omitempty" doc:"Read the filter as POST /api/v1/jobs/query does. Any filter then takes the place of all."`
 	Parameters string `json:"parameters,omitempty" doc:"As in POST /api/v1/jobs/query."`
@@ -116,7 +118,8 @@ func (r JobStepRequest) WithOptions(filter []byte) ([]byte, error) {
 		IncludeCaught bool   `json:"includeCaught,omitempty"`
 		FromStep      string `json:"fromStep,omitempty"`
 		ActionID      string `json:"actionId,omitempty"`
-	}{r.IncludeCaught, r.FromStep, r.ActionID})
+		Reference     string `json:"reference,omitempty"`
+	}{r.IncludeCaught, r.FromStep, r.ActionID, r.Reference})
 	if err != nil || string(options) == "{}" {
 		return filter, err
 	}

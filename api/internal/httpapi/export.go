@@ -69,7 +69,7 @@ func (h *exportHandler) register(api *router) {
 	route(api, auth.ReadOnly, operation("export-dead-letters", "/api/v1/dlq/export", "dead letters", "Export dead letters",
 		"Returns the dead letters that failed before the first page, oldest first."), h.deadLetters)
 	route(api, auth.ReadOnly, operation("export-jobs", "/api/v1/jobs/export", "jobs", "Export jobs",
-		"Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on "+
+		"Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on "+
 			"encrypted payloads or errors is an error."), h.jobs)
 }
 

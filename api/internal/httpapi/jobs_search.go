@@ -112,7 +112,7 @@ func readJobFilter(f wire.JobFilter, all bool) ([]byte, error) {
 	since, until, invalid := readRange(timeParam(f.From), timeParam(f.To))
 	invalid = cmp.Or(invalid,
 		checkNames(named{"queue", f.Queue}, named{"task", f.Task}, named{"consumerGroup", f.ConsumerGroup}, named{"partition", f.Partition}),
-		checkTexts(named{"state", f.State}, named{"kind", f.Kind}, named{"error", f.Error}, named{"text", f.Text}))
+		checkTexts(named{"state", f.State}, named{"kind", f.Kind}, named{"error", f.Error}, named{"signature", f.Signature}, named{"text", f.Text}))
 	if invalid != nil {
 		return nil, invalid
 	}
@@ -200,7 +200,7 @@ func (h *jobSearchHandler) step(ctx context.Context, action string, in *jobStepI
 	request := in.Body
 	before, invalid := timeParam(request.Before).parse("before")
 	invalid = cmp.Or(checkMembers[wire.JobStepRequest](in.RawBody), invalid,
-		checkTexts(named{"fromStep", request.FromStep}, named{"actionId", request.ActionID}))
+		checkTexts(named{"fromStep", request.FromStep}, named{"actionId", request.ActionID}, named{"reference", request.Reference}))
 	if invalid != nil {
 		return nil, invalid
 	}

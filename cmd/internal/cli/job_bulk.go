@@ -51,7 +51,7 @@ func (b *jobBulk) isRequested() bool {
 }
 
 func (b *jobBulk) hasFilter() bool {
-	return b.all || b.ExcludePostponed || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Match, b.Text, b.since, b.until) != ""
+	return b.all || b.ExcludePostponed || len(b.fields) > 0 || cmp.Or(b.Task, b.Kind, b.State, b.Error, b.Signature, b.Match, b.Text, b.since, b.until) != ""
 }
 
 func newJobRerunCmd() *cobra.Command {

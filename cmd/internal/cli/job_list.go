@@ -27,6 +27,7 @@ func (f *jobFilterFlags) add(cmd *cobra.Command) {
 	fl.StringVar(&f.State, "state", "", "only these states, separated by commas; retrying includes postponed")
 	fl.BoolVar(&f.ExcludePostponed, "exclude-postponed", false, "leave out postponed jobs, so that retrying selects only failed ones")
 	fl.StringVar(&f.Error, "error", "", "only jobs whose last error contains this text")
+	fl.StringVar(&f.Signature, "signature", "", "only retrying jobs and dead letters whose error has this signature from dlq summary")
 	fl.StringArrayVar(&f.fields, "field", nil, "only payloads with this member, such as user.id=7; the value is JSON, or else a string; may be repeated")
 	fl.StringVar(&f.Match, "match", "", "only payloads that contain this JSON")
 	fl.StringVar(&f.Text, "text", "", "only payloads whose JSON text contains this")

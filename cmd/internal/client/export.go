@@ -32,7 +32,7 @@ func (c *Routes) ExportJobs(ctx context.Context, f wire.JobFilter, after string)
 	params := &rest.ExportJobsParams{Queue: Optional(f.Queue), Task: Optional(f.Task), State: Optional(f.State), Error: Optional(f.Error),
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
 		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), ExcludePostponed: &f.ExcludePostponed,
-		After: Optional(after)}
+		Signature: Optional(f.Signature), After: Optional(after)}
 	return Decoded[wire.ExportPage](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		return c.ClientWithResponses.ExportJobs(ctx, params)
 	}))

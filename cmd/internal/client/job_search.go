@@ -14,7 +14,7 @@ func (c *Routes) SearchJobs(ctx context.Context, f wire.JobFilter, newest bool, 
 	params := &rest.SearchJobsParams{Queue: Optional(f.Queue), Task: Optional(f.Task), State: Optional(f.State), Error: Optional(f.Error),
 		Match: Optional(f.Match), Text: Optional(f.Text), From: Optional(f.From), To: Optional(f.To),
 		ConsumerGroup: Optional(f.ConsumerGroup), Partition: Optional(f.Partition), Kind: Optional(f.Kind), ExcludePostponed: &f.ExcludePostponed,
-		Limit: &limit, After: Optional(after)}
+		Signature: Optional(f.Signature), Limit: &limit, After: Optional(after)}
 	if newest {
 		params.Sort = new("newest")
 	}
@@ -30,7 +30,7 @@ func (c *Routes) JobStep(ctx context.Context, action JobAction, r wire.JobStepRe
 		Match: Optional(r.Match), Text: Optional(r.Text), From: Optional(r.From), To: Optional(r.To),
 		ConsumerGroup: Optional(r.ConsumerGroup), Partition: Optional(r.Partition), Kind: Optional(r.Kind), All: &r.All, DryRun: &r.DryRun,
 		ExcludePostponed: &r.ExcludePostponed, IncludeCaught: &r.IncludeCaught, Before: Optional(r.Before), Limit: r.Limit, After: Optional(r.After),
-		FromStep: Optional(r.FromStep), ActionID: Optional(r.ActionID)}
+		Signature: Optional(r.Signature), FromStep: Optional(r.FromStep), ActionID: Optional(r.ActionID)}
 	return Decoded[wire.JobStep](c.Call(ctx, RetryIdempotent, func(ctx context.Context) (*http.Response, error) {
 		ctx = withGrace(ctx)
 		switch action {

@@ -3036,6 +3036,9 @@ type JobQuery struct {
 	// Example: emails
 	Queue *string `json:"queue,omitempty"`
 
+	// Signature Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+	Signature *string `json:"signature,omitempty"`
+
 	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
 	//
 	// Example: retrying
@@ -3131,6 +3134,9 @@ type JobSelection struct {
 	// Example: emails
 	Queue *string `json:"queue,omitempty"`
 
+	// Signature Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+	Signature *string `json:"signature,omitempty"`
+
 	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
 	//
 	// Example: retrying
@@ -3224,7 +3230,7 @@ type JobStepRequest struct {
 	// After The value of next from the previous step.
 	After *string `json:"after,omitempty"`
 
-	// All Must be true if neither queue nor task is given.
+	// All Must be true if neither queue nor task is given. It selects the jobs of all tasks, and no events.
 	All *bool `json:"all,omitempty"`
 
 	// Before Leave the jobs alone that were enqueued, or became dead letters, from this time on. Pass the value from a dry run. The default is the time of the first step.
@@ -3274,6 +3280,12 @@ type JobStepRequest struct {
 	//
 	// Example: emails
 	Queue *string `json:"queue,omitempty"`
+
+	// Reference Rerun only: apply it to this job alone. Give its queue, and no other filter.
+	Reference *string `json:"reference,omitempty"`
+
+	// Signature Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+	Signature *string `json:"signature,omitempty"`
 
 	// State Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
 	//
@@ -9522,6 +9534,9 @@ type ExportJobsParams struct {
 	// Error Only jobs whose last error contains this text, case-sensitively.
 	Error *string `form:"error,omitempty" json:"error,omitempty"`
 
+	// Signature Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+	Signature *string `form:"signature,omitempty" json:"signature,omitempty"`
+
 	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
 	Match *string `form:"match,omitempty" json:"match,omitempty"`
 
@@ -9575,6 +9590,9 @@ type SearchJobsParams struct {
 
 	// Error Only jobs whose last error contains this text, case-sensitively.
 	Error *string `form:"error,omitempty" json:"error,omitempty"`
+
+	// Signature Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+	Signature *string `form:"signature,omitempty" json:"signature,omitempty"`
 
 	// Match Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
 	Match *string `form:"match,omitempty" json:"match,omitempty"`
@@ -11348,7 +11366,7 @@ type ClientInterface interface {
 
 	// ExportJobs Export jobs
 	//
-	// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	// Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
 	//
 	// Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
 	ExportJobs(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error)
@@ -13862,7 +13880,7 @@ func (c *Client) CountMatchingJobs(ctx context.Context, body CountMatchingJobsJS
 
 // ExportJobs Export jobs
 //
-// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+// Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
 //
 // Corresponds with GET /api/v1/jobs/export (the `ExportJobs` operationId).
 func (c *Client) ExportJobs(ctx context.Context, params *ExportJobsParams, reqEditors ...RequestEditorFn) (*http.Response, error) {
@@ -20050,6 +20068,18 @@ func NewExportJobsRequest(server string, params *ExportJobsParams) (*http.Reques
 
 		}
 
+		if params.Signature != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "signature", *params.Signature, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
 		if params.Match != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "match", *params.Match, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
@@ -20473,6 +20503,18 @@ func NewSearchJobsRequest(server string, params *SearchJobsParams) (*http.Reques
 		if params.Error != nil {
 
 			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "error", *params.Error, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
+				return nil, err
+			} else {
+				for _, qp := range strings.Split(queryFrag, "&") {
+					rawQueryFragments = append(rawQueryFragments, qp)
+				}
+			}
+
+		}
+
+		if params.Signature != nil {
+
+			if queryFrag, err := runtime.StyleParamWithOptions("form", false, "signature", *params.Signature, runtime.StyleParamOptions{ParamLocation: runtime.ParamLocationQuery, Type: "string", Format: ""}); err != nil {
 				return nil, err
 			} else {
 				for _, qp := range strings.Split(queryFrag, "&") {
@@ -28105,7 +28147,7 @@ type ClientWithResponsesInterface interface {
 
 	// ExportJobsWithResponse Export jobs
 	//
-	// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+	// Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
 	//
 	// Returns a wrapper object for the known response body format(s).
 	//
@@ -48758,7 +48800,7 @@ func (c *ClientWithResponses) CountMatchingJobsWithResponse(ctx context.Context,
 
 // ExportJobsWithResponse Export jobs
 //
-// Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+// Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
 //
 // Returns a wrapper object for the known response body format(s).
 //

@@ -38,7 +38,8 @@ SELECT
     NULL::boolean AS includes_caught, -- in a redrive; see caught_children.sql
     NULL::text AS last_partition, -- ends the walk through the partitions of a queue
     NULL::text AS from_step, -- to which a redrive rewinds each job
-    NULL::boolean AS spares_hooks -- see spared_jobs.sql
+    NULL::boolean AS spares_hooks, -- see spared_jobs.sql
+    NULL::text AS signature -- of the error; error is then not NULL either
 WHERE false;
 
 -- Jobs of one partition that have the same state, or one timer. The columns up to at are a position, from which

@@ -34,7 +34,11 @@ BEGIN
         RETURN v_result;
     END IF;
     f.arrived_before := queen._clamp_time(least(p_before, r_after.began_at, f.as_of));
-    v_runs := queen._without_spared_children(p_action, f, ARRAY(SELECT s FROM queen._select_jobs(f, r_after.start) s));
+    IF p_filter ? 'reference' THEN
+        v_runs := queen._completed_run(f, p_filter ->> 'reference');
+    ELSE
+        v_runs := queen._without_spared_children(p_action, f, ARRAY(SELECT s FROM queen._select_jobs(f, r_after.start) s));
+    END IF;
     r.runs := cardinality(v_runs) - (v_runs <> '{}' AND v_runs[cardinality(v_runs)].state IS NULL)::integer;
     v_postponed := ARRAY(SELECT queen._count_postponed(f, u) FROM unnest(v_runs[:r.runs]) u);
     IF p_dry_run THEN

@@ -44,7 +44,7 @@ LANGUAGE sql STABLE AS $$
             SELECT o.state = 'dead_letter' AND o.replaced_by IS NULL FROM queen.log_outcomes o
             WHERE o.partition_id = h.id AND o.consumer_group = p_group AND o."offset" = d."offset")),
         CASE WHEN d.consumer_group = p_group AND (b.bytes > 16384) IS NOT TRUE
-            AND (f.error IS NULL OR queen._error_contains(d.error, f.error))
+            AND (f.error IS NULL OR queen._error_matches(f, d.error))
             AND (d.failed_at < f.from_at OR d.failed_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE
             THEN queen._payload_matches(f, h.queue_id::text, d.payload) END,
         b.bytes
@@ -63,7 +63,7 @@ CREATE OR REPLACE FUNCTION queen._few_unfinished(
 ) RETURNS TABLE (at bigint, state text, is_ordinary boolean, matches boolean, bytes integer)
 LANGUAGE sql STABLE AS $$
     SELECT j.at, j.state, j.at IS NOT NULL AND (s.bytes > 16384) IS NOT TRUE,
-        CASE WHEN j.state = ANY (p_states) AND (f.error IS NULL OR queen._error_contains(j.error, f.error))
+        CASE WHEN j.state = ANY (p_states) AND (f.error IS NULL OR queen._error_matches(f, j.error))
             AND (j.state = 'retrying' AND j.postponed <> f.postponed) IS NOT TRUE
                 THEN queen._payload_matches(f, h.queue_id::text, s.payload) END,
         s.bytes

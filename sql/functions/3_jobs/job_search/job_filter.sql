@@ -12,7 +12,7 @@ LANGUAGE plpgsql STABLE AS $$
 DECLARE
     c_members CONSTANT text[] :=
         '{queue,task,state,excludePostponed,error,match,parameters,text,from,to,consumerGroup,partition,kind,strict,all}'::text[]
-        || '{includeCaught,fromStep,actionId}';
+        || '{includeCaught,fromStep,actionId,signature,reference}';
     c_flags CONSTANT text[] := '{all,excludePostponed,strict,includeCaught}';
     f queen._job_filter;
     r record;
@@ -44,7 +44,8 @@ BEGIN
     f.queue := p_filter ->> 'queue';
     f.consumer_group := p_filter ->> 'consumerGroup';
     f.partition := p_filter ->> 'partition';
-    f.error := p_filter ->> 'error';
+    f.signature := p_filter ->> 'signature';
+    f.error := coalesce(p_filter ->> 'error', left(f.signature, 0));
     f.payload_text := p_filter ->> 'text';
     f.payload_match := p_filter -> 'match';
     IF f.is_strict AND f.payload_match = '{}' THEN -- as from an empty form, it would select all jobs
@@ -57,6 +58,9 @@ BEGIN
     -- A timer belongs to all groups, so a filter for one group includes it only on request.
     f.states := coalesce(queen._filter_states(p_filter ->> 'state'),
         CASE WHEN f.consumer_group IS NULL THEN p_states ELSE array_remove(p_states, 'scheduled') END);
+    IF f.signature IS NOT NULL AND NOT p_filter ? 'state' THEN
+        f.states := ARRAY(SELECT unnest(f.states) INTERSECT SELECT unnest('{retrying,dead_letter}'::text[]));
+    END IF;
     f.postponed := CASE WHEN p_filter -> 'excludePostponed' = 'true' THEN false
         WHEN 'postponed' = ANY (f.states) THEN CASE WHEN 'retrying' <> ALL (f.states) THEN true END
         WHEN f.is_strict AND (p_filter ? 'state' OR p_states = '{retrying}') THEN false END;
@@ -64,6 +68,10 @@ BEGIN
         PERFORM queen._raise('QN400', 'includeCaught applies only to a redrive', 'includeCaught');
     ELSIF f.from_step IS NOT NULL AND p_states <> '{dead_letter}' THEN
         PERFORM queen._raise('QN400', 'fromStep applies only to a redrive', 'fromStep');
+    ELSIF p_filter ? 'reference' AND (p_states <> '{completed}' OR f.queue IS NULL OR p_filter - '{queue,reference,actionId}'::text[] <> '{}') THEN
+        PERFORM queen._raise('QN400', 'reference applies only to a rerun, with a queue and no other filter', 'reference');
+    ELSIF f.signature IS NOT NULL AND (f.states = '{}' OR NOT f.states <@ '{retrying,postponed,dead_letter}') THEN
+        PERFORM queen._raise('QN400', 'signature applies only to retrying jobs and dead letters', 'signature');
     ELSIF 'postponed' = ANY (f.states) AND NOT f.postponed THEN
         PERFORM queen._raise('QN400', 'excludePostponed cannot be combined with the state postponed', 'excludePostponed');
     END IF;
@@ -115,6 +123,13 @@ BEGIN
     RETURN EXISTS (SELECT FROM queen._named_queue(p_tenant_id, p_queue)) OR (
         SELECT true FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = p_queue ORDER BY t.timer_key LIMIT 1) IS TRUE;
 END $$;
+
+-- Applies a filter that has a condition on errors. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._error_matches(f queen._job_filter, p_error text) RETURNS boolean
+LANGUAGE sql IMMUTABLE AS $$
+    SELECT CASE WHEN f.signature IS NULL THEN queen._error_contains(p_error, f.error)
+        ELSE queen._error_contains(coalesce(p_error, ''), f.error) AND queen._has_cause(p_error, f.signature) END
+$$;
 
 -- Applies a filter to a timer of a queue that it includes. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._timer_matches(f queen._job_filter, t queen.log_timers) RETURNS boolean

@@ -53,6 +53,20 @@ BEGIN
     RETURN r;
 END $$;
 
+-- Returns the run of one job in the filter's queue, or none unless it has completed and is still stored. Raises as _job_status.
+CREATE OR REPLACE FUNCTION queen._completed_run(f queen._job_filter, p_reference text) RETURNS queen._job_run[]
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_job queen.job_row_v2 := queen._job_status(f.tenant_id, p_reference, p_group => NULL);
+    r queen._job_run;
+BEGIN
+    SELECT 3, r_job.queue, r_job.consumer_group, r_job.partition, h.queue_id, h.id, r_job.state, int8multirange(queen._just(r_job."offset")), 1
+    INTO r.phase, r.queue, r.consumer_group, r.name, r.queue_id, r.partition_id, r.state, r.offsets, r.jobs
+    FROM queen.partition_head h
+    WHERE h.id = r_job.partition_id AND h.log_start <= r_job."offset" AND r_job.state = 'completed' AND r_job.queue = f.queue;
+    RETURN CASE WHEN FOUND THEN ARRAY[r] ELSE '{}' END;
+END $$;
+
 -- Returns the options with which a stored job is enqueued again. The omitted headers describe only its first message.
 CREATE OR REPLACE FUNCTION queen._rerun_options(p_partition text, p_headers text) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$

@@ -33,7 +33,7 @@ END $$;
 COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Lists the jobs of all queues with their tasks and the beginning of their payloads. p_filter can have queue, task, state '
 '(several with commas; retrying includes postponed, unless excludePostponed is true), '
-'error (a part of it), match (JSON that the payload contains), text (a part of the payload), from, '
+'error (a part of it), signature (of the error), match (JSON that the payload contains), text (a part of the payload), from, '
 'to, consumerGroup, partition and kind (task, for only the jobs of tasks). With "strict": true, the states are those of '
 'the view jobs, and a condition on encrypted payloads is an error. '
 'Scheduled jobs come first, then unfinished and then finished ones, each in order of '

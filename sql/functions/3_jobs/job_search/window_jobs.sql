@@ -91,10 +91,10 @@ BEGIN
     IF p_state IN ('pending', 'running', 'retrying') THEN
         RETURN (
             SELECT coalesce(range_agg(queen._just(o.at)), '{}') FROM queen._each_offset(p_offsets) o
-            WHERE queen._error_contains(CASE WHEN o.at <= c.committed THEN (
+            WHERE queen._error_matches(f, CASE WHEN o.at <= c.committed THEN (
                     SELECT queen._open_error(m, f.as_of) FROM queen.log_open_messages m
                     WHERE m.partition_id = p_partition_id AND m.consumer_group = p_group AND m."offset" = o.at)
-                ELSE queen._cursor_error(c, o.at, p_state, f.as_of) END, f.error));
+                ELSE queen._cursor_error(c, o.at, p_state, f.as_of) END));
     END IF;
     RETURN (
         SELECT coalesce(range_agg(queen._just(j.at)), '{}')
@@ -126,7 +126,7 @@ BEGIN
                     OR x.expires_at <= coalesce(e.finished_at, f.as_of) AND NOT (SELECT queen._ignores_expiry(p_partition_id, p_group)))
                 ORDER BY 1, 2 DESC LIMIT 1) k ON true
         ) j
-        WHERE (f.error IS NULL OR queen._error_contains(j.error, f.error))
+        WHERE (f.error IS NULL OR queen._error_matches(f, j.error))
           AND (j.ended_at < f.from_at OR j.ended_at >= least(f.to_at, f.arrived_before)) IS NOT TRUE);
 END $$;
 

@@ -610,7 +610,7 @@ export const countMatchingJobs = <ThrowOnError extends boolean = false>(options:
 /**
  * Export jobs
  *
- * Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
+ * Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the server cannot decrypt is an error.
  */
 export const exportJobs = <ThrowOnError extends boolean = false>(options?: Options<ExportJobsData, ThrowOnError>): RequestResult<ExportJobsResponses, ExportJobsErrors, ThrowOnError> => (options?.client ?? client).get<ExportJobsResponses, ExportJobsErrors, ThrowOnError>({
     security: [{ scheme: 'bearer', type: 'http' }],

@@ -2122,6 +2122,10 @@ export type JobQuery = {
      */
     queue?: string;
     /**
+     * Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+     */
+    signature?: string;
+    /**
      * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
      */
     state?: string;
@@ -2228,6 +2232,10 @@ export type JobSelection = {
      */
     queue?: string;
     /**
+     * Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+     */
+    signature?: string;
+    /**
      * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
      */
     state?: string;
@@ -2324,7 +2332,7 @@ export type JobStepRequest = {
      */
     after?: string;
     /**
-     * Must be true if neither queue nor task is given.
+     * Must be true if neither queue nor task is given. It selects the jobs of all tasks, and no events.
      */
     all?: boolean;
     /**
@@ -2383,6 +2391,14 @@ export type JobStepRequest = {
      * Only this queue.
      */
     queue?: string;
+    /**
+     * Rerun only: apply it to this job alone. Give its queue, and no other filter.
+     */
+    reference?: string;
+    /**
+     * Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+     */
+    signature?: string;
     /**
      * Only these states, separated by commas: scheduled, pending, running, retrying, postponed, dead_letter, canceled or completed. running includes canceling, and retrying includes postponed.
      */
@@ -11025,6 +11041,10 @@ export type ExportJobsData = {
          */
         error?: string;
         /**
+         * Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+         */
+        signature?: string;
+        /**
          * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
          */
         match?: string;
@@ -11440,6 +11460,10 @@ export type SearchJobsData = {
          * Only jobs whose last error contains this text, case-sensitively.
          */
         error?: string;
+        /**
+         * Only retrying jobs and dead letters whose last error has this signature, as returned by the summaries of errors.
+         */
+        signature?: string;
         /**
          * Only payloads that contain this JSON, as the @> operator of PostgreSQL defines it. Encrypted payloads never match.
          */

@@ -43,6 +43,8 @@ class JobQuery:
         to (str | Unset): Only jobs that finished before this time, or if they have not finished, that were enqueued
             then.
         unique_key (str | Unset): Like id, for the jobs that have or had this unique key.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this signature, as returned by
+            the summaries of errors.
     """
 
     after: str | Unset = UNSET
@@ -62,6 +64,7 @@ class JobQuery:
     text: str | Unset = UNSET
     to: str | Unset = UNSET
     unique_key: str | Unset = UNSET
+    signature: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -98,6 +101,8 @@ class JobQuery:
         to = self.to
 
         unique_key = self.unique_key
+
+        signature = self.signature
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -136,6 +141,8 @@ class JobQuery:
             field_dict["to"] = to
         if unique_key is not UNSET:
             field_dict["uniqueKey"] = unique_key
+        if signature is not UNSET:
+            field_dict["signature"] = signature
 
         return field_dict
 
@@ -176,6 +183,8 @@ class JobQuery:
 
         unique_key = d.pop("uniqueKey", UNSET)
 
+        signature = d.pop("signature", UNSET)
+
         job_query = cls(
             after=after,
             consumer_group=consumer_group,
@@ -194,6 +203,7 @@ class JobQuery:
             text=text,
             to=to,
             unique_key=unique_key,
+            signature=signature,
         )
 
         job_query.additional_properties = d

@@ -40,6 +40,8 @@ class JobSelection:
             match.
         to (str | Unset): Only jobs that finished before this time, or if they have not finished, that were enqueued
             then.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this signature, as returned by
+            the summaries of errors.
     """
 
     after: str | Unset = UNSET
@@ -56,6 +58,7 @@ class JobSelection:
     task: str | Unset = UNSET
     text: str | Unset = UNSET
     to: str | Unset = UNSET
+    signature: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -86,6 +89,8 @@ class JobSelection:
         text = self.text
 
         to = self.to
+
+        signature = self.signature
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -118,6 +123,8 @@ class JobSelection:
             field_dict["text"] = text
         if to is not UNSET:
             field_dict["to"] = to
+        if signature is not UNSET:
+            field_dict["signature"] = signature
 
         return field_dict
 
@@ -152,6 +159,8 @@ class JobSelection:
 
         to = d.pop("to", UNSET)
 
+        signature = d.pop("signature", UNSET)
+
         job_selection = cls(
             after=after,
             consumer_group=consumer_group,
@@ -167,6 +176,7 @@ class JobSelection:
             task=task,
             text=text,
             to=to,
+            signature=signature,
         )
 
         job_selection.additional_properties = d

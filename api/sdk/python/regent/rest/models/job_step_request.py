@@ -16,7 +16,8 @@ class JobStepRequest:
     """
     Attributes:
         after (str | Unset): The value of next from the previous step.
-        all_ (bool | Unset): Must be true if neither queue nor task is given.
+        all_ (bool | Unset): Must be true if neither queue nor task is given. It selects the jobs of all tasks, and no
+            events.
         before (str | Unset): Leave the jobs alone that were enqueued, or became dead letters, from this time on. Pass
             the value from a dry run. The default is the time of the first step.
         consumer_group (str | Unset): Only this group. The default is the workers of a task, and on other queues each
@@ -49,6 +50,9 @@ class JobStepRequest:
             changed jobs then only returns its result if it is repeated.
         from_step (str | Unset): Redrive only: rewind each job to the step, wait or spawn with this name, and keep the
             jobs that have none. A step then has at most 100 jobs.
+        reference (str | Unset): Rerun only: apply it to this job alone. Give its queue, and no other filter.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this signature, as returned by
+            the summaries of errors.
     """
 
     after: str | Unset = UNSET
@@ -73,6 +77,8 @@ class JobStepRequest:
     include_caught: bool | Unset = UNSET
     action_id: str | Unset = UNSET
     from_step: str | Unset = UNSET
+    reference: str | Unset = UNSET
+    signature: str | Unset = UNSET
     additional_properties: dict[str, Any] = _attrs_field(init=False, factory=dict)
 
     def to_dict(self) -> dict[str, Any]:
@@ -119,6 +125,10 @@ class JobStepRequest:
         action_id = self.action_id
 
         from_step = self.from_step
+
+        reference = self.reference
+
+        signature = self.signature
 
         field_dict: dict[str, Any] = {}
         field_dict.update(self.additional_properties)
@@ -167,6 +177,10 @@ class JobStepRequest:
             field_dict["actionId"] = action_id
         if from_step is not UNSET:
             field_dict["fromStep"] = from_step
+        if reference is not UNSET:
+            field_dict["reference"] = reference
+        if signature is not UNSET:
+            field_dict["signature"] = signature
 
         return field_dict
 
@@ -217,6 +231,10 @@ class JobStepRequest:
 
         from_step = d.pop("fromStep", UNSET)
 
+        reference = d.pop("reference", UNSET)
+
+        signature = d.pop("signature", UNSET)
+
         job_step_request = cls(
             after=after,
             all_=all_,
@@ -240,6 +258,8 @@ class JobStepRequest:
             include_caught=include_caught,
             action_id=action_id,
             from_step=from_step,
+            reference=reference,
+            signature=signature,
         )
 
         job_step_request.additional_properties = d

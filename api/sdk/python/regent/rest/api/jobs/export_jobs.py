@@ -16,6 +16,7 @@ def _get_kwargs(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -36,6 +37,8 @@ def _get_kwargs(
     params["state"] = state
 
     params["error"] = error
+
+    params["signature"] = signature
 
     params["match"] = match
 
@@ -138,6 +141,7 @@ def sync_detailed(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -150,7 +154,7 @@ def sync_detailed(
 ) -> Response[Error | ExportPage]:
     """Export jobs
 
-     Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition
+     Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition
     and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads
     at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the
     server cannot decrypt is an error.
@@ -163,6 +167,8 @@ def sync_detailed(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -193,6 +199,7 @@ def sync_detailed(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -218,6 +225,7 @@ def sync(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -230,7 +238,7 @@ def sync(
 ) -> Error | ExportPage | None:
     """Export jobs
 
-     Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition
+     Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition
     and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads
     at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the
     server cannot decrypt is an error.
@@ -243,6 +251,8 @@ def sync(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -274,6 +284,7 @@ def sync(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -293,6 +304,7 @@ async def asyncio_detailed(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -305,7 +317,7 @@ async def asyncio_detailed(
 ) -> Response[Error | ExportPage]:
     """Export jobs
 
-     Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition
+     Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition
     and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads
     at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the
     server cannot decrypt is an error.
@@ -318,6 +330,8 @@ async def asyncio_detailed(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -348,6 +362,7 @@ async def asyncio_detailed(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -371,6 +386,7 @@ async def asyncio(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -383,7 +399,7 @@ async def asyncio(
 ) -> Error | ExportPage | None:
     """Export jobs
 
-     Returns scheduled jobs, then unfinished and then finished ones, each in order of queue, partition
+     Returns scheduled jobs, then all other jobs regardless of state, each in order of queue, partition
     and offset. A filter on encrypted payloads or errors is an error. A page has about 10 MB of payloads
     at most, or one larger batch, and can be empty. Continue until next is absent. A payload that the
     server cannot decrypt is an error.
@@ -396,6 +412,8 @@ async def asyncio(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -428,6 +446,7 @@ async def asyncio(
             task=task,
             state=state,
             error=error,
+            signature=signature,
             match=match,
             text=text,
             from_=from_,

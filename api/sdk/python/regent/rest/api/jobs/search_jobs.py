@@ -16,6 +16,7 @@ def _get_kwargs(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -38,6 +39,8 @@ def _get_kwargs(
     params["state"] = state
 
     params["error"] = error
+
+    params["signature"] = signature
 
     params["match"] = match
 
@@ -139,6 +142,7 @@ def sync_detailed(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -166,6 +170,8 @@ def sync_detailed(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -198,6 +204,7 @@ def sync_detailed(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -225,6 +232,7 @@ def sync(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -252,6 +260,8 @@ def sync(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -285,6 +295,7 @@ def sync(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -306,6 +317,7 @@ async def asyncio_detailed(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -333,6 +345,8 @@ async def asyncio_detailed(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -365,6 +379,7 @@ async def asyncio_detailed(
         task=task,
         state=state,
         error=error,
+        signature=signature,
         match=match,
         text=text,
         from_=from_,
@@ -390,6 +405,7 @@ async def asyncio(
     task: str | Unset = UNSET,
     state: str | Unset = UNSET,
     error: str | Unset = UNSET,
+    signature: str | Unset = UNSET,
     match: str | Unset = UNSET,
     text: str | Unset = UNSET,
     from_: str | Unset = UNSET,
@@ -417,6 +433,8 @@ async def asyncio(
             retrying, postponed, dead_letter, canceled or completed. running includes canceling, and
             retrying includes postponed.
         error (str | Unset): Only jobs whose last error contains this text, case-sensitively.
+        signature (str | Unset): Only retrying jobs and dead letters whose last error has this
+            signature, as returned by the summaries of errors.
         match (str | Unset): Only payloads that contain this JSON, as the @> operator of
             PostgreSQL defines it. Encrypted payloads never match.
         text (str | Unset): Only payloads whose JSON text contains this, case-sensitively.
@@ -451,6 +469,7 @@ async def asyncio(
             task=task,
             state=state,
             error=error,
+            signature=signature,
             match=match,
             text=text,
             from_=from_,
