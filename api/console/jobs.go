@@ -25,6 +25,7 @@ var jobFilters = filterFields{
 	{"consumerGroup", "Group", "", "--group"},
 	{"partition", "Partition", "", "--partition"},
 	{"error", "Error contains", "", "--error"},
+	{"signature", "Cause", "", "--signature"},
 	{"match", "Payload has field", `e.g. "user": 7`, "--match"},
 	{"text", "Payload contains", "", "--text"},
 	{"from", "Since", "e.g. 15m ago", "--since"},
@@ -33,6 +34,9 @@ var jobFilters = filterFields{
 
 // typedJobFilters have a field in the form. Links set the others.
 var typedJobFilters = []string{"task", "error", "match", "text", "from", "to"}
+
+// linkedJobFilters have a field only while a link has set them.
+var linkedJobFilters = []string{"partition", "signature"}
 
 // maxJobGroups is the number of groups between which the list of jobs can switch. Each group's page links to its own.
 const maxJobGroups = "12"
@@ -64,7 +68,7 @@ func jobStateLabel(state string) string { return capitalize(strings.ReplaceAll(s
 func jobsPage(r *request) (ui.Heading, []panel) {
 	var fields []ui.Node
 	for _, f := range jobFilters {
-		if slices.Contains(typedJobFilters, f.name) || f.name == "partition" && r.query.Get("partition") != "" {
+		if slices.Contains(typedJobFilters, f.name) || slices.Contains(linkedJobFilters, f.name) && r.query.Get(f.name) != "" {
 			fields = append(fields, r.field(f.name, f.label, f.placeholder))
 		}
 	}
@@ -84,6 +88,9 @@ func stateLinks(r *request, count func(state string) (text string, n int64)) ui.
 	for _, state := range jobStates {
 		text, n := count(state)
 		tab := ui.NavLink{Label: jobStateLabel(state), Count: text, URL: r.here("state", state), Current: slices.Contains(strings.Split(r.jobState(), ","), state)}
+		if r.query.Get("signature") != "" && state != "retrying" && state != "dead_letter" { // only these have a cause
+			continue
+		}
 		if n > 0 {
 			tab.Tone = jobTones[state]
 		}
@@ -95,7 +102,7 @@ func stateLinks(r *request, count func(state string) (text string, n int64)) ui.
 // loadJobStates shows the states, and counts them if the list has all jobs of the tasks, or of one group.
 func loadJobStates(r *request) (ui.Node, error) {
 	uncounted := stateLinks(r, func(string) (string, int64) { return "", 0 })
-	filters := r.filters(append([]string{"partition"}, typedJobFilters...)...)
+	filters := r.filters(slices.Concat(linkedJobFilters, typedJobFilters)...)
 	if r.queue() == "" {
 		task, err := findTask(r, filters.Get("task"))
 		if task != nil {
@@ -242,5 +249,5 @@ func loadJobs(r *request) (ui.Node, error) {
 	if r.jobState() != "" {
 		empty = ui.Empty("No jobs in this state", "")
 	}
-	return found.view(r, r.emptyList(empty, append([]string{"partition"}, typedJobFilters...)...)), err
+	return found.view(r, r.emptyList(empty, slices.Concat(linkedJobFilters, typedJobFilters)...)), err
 }

@@ -104,7 +104,7 @@ func confirmJobs(r *request) string {
 func jobStepRequest(query url.Values) wire.JobStepRequest {
 	return wire.JobStepRequest{All: !query.Has("queue") && !query.Has("task"),
 		Queue: query.Get("queue"), Task: query.Get("task"), State: query.Get("state"), Error: query.Get("error"),
-		Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
+		Signature: query.Get("signature"), Match: query.Get("match"), Text: query.Get("text"), From: query.Get("from"), To: query.Get("to"),
 		ConsumerGroup: query.Get("consumerGroup"), Partition: query.Get("partition"), Kind: query.Get("kind"),
 		ExcludePostponed: query.Has("excludePostponed"), FromStep: query.Get("step")}
 }

@@ -2,8 +2,6 @@ package console
 
 import (
 	"cmp"
-	"regexp"
-	"slices"
 	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -30,7 +28,7 @@ func taskErrors(r *request, t wire.TaskStats) (ui.Node, error) {
 	}
 	table := ui.NewTable("Current errors", ui.Col("Cause"), ui.Col("Task"), ui.Col("State"), ui.Num(count), ui.Col("Last failure"))
 	for _, c := range retrying.Causes[:min(len(retrying.Causes), maxCauses)] {
-		jobs := params("queue", t.Queue, "state", "retrying", "error", commonText(c))
+		jobs := params("queue", t.Queue, "state", "retrying", "signature", c.Signature)
 		if c.Task != t.Queue {
 			jobs.Set("task", c.Task)
 		}
@@ -42,14 +40,6 @@ func taskErrors(r *request, t wire.TaskStats) (ui.Node, error) {
 			jobBadge(wire.Job{State: "dead_letter"}, false), ui.Count(c.Count), ui.Ago(c.LastFailedAt))
 	}
 	return ui.Join(table, ui.Footer(note), live), nil
-}
-
-var placeholder = regexp.MustCompile(`<(id|date|n)>`)
-
-// commonText returns the longest text that the errors of a cause share, because jobs cannot be filtered by signature.
-func commonText(c wire.TaskErrorCause) string {
-	parts := slices.DeleteFunc(placeholder.Split(c.Signature, -1), func(part string) bool { return !strings.Contains(c.LastError, part) })
-	return slices.MaxFunc(append(parts, ""), func(a, b string) int { return len(a) - len(b) })
 }
 
 // functionNames returns the Django tasks of a cause, or nil.

@@ -146,3 +146,28 @@ func TestActionsApplyToTheSelectionAndLeaveEventsAlone(t *testing.T) {
 	require.Contains(t, s.text("jobs?panel=counts"), "Canceled 3")
 	require.Contains(t, s.text("jobs?queue=orders&panel=counts"), "Scheduled 1 Pending 1")
 }
+
+func TestLinkOfACauseHasOnlyItsJobs(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("mail")
+	causes := map[string]int{"timeout after 3 s": 2, "timeout after 3 s while reading": 3, "": 1}
+	for cause, n := range causes {
+		for range n {
+			s.enqueue("mail", object{"payload": 1})
+			s.lease("mail").ack(object{"status": "failed", "error": cause, "retryAfterSeconds": 3600})
+		}
+	}
+	s.enqueue("mail", object{"payload": "pending"})
+	var counts []int
+	for _, a := range s.get("task?queue=mail&panel=errors").elements("href") {
+		if target := attribute(a, "href"); strings.HasPrefix(target, "jobs?") {
+			listed := strings.Count(s.text(target+"&panel=list"), "Next attempt")
+			dialog := s.follow(s.get(target), "Cancel all")
+			require.Equal(t, listed, dialog.shown("Cancel # job"))
+			require.Equal(t, listed, s.complete(dialog, "confirm", "mail").shown("Canceled #"))
+			counts = append(counts, listed)
+		}
+	}
+	require.Equal(t, []int{3, 2, 1}, counts)
+	require.Contains(t, s.get("/api/v1/jobs/search?queue=mail&state=pending&signature=x").text(), "applies only to retrying jobs")
+}
