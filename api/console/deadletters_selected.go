@@ -39,6 +39,31 @@ func selection(r *request) ([]string, error) {
 	return ids, nil
 }
 
+// redriveWarnings says which of the dead letters a redrive by filters would leave out. Their own redrive does not.
+func redriveWarnings(r *request, ids ...string) (ui.Node, error) {
+	var caught, needRewind int64
+	for _, id := range ids {
+		l, err := get[wire.DeadLetter](r, apiPath("dlq/%s", id), nil)
+		if statusOf(err) == http.StatusNotFound {
+			continue
+		} else if err != nil {
+			return nil, err
+		}
+		summary, err := get[wire.DeadLetterSummary](r, "dlq/summary",
+			params("queue", l.Queue, "consumerGroup", l.ConsumerGroup, "partition", l.Partition, "transactionId", l.TransactionID))
+		if err != nil {
+			return nil, err
+		}
+		caught, needRewind = caught+min(summary.Caught, 1), needRewind+min(summary.NeedRewind, 1)
+	}
+	r.atMost("caught", caught, "a parent continued without its child")
+	return ui.Join(
+		ui.If(caught > 0, ui.Notice(ui.Danger, "This includes "+ui.Plural(caught, "child job")+" whose parent has continued without it. "+
+			"The parent does not get the new result, and may have undone the work.")),
+		ui.If(needRewind > 0 && !r.query.Has("step"), ui.Notice(ui.Warning,
+			"This includes "+ui.Plural(needRewind, "job")+" that will fail again unless it is rewound to a step."))), nil
+}
+
 // remainingSelection returns the ids of the selected dead letters that still exist, or an error if none does.
 func remainingSelection(r *request) (remaining []string, err error) {
 	ids, err := selection(r)
@@ -57,13 +82,17 @@ func remainingSelection(r *request) (remaining []string, err error) {
 
 func replayDialog(r *request) (ui.Dialog, error) {
 	ids, err := remainingSelection(r)
+	if err != nil {
+		return ui.Dialog{}, err
+	}
+	warnings, err := redriveWarnings(r, ids...)
 	var commands []string
 	for _, id := range ids {
 		commands = append(commands, command("dlq replay", []string{id}))
 	}
 	return ui.Dialog{
 		Title: "Redrive " + ui.Plural(len(ids), "dead letter"), Submit: "Redrive",
-		Body: recipientsField(r), Command: strings.Join(commands, "\n"),
+		Body: ui.Join(warnings, recipientsField(r)), Command: strings.Join(commands, "\n"),
 	}, err
 }
 

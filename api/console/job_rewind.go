@@ -31,10 +31,15 @@ func postRewind(r *request, dryRun bool) (wire.RedriveJobResponse, error) {
 func rewindJobDialog(r *request) (ui.Dialog, error) {
 	preview, err := postRewind(r, true)
 	if step := r.query.Get("step"); step != "" {
+		j, findErr := findJob(r)
+		var warnings ui.Node
+		if err = cmp.Or(err, findErr); err == nil && j.DeadLetterID != nil {
+			warnings, err = redriveWarnings(r, *j.DeadLetterID)
+		}
 		return ui.Dialog{Title: "Rewind to “" + step + "”", Submit: "Rewind", Danger: true,
 			Command: command("job redrive", []string{r.query.Get("reference")}, "--from-step", step),
 			Body: ui.Join(rewindTable(preview), ui.Notice(ui.Danger, "The job runs again, and repeats the forgotten steps with new step keys."),
-				canceledChildren(r, preview.CanceledChildren),
+				canceledChildren(r, preview.CanceledChildren), warnings,
 				ui.If(preview.RedrivenChildren > 0, ui.Notice(ui.Warning, "This also redrives "+ui.Plural(preview.RedrivenChildren, "failed child job")+".")))}, err
 	}
 	entries := slices.Concat(preview.Kept, preview.Forgotten)

@@ -64,6 +64,7 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 	counts, others := map[wire.JobStateCount]int64{}, len(r.query["id"])-len(jobs)
 	query := params("selected", "true")
 	var children int64
+	var letters []string
 	for _, j := range slices.Backward(jobs) {
 		if v.name == "cancel" {
 			preview, err := previewCancellation(r, j.Reference, *j.ConsumerGroup)
@@ -72,6 +73,9 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 			}
 			children += preview.Children
 		}
+		if j.DeadLetterID != nil {
+			letters = append(letters, *j.DeadLetterID)
+		}
 		state := j.State
 		if j.Postponed {
 			state = "postponed"
@@ -79,9 +83,10 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 		counts[wire.JobStateCount{Queue: j.Queue, State: state}]++
 		query.Add("id", selectionValue(j))
 	}
+	warnings, err := redriveWarnings(r, letters...)
 	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
-		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children),
-			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, nil
+		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children), warnings,
+			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, err
 }
 
 // applyToSelection stops at the first failure. It skips the jobs that are no longer in a suitable state, so it can be repeated.

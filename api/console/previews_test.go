@@ -425,3 +425,22 @@ func TestOptionsPreviewEqualsWhatRetentionDeletes(t *testing.T) {
 		})
 	}
 }
+
+func TestRedriveOfOneChildWarnsIfItsParentHasContinued(t *testing.T) {
+	s := newSite(t)
+	parent, _ := s.start("orders")
+	parent.spawn("pack", 1, "", "dlq")
+	reference := s.value(`SELECT reference FROM queen.jobs WHERE task = 'pack'`)
+	dialogs := func() []response {
+		return []response{s.follow(s.get("job?reference="+reference), "Redrive"), s.get("redrive-jobs?selected=true&id=" + reference),
+			s.get("replay?id=" + s.deadLetterID())}
+	}
+	early := dialogs()
+	parent.journal("await", object{"kind": "child_wait", "name": "pack"})
+	parent.ack(object{"status": "completed"})
+	for i, dialog := range dialogs() {
+		require.Contains(t, dialog.text(), "1 child job whose parent has continued without it")
+		require.NotContains(t, early[i].text(), "has continued")
+		require.Contains(t, s.submit(early[i]).text(), "Nothing was changed, because a parent continued")
+	}
+}
