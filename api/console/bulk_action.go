@@ -88,7 +88,9 @@ func (a bulkAction) progress(form url.Values, step stepResult) (progress ui.Prog
 		note += " The others no longer matched."
 		progress.Total = progress.Done
 	}
+	canceling, _ := parseInt("Canceling", form.Get("Canceling"))
 	body := []ui.Node{
+		ui.If(canceling > 0, ui.Notice(ui.Neutral, stillCanceling(canceling))),
 		ui.If(reason != "", ui.Notice(ui.Warning, "Some dead letters were kept: "+reason)),
 		ui.If(form.Has("interrupted"), ui.Notice(ui.Neutral, "The result of a step was lost, so these counts may be too low.")),
 		ui.Figures(figures...), ui.Footer(note),

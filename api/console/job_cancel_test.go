@@ -51,3 +51,14 @@ func TestOperatorCancelsTheDeadLettersThatHaveAHook(t *testing.T) {
 	require.Regexp(t, "Cancel 1 of 2 jobs.*leaves out the jobs of the hooks", dialog.text())
 	require.Regexp(t, "Canceling 1 Kept 1", s.complete(dialog, "confirm", "all tasks").text())
 }
+
+func TestRunningJobsAreNotReportedAsCanceled(t *testing.T) {
+	s := newSite(t)
+	_, page := s.start("mail")
+	s.enqueue("mail", object{"payload": 2})
+	selection := "&id=" + page[len("job?reference="):] + "&id=" + s.value(`SELECT reference FROM queen.jobs WHERE state = 'pending'`)
+	require.Regexp(t, `^Canceled 1 job\. Began to cancel 1 job\.`, s.ok(s.submit(s.get("cancel-jobs?selected=true"+selection))).result())
+
+	s.start("other")
+	require.Contains(t, s.complete(s.get("cancel-jobs?queue=other"), "confirm", "other").text(), "Began to cancel 1 job.")
+}

@@ -19,6 +19,7 @@ type jobVerb struct {
 	name           string // of the API's route and of the command
 	button, submit string
 	noun           string // begins the title of its progress
+	done           string // the result for selected jobs, with %s for their number
 	tone           ui.Tone
 	states         []string // of the jobs to which it applies
 	effect         string
@@ -27,28 +28,31 @@ type jobVerb struct {
 
 var (
 	retryJobs = jobVerb{
-		name: "retry", button: "Retry all now", submit: "Retry now", noun: "Retry", tone: ui.Neutral, states: []string{"retrying", "postponed"},
+		name: "retry", button: "Retry all now", submit: "Retry now", noun: "Retry", done: "Ended the back-off of %s.",
+		tone: ui.Neutral, states: []string{"retrying", "postponed"},
 		effect: "Their back-off ends, and they go to the next free workers. Check first that the cause is fixed, because each failure uses up an attempt.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Due now", s.Changed}, {"Unchanged", s.Matched - s.Changed}}
 		},
 	}
 	redriveJobs = jobVerb{
-		name: "redrive", button: "Redrive all", submit: "Redrive", noun: "Redrive", tone: ui.Neutral, states: []string{"dead_letter"},
+		name: "redrive", button: "Redrive all", submit: "Redrive", noun: "Redrive", done: "Redrove %s.",
+		tone: ui.Neutral, states: []string{"dead_letter"},
 		effect: "These dead letters are enqueued again, and get all their attempts anew. A job that has failed because of its children runs those again too.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Redriven", s.Changed}, {"Kept", s.Kept}, {"Gone", max(s.Matched-s.Changed-s.Kept, 0)}}
 		},
 	}
 	rerunJobs = jobVerb{
-		name: "rerun", button: "Rerun all", submit: "Rerun", noun: "Rerun", tone: ui.Danger, states: []string{"completed"},
+		name: "rerun", button: "Rerun all", submit: "Rerun", noun: "Rerun", done: "Enqueued %s again.",
+		tone: ui.Danger, states: []string{"completed"},
 		effect: "These jobs have completed, and will run once more as new jobs. Doing this twice enqueues them twice.",
 		counts: func(s wire.JobStep) []resultCount {
 			return []resultCount{{"Enqueued", s.Changed}, {"Left out", s.Kept}, {"Duplicates", max(s.Matched-s.Changed-s.Kept, 0)}}
 		},
 	}
 	cancelJobs = jobVerb{
-		name: "cancel", button: "Cancel all", submit: "Cancel the jobs", noun: "Cancellation", tone: ui.Danger,
+		name: "cancel", button: "Cancel all", submit: "Cancel the jobs", noun: "Cancellation", done: "Canceled %s.", tone: ui.Danger,
 		states: []string{"scheduled", "pending", "running", "retrying", "postponed"},
 		effect: "They will not run, and running handlers are told to stop. With on_cancel, a running step ends first, and the hook " +
 			"then runs. This cannot be undone.",

@@ -92,28 +92,42 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 // applyToSelection stops at the first failure. It skips the jobs that are no longer in a suitable state, so it can be repeated.
 func (v jobVerb) applyToSelection(r *request) (outcome, error) {
 	jobs, err := v.selectedJobs(r)
-	changed := 0
+	var sum wire.JobStep
 	for _, j := range jobs {
-		ok, err := v.applyTo(r, j)
+		step, err := v.applyTo(r, j)
 		if err != nil {
-			return outcome{}, fmt.Errorf("%s stopped after %d of %d jobs: %w", v.noun, changed, len(jobs), err)
+			return outcome{}, fmt.Errorf("%s stopped after %d of %d jobs: %w", v.noun, sum.Changed, len(jobs), err)
 		}
-		if ok {
-			changed++
-		}
+		sum.Changed, sum.Canceling = sum.Changed+step.Changed, sum.Canceling+step.Canceling
 	}
-	summary := v.noun + " of " + ui.Plural(changed, "job") + " finished."
-	if others := len(r.query["id"]) - changed; others > 0 {
-		summary += " It no longer applied to " + ui.Plural(others, "job") + "."
+	var sentences []string
+	if done := sum.Changed - sum.Canceling; done > 0 || sum.Canceling == 0 {
+		sentences = append(sentences, fmt.Sprintf(v.done, ui.Plural(done, "job")))
 	}
-	return outcome{summary: summary}, err
+	if sum.Canceling > 0 {
+		sentences = append(sentences, stillCanceling(sum.Canceling))
+	}
+	if others := int64(len(r.query["id"])) - sum.Changed; others > 0 {
+		sentences = append(sentences, "It no longer applied to "+ui.Plural(others, "job")+".")
+	}
+	return outcome{summary: strings.Join(sentences, " ")}, err
 }
 
-// applyTo reports false if the job has ended meanwhile.
-func (v jobVerb) applyTo(r *request, j wire.Job) (bool, error) {
+func stillCanceling(n int64) string {
+	return "Began to cancel " + ui.Plural(n, "job") + ". A job is canceling until its handler, its children and its hook have ended."
+}
+
+// applyTo counts no change if the job has ended meanwhile.
+func (v jobVerb) applyTo(r *request, j wire.Job) (wire.JobStep, error) {
 	if j.DeadLetterID != nil {
-		return true, replayLetter(r, *j.DeadLetterID)
+		return wire.JobStep{Changed: 1}, replayLetter(r, *j.DeadLetterID)
 	}
 	j, err := call[wire.Job](r, http.MethodPost, withQuery(apiPath("jobs/%s/"+v.name, j.Reference), params("consumerGroup", *j.ConsumerGroup)), nil)
-	return j.State != "completed" && j.State != "dead_letter", err
+	switch j.State {
+	case "completed", "dead_letter":
+		return wire.JobStep{}, err
+	case "canceling":
+		return wire.JobStep{Changed: 1, Canceling: 1}, err
+	}
+	return wire.JobStep{Changed: 1}, err
 }
