@@ -132,6 +132,9 @@ func (a action) change(r *request, s submission) (reply, error) {
 	if s.hasExpired() {
 		return reply{}, conflict("Nothing was changed, because this dialog is more than an hour old. Open it again.")
 	}
+	if err := resolveNames(r.PostForm, nameFields...); err != nil {
+		return reply{}, err
+	}
 	if err := a.checkSubject(r); err != nil {
 		return reply{}, err
 	}

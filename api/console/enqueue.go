@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 	"strings"
+	"time"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -56,6 +57,8 @@ func enqueueDialog(r *request) (ui.Dialog, error) {
 		jobFields(),
 		ui.Field{Name: "delay", Label: "Delay", Placeholder: "None", Hint: "Such as 90s, 2h or 7d, or a time such as 2026-12-01 14:30 (UTC)."},
 		ui.Field{Name: "transactionId", Label: "Id", Placeholder: "Generated", Hint: "A job with the same id is stored only once."},
+		ui.Field{Name: "scheduled", Label: "If a scheduled job has this id",
+			Choices: []ui.Choice{{Label: "Enqueue nothing"}, {Value: "replace", Label: "Replace that job"}}},
 		headersField(nil),
 	)}, requireTask(r)
 }
@@ -81,6 +84,10 @@ func enqueue(r *request) (outcome, error) {
 		return outcome{}, err
 	}
 	job.TransactionID = r.optional("transactionId")
+	replaced, err := scheduledNamesake(r, job)
+	if err != nil {
+		return outcome{}, err
+	}
 	payload := job.Payload
 	job.Payload = json.RawMessage("null")
 	body, err := json.Marshal(wire.EnqueueRequest{Queue: r.queue(), Jobs: []wire.NewJob{job}})
@@ -95,15 +102,39 @@ func enqueue(r *request) (outcome, error) {
 	if stored.Canceling {
 		return outcome{}, conflict("Nothing was enqueued, because the job with this id has been canceled. Enter another id or a time.")
 	}
-	return outcome{summary: enqueueSummary(r, stored), location: link("job", "reference", stored.Reference)}, nil
+	return outcome{summary: enqueueSummary(r, stored, replaced), location: link("job", "reference", stored.Reference)}, nil
 }
 
-func enqueueSummary(r *request, stored wire.EnqueuedJob) string {
+// scheduledNamesake returns the time of the scheduled job that a new one would replace, or an error unless the user has chosen that.
+func scheduledNamesake(r *request, job wire.NewJob) (*time.Time, error) {
+	if job.TransactionID == nil {
+		return nil, nil
+	}
+	query := params("queue", r.queue(), "transactionId", *job.TransactionID)
+	if job.Partition != nil {
+		query.Set("partition", *job.Partition)
+	}
+	j, err := get[wire.Job](r, "jobs", query)
 	switch {
+	case statusOf(err) == http.StatusBadRequest: // the enqueue names the field
+		return nil, nil
+	case err != nil || j.State != "scheduled":
+		return nil, err
+	case r.PostForm.Get("scheduled") != "replace":
+		return nil, conflict("Nothing was enqueued, because a job with this id is scheduled for " + ui.UTC(orZero(j.RunAt)) +
+			". Choose “Replace that job”, or enter another id.")
+	}
+	return j.RunAt, nil
+}
+
+func enqueueSummary(r *request, stored wire.EnqueuedJob, replaced *time.Time) string {
+	switch {
+	case replaced != nil && stored.TransactionID == r.PostForm.Get("transactionId"):
+		return "Replaced the job that was scheduled for " + ui.UTC(*replaced) + "."
 	case !stored.Duplicate:
 		return "Enqueued the job."
 	case stored.TransactionID == r.PostForm.Get("transactionId"):
-		return "This job already had the id, so no second one was added. If it was still scheduled, it has been replaced."
+		return "This job already had the id, so no second one was added."
 	}
 	return "No job was added, because this unfinished job has the same unique key."
 }

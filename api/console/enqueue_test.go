@@ -50,11 +50,51 @@ func TestEnqueueWithADelayOrAnId(t *testing.T) {
 	enqueue("transactionId", "delayed", "delay", "2h")
 	require.Equal(t, "true", s.value(`SELECT deliver_at - updated_at BETWEEN '119 min' AND '121 min' FROM queen.log_timers`))
 	at := time.Now().UTC().Add(48 * time.Hour).Format("2006-01-02 15:04")
-	require.Contains(t, enqueue("transactionId", "delayed", "delay", at).result(), "it has been replaced")
+	before := s.contents()
+	for _, delay := range []string{"", at} {
+		require.Contains(t, s.submit(s.get("enqueue?queue=mail"), "payload", "2", "transactionId", "delayed", "delay", delay).text(), "is scheduled for")
+	}
+	require.Equal(t, before, s.contents())
+	require.Contains(t, enqueue("transactionId", "delayed", "delay", at, "scheduled", "replace").result(), "Replaced the job that was scheduled for")
 	require.Equal(t, at, s.value(`SELECT to_char(deliver_at AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI') FROM queen.log_timers`))
 	require.Equal(t, "Enqueued the job.", enqueue("transactionId", "now").result())
 	require.Contains(t, enqueue("transactionId", "now").result(), "no second one was added")
 	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs`))
+}
+
+func TestEnqueueReplacesAScheduledJobOnRequest(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("mail")
+	for _, key := range []string{"", "anna"} {
+		id := []string{"transactionId", "reminder" + key, "partition", key}
+		s.ok(s.submit(s.get("enqueue?queue=mail"), append(id, "payload", `"old"`, "delay", "2h")...))
+		require.Contains(t, s.submit(s.get("enqueue?queue=mail"), append(id, "payload", `"new"`)...).text(), "is scheduled for")
+		job := s.after(s.submit(s.get("enqueue?queue=mail"), append(id, "payload", `"new"`, "scheduled", "replace")...))
+		require.Contains(t, job.text(), `"new"`)
+	}
+	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs`))
+}
+
+func TestSpaceAroundAKeyNeedsQuotes(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("mail")
+	s.push(object{"queue": "orders", "partition": "a ", "payload": 1})
+	before := s.contents()
+	for target, fields := range map[string][]string{
+		"enqueue?queue=mail":                              {"partition", "uniqueKey", "transactionId"},
+		"push?queue=orders":                               {"partition", "key", "transactionId"},
+		"create-schedule?queue=mail&name=n&cron=@daily":   {"partition", "uniqueKey"},
+		"create-schedule?queue=orders&name=n&cron=@daily": {"partition", "messageKey"},
+	} {
+		for _, field := range fields {
+			require.Contains(t, s.submit(s.get(target), "payload", "1", field, "anna ").text(), "begins or ends with a space", target)
+		}
+	}
+	require.Equal(t, before, s.contents())
+	s.ok(s.submit(s.get("enqueue?queue=mail"), "payload", "1", "partition", `"anna "`))
+	require.Equal(t, "anna ", s.lease("mail").message.Partition)
+	s.ok(s.submit(s.get("push-copy?offset=0&partitionId=" + s.value(`SELECT id FROM queen.log_partitions WHERE name = 'a '`))))
+	require.Equal(t, 2, s.number(`SELECT count(*) FROM queen.read_v2('orders', p_partition => 'a ')`))
 }
 
 func TestScheduleOfATaskObeysItsRules(t *testing.T) {

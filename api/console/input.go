@@ -60,6 +60,43 @@ func (us units) parse(field, text string) (int64, error) {
 
 func parseInt(field, text string) (int64, error) { return units{}.parse(field, text) }
 
+// parseName reads a name that is compared exactly. Space around it is usually left from pasting, and would silently make it
+// another key, so it counts only inside quotes.
+func parseName(field, text string) (string, error) {
+	if text != strings.TrimSpace(text) {
+		return "", wire.BadField(field, "begins or ends with a space. Remove that, or enter "+strconv.Quote(text)+" with the quotes if it is meant")
+	}
+	if name, err := strconv.Unquote(text); err == nil && text[0] == '"' && name != strings.TrimSpace(name) {
+		return name, nil
+	}
+	return text, nil
+}
+
+// formatName returns a name as parseName reads it.
+func formatName(name string) string {
+	if name != strings.TrimSpace(name) {
+		return strconv.Quote(name)
+	}
+	return name
+}
+
+// nameFields are the fields of all dialogs that parseName reads.
+var nameFields = []string{"queue", "partition", "key", "messageKey", "uniqueKey", "transactionId"}
+
+// resolveNames rewrites the named values, where present, as parseName reads them.
+func resolveNames(form url.Values, fields ...string) error {
+	for _, field := range fields {
+		if form.Has(field) {
+			name, err := parseName(field, form.Get(field))
+			if err != nil {
+				return err
+			}
+			form.Set(field, name)
+		}
+	}
+	return nil
+}
+
 const jsonHint = `Any JSON value, such as {"user": 7}. A text needs double quotes.`
 
 // parseJSON returns a value as it was typed, without the space around it.

@@ -22,8 +22,8 @@ func pushDialog(r *request) (ui.Dialog, error) {
 // pushFields proposes a transaction id, so that submitting a form twice stores one message.
 func pushFields(partition, key string, headers wire.Headers) ui.Node {
 	return ui.Join(
-		ui.Field{Name: "partition", Label: "Partition", Value: partition, Placeholder: "Default"},
-		ui.Field{Name: "key", Label: "Key", Value: key, Hint: "Optional. A compacted queue keeps the newest message of each key."},
+		ui.Field{Name: "partition", Label: "Partition", Value: formatName(partition), Placeholder: "Default"},
+		ui.Field{Name: "key", Label: "Key", Value: formatName(key), Hint: "Optional. A compacted queue keeps the newest message of each key."},
 		headersField(headers),
 		ui.Field{Name: "transactionId", Label: "Transaction id", Value: uuid.NewString(), Hint: "A repeated id is stored once."})
 }
@@ -45,7 +45,7 @@ func pushCopyDialog(r *request) (ui.Dialog, error) {
 	return ui.Dialog{Title: "Push a copy", Submit: "Push", Body: ui.Join(
 		ui.Paragraph("Every group of the queue receives a new message with the same payload."),
 		ui.If(state.Message.IsEncrypted, ui.Notice(ui.Warning, "The copy is encrypted only if its queue has encryption enabled.")),
-		ui.Field{Name: "queue", Label: "Queue", Value: state.Message.Queue, Required: true},
+		ui.Field{Name: "queue", Label: "Queue", Value: formatName(state.Message.Queue), Required: true},
 		pushFields(state.Message.Partition, orZero(state.Message.Key), state.Message.Headers),
 	)}, err
 }
