@@ -138,3 +138,28 @@ func TestOperatorAdoptsAndDetachesATask(t *testing.T) {
 	s.ok(s.submit(s.follow(s.get(kind), "Make it a log"), "confirm", "mail"))
 	require.Contains(t, s.text(kind), "is a log")
 }
+
+func TestRerunOfOneJob(t *testing.T) {
+	for name, definition := range map[string]string{"__QUEUE_MODE__": `{}`, "tasks": `{"conflation": true}`} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.sql(`SELECT queen.define_job_queue_v1('sync', $1)`, definition)
+			for _, id := range []string{"first", "second"} {
+				s.enqueue("sync", object{"transactionId": id, "partition": "anna", "payload": id})
+				s.drain("sync", name)
+			}
+			require.Contains(t, s.text("jobs?state=completed"), "Rerun selected")
+			rerun := func(id string) response {
+				return s.follow(s.get("job?reference="+s.value(`SELECT queen.find_job_v1('sync', $1)`, id)), "Rerun")
+			}
+			if name == "tasks" {
+				require.Contains(t, rerun("first").text(), "Nothing to rerun")
+			}
+			require.Equal(t, "Enqueued 1 job again.", s.ok(s.submit(rerun("second"))).result())
+			require.Equal(t, `anna "second"`, s.value(`SELECT key || ' ' || payload::text FROM queen.jobs WHERE state = 'pending'`))
+			for route, filter := range map[string]string{"cancel": `"queue": "sync"`, "rerun": `"queue": "sync", "text": "a"`} {
+				require.Contains(t, s.send("POST", "/api/v1/jobs/"+route, `{"reference": "x", `+filter+`}`).text(), "applies only to a rerun")
+			}
+		})
+	}
+}

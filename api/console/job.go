@@ -135,10 +135,12 @@ func jobWorker(j wire.Job) ui.Node {
 	return ui.Optional(j.Worker, ui.Name)
 }
 
-func jobButtons(r *request, j wire.Job, address url.Values) ui.Node {
+func jobButtons(r *request, j wire.Job, ofTask bool, address url.Values) ui.Node {
 	return ui.Inline(signalButton(r, j),
 		ui.If(j.State == "retrying" && j.RunAt != nil && !isSuspended(j), r.button(ui.Neutral, "Retry now", "retry-job", address)),
 		ui.If(j.DeadLetterID != nil, r.button(ui.Neutral, "Redrive", "replay", params("id", orZero(j.DeadLetterID), "queue", j.Queue))),
+		ui.If(ofTask && j.ConsumerGroup != nil && rerunJobs.appliesTo(j),
+			r.button(ui.Neutral, "Rerun", "rerun-jobs", params("selected", "true", "id", selectionValue(j)))),
 		rewindButton(r, j), cancelButton(r, j, address))
 }
 
@@ -151,7 +153,7 @@ func jobDetails(r *request, j wire.Job) (ui.Node, error) {
 		content = ui.LinkButton(link("dead-letter", "id", *j.DeadLetterID), "Show dead letter")
 	}
 	state := ui.Inline(jobBadge(j, orZero(j.Details).Postponed), ui.Text(attemptText(j)))
-	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
+	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, ofTask, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
 		ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
 		ui.Labeled("Waits for", awaited(j)), ui.Labeled("Parent", parentLink(j)),
 		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(j.Partition), ui.Name(j.Partition))),

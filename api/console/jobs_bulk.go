@@ -83,7 +83,11 @@ func bulkJobButtons(r *request) ui.Node {
 		scope := r.filters(append(jobFilters.names(), "group")...)
 		buttons = append(buttons, r.button(ui.Neutral, "Rewind all", "rewind-jobs", scope), r.button(ui.Danger, cancelJobs.button, "cancel-jobs", scope))
 	}
-	if r.jobState() == "completed" && (r.queue() == "" || r.task() != nil && (r.group() == "" || r.isTaskGroup())) {
+	ofTasks := r.queue() == "" || r.task() != nil && (r.group() == "" || r.isTaskGroup())
+	if ofTasks && (r.jobState() == "" || r.jobState() == "completed") {
+		selected = append(selected, rerunJobs.selectionButton(r))
+	}
+	if ofTasks && r.jobState() == "completed" {
 		buttons = append(buttons, r.button(ui.Neutral, rerunJobs.button, "rerun-jobs", r.filters(append(jobFilters.names(), "group")...)))
 	}
 	return ui.Inline(ui.Inline(selected...), ui.Inline(buttons...))
@@ -94,12 +98,12 @@ func jobSubject(r *request) string {
 	return ui.DisplayName(cmp.Or(r.query.Get("task"), r.queue(), "all tasks"))
 }
 
-// isSelection reports whether the verb is to be applied to selected jobs. No route reruns a single job.
-func (v jobVerb) isSelection(r *request) bool { return r.query.Has("selected") && v.name != "rerun" }
+// isSelection reports whether an action is to be applied to selected jobs.
+func (r *request) isSelection() bool { return r.query.Has("selected") }
 
 // confirmJobs asks for no name if the user has selected each job.
 func confirmJobs(r *request) string {
-	if r.query.Has("selected") {
+	if r.isSelection() {
 		return ""
 	}
 	return jobSubject(r)
@@ -155,7 +159,7 @@ func largestFirst(jobs map[wire.JobStateCount]int64) (counts []wire.JobStateCoun
 
 // dialog counts the matches and fixes the time, so that later jobs are left alone.
 func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
-	if v.isSelection(r) {
+	if r.isSelection() {
 		return v.selectionDialog(r)
 	}
 	query, err := v.query(r)
@@ -252,7 +256,7 @@ func previewTable(counts []wire.JobStateCount) ui.Node {
 }
 
 func (v jobVerb) step(r *request) (outcome, error) {
-	if v.isSelection(r) {
+	if r.isSelection() {
 		return v.applyToSelection(r)
 	}
 	query, err := v.query(r)

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"slices"
@@ -50,6 +51,8 @@ func (v jobVerb) appliesTo(j wire.Job) bool {
 	switch {
 	case !slices.Contains(v.states, j.State):
 		return false
+	case v.name == "rerun":
+		return j.Offset != nil && wire.IsInternalGroup(*j.ConsumerGroup)
 	case v.name == "retry":
 		return j.RunAt != nil && !isSuspended(j)
 	}
@@ -63,7 +66,7 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 	}
 	counts, others := map[wire.JobStateCount]int64{}, len(r.query["id"])-len(jobs)
 	query := params("selected", "true")
-	var children int64
+	var children, overtaken int64
 	var letters []string
 	for _, j := range slices.Backward(jobs) {
 		if v.name == "cancel" {
@@ -72,6 +75,16 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 				return ui.Dialog{}, err
 			}
 			children += preview.Children
+		}
+		if v.name == "rerun" {
+			preview, err := rerunJob(r, j, true)
+			if err != nil {
+				return ui.Dialog{}, err
+			}
+			if preview.Unaffected > 0 {
+				overtaken++
+				continue
+			}
 		}
 		if j.DeadLetterID != nil {
 			letters = append(letters, *j.DeadLetterID)
@@ -83,9 +96,13 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 		counts[wire.JobStateCount{Queue: j.Queue, State: state}]++
 		query.Add("id", selectionValue(j))
 	}
+	leftOut := leftOutNote(overtaken, v.name, "")
+	if len(query["id"]) == 0 {
+		return ui.Dialog{Title: "Nothing to " + v.name, Body: leftOut}, nil
+	}
 	warnings, err := redriveWarnings(r, letters...)
-	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(jobs), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
-		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children), warnings,
+	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(query["id"]), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
+		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children), warnings, leftOut,
 			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, err
 }
 
@@ -99,6 +116,9 @@ func (v jobVerb) applyToSelection(r *request) (outcome, error) {
 			return outcome{}, fmt.Errorf("%s stopped after %d of %d jobs: %w", v.noun, sum.Changed, len(jobs), err)
 		}
 		sum.Changed, sum.Canceling = sum.Changed+step.Changed, sum.Canceling+step.Canceling
+		if step.Matched > step.Changed {
+			sum.Kept, sum.Reason = sum.Kept+1, cmp.Or(step.Reason, "an unfinished job has its unique key")
+		}
 	}
 	var sentences []string
 	if done := sum.Changed - sum.Canceling; done > 0 || sum.Canceling == 0 {
@@ -107,7 +127,10 @@ func (v jobVerb) applyToSelection(r *request) (outcome, error) {
 	if sum.Canceling > 0 {
 		sentences = append(sentences, stillCanceling(sum.Canceling))
 	}
-	if others := int64(len(r.query["id"])) - sum.Changed; others > 0 {
+	if sum.Kept > 0 {
+		sentences = append(sentences, "Left out "+ui.Plural(sum.Kept, "job")+": "+sum.Reason+".")
+	}
+	if others := int64(len(r.query["id"])) - sum.Changed - sum.Kept; others > 0 {
 		sentences = append(sentences, "It no longer applied to "+ui.Plural(others, "job")+".")
 	}
 	return outcome{summary: strings.Join(sentences, " ")}, err
@@ -119,6 +142,9 @@ func stillCanceling(n int64) string {
 
 // applyTo counts no change if the job has ended meanwhile.
 func (v jobVerb) applyTo(r *request, j wire.Job) (wire.JobStep, error) {
+	if v.name == "rerun" {
+		return rerunJob(r, j, false)
+	}
 	if j.DeadLetterID != nil {
 		return wire.JobStep{Changed: 1}, replayLetter(r, *j.DeadLetterID)
 	}
@@ -130,4 +156,10 @@ func (v jobVerb) applyTo(r *request, j wire.Job) (wire.JobStep, error) {
 		return wire.JobStep{Changed: 1, Canceling: 1}, err
 	}
 	return wire.JobStep{Changed: 1}, err
+}
+
+// rerunJob names its dialog as the action, so that a repeated submission does not enqueue the job twice.
+func rerunJob(r *request, j wire.Job, dryRun bool) (wire.JobStep, error) {
+	return post[wire.JobStep](r, "jobs/rerun",
+		wire.JobStepRequest{Queue: j.Queue, Reference: j.Reference, DryRun: dryRun, ActionID: r.PostForm.Get(dialogField)})
 }

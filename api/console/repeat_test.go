@@ -176,6 +176,7 @@ func actionCases() map[string]actionCase {
 		"redrive-jobs selected": {prepare: job("redrive-jobs?selected=true&id=REF", dead), ifGone: "no longer applied to 1 job", changes: failsAgain},
 		"rewind-jobs":           {prepare: job("rewind-jobs?queue=orders&step=quote", dead)},
 		"rerun-jobs":            {prepare: job("rerun-jobs?queue=orders", completed)},
+		"rerun-jobs selected":   {prepare: job("rerun-jobs?selected=true&id=REF", completed), ifGone: "no longer applied to 1 job"},
 		"replay":                {prepare: letter("replay"), ifGone: "1 no longer existed"},
 		"delete-dead-letters":   {prepare: letter("delete-dead-letters"), ifGone: "1 no longer existed"},
 		"redrive":               {prepare: log("redrive?queue=orders")},

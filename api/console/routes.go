@@ -106,7 +106,7 @@ func actions() map[string]action {
 		"cancel-jobs":         {needs: readWrite, confirm: confirmJobs, dialog: cancelJobs.dialog, apply: cancelJobs.step, subject: cancelJobs.subject, repeatable: true},
 		"redrive-jobs":        {needs: readWrite, dialog: redriveJobs.dialog, apply: redriveJobs.step, subject: redriveJobs.subject, repeatable: true},
 		"rewind-jobs":         {needs: readWrite, dialog: rewindJobsDialog, apply: redriveJobs.step, repeatable: true},
-		"rerun-jobs":          {needs: readWrite, confirm: jobSubject, dialog: rerunJobs.dialog, apply: rerunJobs.step, repeatable: true},
+		"rerun-jobs":          {needs: readWrite, confirm: confirmJobs, dialog: rerunJobs.dialog, apply: rerunJobs.step, subject: rerunJobs.subject, repeatable: true},
 		"replay":              {needs: readWrite, dialog: replayDialog, apply: replaySelected, repeatable: true},
 		"delete-dead-letters": {needs: admin, confirm: confirmDelete, dialog: deleteSelectedDialog, apply: deleteSelected, repeatable: true},
 		"redrive":             {needs: readWrite, dialog: redriveDialog, apply: redriveStep, repeatable: true},

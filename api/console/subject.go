@@ -226,7 +226,7 @@ func waitTrait(j wire.Job) trait {
 
 // subject has traits only for selected jobs. A filter is fixed by the time of its dialog.
 func (v jobVerb) subject(r *request) (traits []trait, err error) {
-	if !v.isSelection(r) {
+	if !r.isSelection() {
 		return nil, nil
 	}
 	jobs, err := v.selectedJobs(r)
