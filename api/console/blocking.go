@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/url"
+	"slices"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -12,6 +13,20 @@ import (
 // deadLetterButton makes one message a dead letter of a group. That fails if the group has moved in the meantime.
 func deadLetterButton(r *request, scope url.Values, offset int64) ui.Node {
 	return r.button(ui.Neutral, "Dead-letter", "dead-letter-message", with(scope, "offset", fmt.Sprint(offset)))
+}
+
+// mustWait reports whether a group of an ordered queue has a message before offset that it must finish first. next is its next
+// offset. A conflating group skips those. It only chooses among buttons, so a failure counts as no.
+func mustWait(r *request, queue, group, partitionID string, next, offset int64) bool {
+	if offset <= next {
+		return false
+	}
+	state, err := get[wire.MessageState](r, apiPath("partitions/%s/messages/%s", partitionID, fmt.Sprint(next)), nil)
+	if err != nil || slices.ContainsFunc(state.Groups, func(g wire.GroupDelivery) bool { return g.ConsumerGroup == group && g.ForOtherGroup }) {
+		return false
+	}
+	depth, err := get[wire.QueueDepth](r, apiPath("resources/queues/%s/depth", queue), params("group", group, "partitions", "false"))
+	return err == nil && !depth.Conflation
 }
 
 func deadLetterMessageDialog(r *request) (ui.Dialog, error) {
@@ -34,6 +49,9 @@ func deadLetterMessageDialog(r *request) (ui.Dialog, error) {
 	failure := ui.Paragraph("No error is recorded for this message.")
 	if e := p.LastError; e != nil && e.Offset == offset {
 		failure = ui.Join(ui.Muted("It last failed "+ui.Relative(e.FailedAt)+":"), ui.Preformatted(e.Error))
+	} else if e != nil && e.Offset > offset {
+		failure = ui.Notice(ui.Warning, fmt.Sprintf("This message has not failed. The one at offset %d has, "+
+			"and can be dead-lettered when the group has finished those before it.", e.Offset))
 	}
 	return ui.Dialog{
 		Title: fmt.Sprintf("Dead-letter offset %d of %s", offset, ui.DisplayName(partition)), Submit: "Dead-letter", Danger: true,

@@ -91,3 +91,27 @@ func TestHeadersArePushedCopiedAndShown(t *testing.T) {
 	require.Contains(t, s.follow(s.get("dead-letters"), "firstother").text(), "Header Value other other")
 	require.Contains(t, s.text("timer?queue=other&key=other"), "Header Value other other")
 }
+
+func TestDeadLetterIsOfferedOnlyWhereItWorks(t *testing.T) {
+	for _, conflation := range []string{"false", "true"} {
+		t.Run("conflation "+conflation, func(t *testing.T) {
+			s := newSite(t)
+			s.sql(`SELECT queen.push_v1('orders', '1', p_transaction_id => n::text) FROM generate_series(0, 2) n`)
+			s.ok(s.get("/api/v1/pop/queue/orders?consumerGroup=billing&subscriptionMode=all&batch=3&conflation=" + conflation))
+			partition := s.value(`SELECT id FROM queen.log_partitions`)
+			s.call("ack", object{"transactionId": "2", "partitionId": partition, "leaseId": s.value(`SELECT worker_id FROM queen.log_consumers`),
+				"consumerGroup": "billing", "status": "failed", "error": "declined"})
+			s.call("stats/refresh", object{})
+			groups := s.text("message?panel=groups&offset=2&partitionId=" + partition)
+			dialog := s.follow(s.get("group?queue=orders&group=billing&panel=partitions"), "Dead-letter")
+			if conflation == "true" {
+				require.Contains(t, groups, "Dead-letter")
+				require.Contains(t, dialog.text(), "Dead-letter offset 2")
+			} else {
+				require.NotContains(t, groups, "Dead-letter")
+				require.Regexp(t, "Dead-letter offset 0 .* The one at offset 2 has", dialog.text())
+			}
+			s.ok(s.submit(dialog))
+		})
+	}
+}

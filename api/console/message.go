@@ -60,7 +60,8 @@ func messageGroups(r *request, state wire.MessageState) (ui.Node, error) {
 		}
 		next := g.NextOffset == m.Offset && !g.ForOtherGroup
 		open := g.Unordered && g.Deliveries > 0
-		buttons := ui.Inline(ui.If(next || open || g.LastError != nil, deadLetterButton(r, scope, m.Offset)),
+		failed := g.LastError != nil && (g.Unordered || !mustWait(r, m.Queue, g.ConsumerGroup, m.PartitionID, g.NextOffset, m.Offset))
+		buttons := ui.Inline(ui.If(next || open || failed, deadLetterButton(r, scope, m.Offset)),
 			ui.If(next && !g.Unordered && g.ConsumerGroup != taskGroup, skipButton(r, scope, m.Offset)))
 		table.Add(g.ConsumerGroup, groupLink(m.Queue, g.ConsumerGroup), badge, detail, offsetText(g.NextOffset), buttons)
 	}

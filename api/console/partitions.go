@@ -81,7 +81,7 @@ func loadGroupPartitions(r *request) (ui.Node, error) {
 			if e.Offset != shown { // later in a batch, the newest message of a conflating group, or another open message
 				label = fmt.Sprintf("Last error, at offset %d: ", e.Offset)
 			}
-			if !p.Unordered || !p.Stuck {
+			if p.Unordered && !p.Stuck || !p.Unordered && !mustWait(r, r.queue(), r.group(), p.ID, p.NextOffset, e.Offset) {
 				failing = e.Offset
 			}
 			next = ui.Described(next, label+wire.Clip(e.Error, excerptBytes))
