@@ -1,6 +1,7 @@
 package console_test
 
 import (
+	"cmp"
 	"net/http"
 	"net/url"
 	"strings"
@@ -143,4 +144,16 @@ func TestNameWithRepeatedSpacesIsShownAndTypedExactly(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, s.submit(group, "confirm", "a b").Code)
 	s.ok(s.submit(group, "confirm", "a  b"))
 	s.ok(s.submit(queue, "confirm", `"a  b"`))
+}
+
+func TestDeletingTheLastOfAQueueLeadsToAPage(t *testing.T) {
+	s := newSite(t)
+	s.sql(`SELECT queen.schedule_v1('later', '1', now() + '1 hour', 'only'), queen.set_schedule_v1('daily', 'only', '@daily', '1')`)
+	require.Contains(t, s.after(s.submit(s.get("cancel-timer?queue=later&key=only"))).text(), "Timers")
+	require.Contains(t, s.after(s.submit(s.get("delete-schedule?queue=daily&name=only"), "confirm", "only")).text(), "No schedules")
+
+	s.defineTask("mail")
+	s.enqueue("mail", object{"payload": 1, "delayMs": 3_600_000})
+	page := "job?reference=" + s.value(`SELECT reference FROM queen.jobs`)
+	s.ok(s.get(cmp.Or(s.ok(s.submit(s.get("cancel-"+page))).Header().Get("HX-Redirect"), page)))
 }

@@ -61,6 +61,9 @@ func cancelJob(r *request) (outcome, error) {
 	if r.query.Get("return") == "job" { // the page of its dead letter is gone
 		location = withQuery("job", r.scope(jobParameters...))
 	}
+	if now, err := findJob(r); err == nil && now.State == "unknown" { // a job that was scheduled may leave no record
+		location = "jobs"
+	}
 	switch {
 	case err != nil || j.State == "canceled":
 		return outcome{summary: "Canceled the job.", location: location}, err

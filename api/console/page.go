@@ -102,6 +102,14 @@ func (r *request) missingQueue() error {
 	return err
 }
 
+// listAfterDeletion returns the list of a queue's timers or schedules, or that of all if the queue has consisted of the deleted one.
+func (r *request) listAfterDeletion(list string) string {
+	if r.missingQueue() != nil {
+		return list
+	}
+	return link(list, "queue", r.queue())
+}
+
 func (p page) servePanel(w http.ResponseWriter, r *request, panels []panel) error {
 	i := slices.IndexFunc(panels, func(p panel) bool { return p.id == r.query.Get("panel") })
 	if i < 0 {

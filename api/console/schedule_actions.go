@@ -61,5 +61,5 @@ func deleteSchedule(r *request) (outcome, error) {
 	if err == nil && !result.Deleted {
 		err = notFound("The schedule has already been deleted.")
 	}
-	return outcome{summary: "Deleted schedule " + confirmSchedule(r) + ".", location: link("schedules", "queue", r.queue())}, err
+	return outcome{summary: "Deleted schedule " + confirmSchedule(r) + ".", location: r.listAfterDeletion("schedules")}, err
 }

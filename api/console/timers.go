@@ -137,5 +137,5 @@ func cancelTimer(r *request) (outcome, error) {
 	if err == nil && !result.OK {
 		err = notFound(timerGone)
 	}
-	return outcome{summary: "Canceled timer " + ui.DisplayName(result.TimerKey) + ".", location: link("timers", "queue", r.queue())}, err
+	return outcome{summary: "Canceled timer " + ui.DisplayName(result.TimerKey) + ".", location: r.listAfterDeletion("timers")}, err
 }
