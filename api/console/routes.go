@@ -115,7 +115,7 @@ func actions() map[string]action {
 		"create-schedule":     {needs: readWrite, dialog: createScheduleDialog, apply: createSchedule, repeatable: true},
 		"pause-schedule":      {needs: readWrite, required: []string{"queue", "name", "paused"}, dialog: pauseScheduleDialog, apply: pauseSchedule, subject: scheduleSubject, repeatable: true},
 		"fire-schedule":       {needs: readWrite, required: schedule, dialog: fireScheduleDialog, apply: fireSchedule, subject: scheduleSubject},
-		"delete-schedule":     {needs: readWrite, required: schedule, confirm: confirmSchedule, dialog: deleteScheduleDialog, apply: deleteSchedule, subject: scheduleSubject, repeatable: true},
+		"delete-schedule":     {needs: readWrite, required: schedule, confirm: (*request).scheduleName, dialog: deleteScheduleDialog, apply: deleteSchedule, subject: scheduleSubject, repeatable: true},
 		"edit-key":            {needs: readWrite, required: []string{"namespace", "key"}, dialog: editKeyDialog, apply: editKey},
 		"delete-key":          {needs: readWrite, required: []string{"namespace", "key"}, confirm: confirmKey, dialog: deleteKeyDialog, apply: deleteKey, repeatable: true},
 		"delete-stream":       {needs: admin, required: []string{"name"}, confirm: confirmStream, dialog: deleteStreamDialog, apply: deleteStream, subject: streamSubject, repeatable: true},

@@ -11,7 +11,7 @@ import (
 func scheduleDialog(r *request, verb, submit, effect string, flags ...string) (ui.Dialog, error) {
 	s, err := findSchedule(r)
 	return ui.Dialog{
-		Title: submit + " " + ui.DisplayName(s.Name), Submit: submit,
+		Title: submit + " " + r.scheduleName(), Submit: submit,
 		Command: command("schedule "+verb, []string{s.Queue, s.Name}, flags...),
 		Body:    ui.Join(ui.Facts(ui.Labeled("Queue", ui.Name(s.Queue)), ui.Labeled("Expression", ui.Code(s.Cron))), ui.Paragraph(effect)),
 	}, err
@@ -35,17 +35,29 @@ func pauseSchedule(r *request) (outcome, error) {
 	if !paused {
 		route, done = "/resume", "Resumed"
 	}
-	s, err := call[wire.PeriodicSchedule](r, http.MethodPost, scheduleRoute(r)+route, nil)
-	return outcome{summary: done + " schedule " + ui.DisplayName(s.Name) + "."}, err
+	_, err = call[wire.PeriodicSchedule](r, http.MethodPost, scheduleRoute(r)+route, nil)
+	return outcome{summary: done + " schedule " + r.scheduleName() + "."}, err
 }
 
 func fireScheduleDialog(r *request) (ui.Dialog, error) {
-	return scheduleDialog(r, "fire", "Fire schedule", "The message is sent once more. The regular times stay the same.")
+	effect := "The message is sent once more."
+	if r.fixedGroup() != "" {
+		effect = "One more job is enqueued now."
+	}
+	return scheduleDialog(r, "fire", "Fire schedule", effect+" The regular times stay the same.")
 }
 
 func fireSchedule(r *request) (outcome, error) {
+	s, err := findSchedule(r)
+	if err != nil {
+		return outcome{}, err
+	}
 	firing, err := call[wire.ScheduleFiring](r, http.MethodPost, scheduleRoute(r)+"/fire", nil)
-	return outcome{summary: "Sent message " + firing.TransactionID + "."}, err
+	if r.fixedGroup() == "" {
+		return outcome{summary: "Sent message " + firing.TransactionID + "."}, err
+	}
+	reference := wire.Reference(s.Queue, s.Partition, firing.TransactionID, wire.NotBefore(firing.ScheduledAt))
+	return outcome{summary: "Enqueued job " + firing.TransactionID + ".", location: link("job", "reference", reference)}, err
 }
 
 func deleteScheduleDialog(r *request) (ui.Dialog, error) {
@@ -54,12 +66,10 @@ func deleteScheduleDialog(r *request) (ui.Dialog, error) {
 	return dialog, err
 }
 
-func confirmSchedule(r *request) string { return ui.DisplayName(r.query.Get("name")) }
-
 func deleteSchedule(r *request) (outcome, error) {
 	result, err := call[wire.ScheduleDeletion](r, http.MethodDelete, scheduleRoute(r), nil)
 	if err == nil && !result.Deleted {
 		err = notFound("The schedule has already been deleted.")
 	}
-	return outcome{summary: "Deleted schedule " + confirmSchedule(r) + ".", location: r.listAfterDeletion("schedules")}, err
+	return outcome{summary: "Deleted schedule " + r.scheduleName() + ".", location: r.listAfterDeletion("schedules")}, err
 }

@@ -27,11 +27,24 @@ func loadSchedules(r *request) (ui.Node, error) {
 		if len(s.Next) > 0 {
 			next = ui.Time(s.Next[0])
 		}
-		table.Add(s.Queue+"\n"+s.Name, ui.Link(scheduleLink(s), idExcerpt(s.Name)), ui.Name(s.Queue),
+		table.Add(s.Queue+"\n"+s.Name, ui.Link(scheduleLink(s), idExcerpt(scheduleName(s.Queue, s.Name))), ui.Name(s.Queue),
 			ui.Described(ui.Code(wire.Clip(s.Cron, excerptBytes)), s.Timezone), scheduleState(s), next, pauseScheduleButton(r, s))
 	}
 	empty := ui.Empty("No schedules", "A schedule pushes a message at the times of a cron expression.")
 	return ui.Join(table.Or(r.emptyList(empty)), r.pager("", page.Next)), err
+}
+
+// scheduleName calls a schedule by its task if the task's option cron has declared it, because all of those have the same name.
+func scheduleName(queue, name string) string {
+	if name == "cron" {
+		return queue
+	}
+	return name
+}
+
+// scheduleName names the schedule in the URL.
+func (r *request) scheduleName() string {
+	return ui.DisplayName(scheduleName(r.queue(), r.query.Get("name")))
 }
 
 func scheduleLink(s wire.PeriodicSchedule) string {
@@ -69,7 +82,7 @@ func findSchedule(r *request) (wire.PeriodicSchedule, error) {
 func schedulePage(r *request) (ui.Heading, []panel) {
 	show, scope := shared(r, findSchedule), r.scope("queue", "name")
 	heading := ui.Heading{
-		Title:   ui.DisplayName(r.query.Get("name")),
+		Title:   r.scheduleName(),
 		Parents: []ui.NavLink{{Label: "Schedules", URL: "schedules"}, {Label: ui.DisplayName(r.queue()), URL: link("schedules", "queue", r.queue())}},
 		Buttons: []ui.Node{r.button(ui.Danger, "Delete schedule", "delete-schedule", scope), r.button(ui.Accent, "Fire now", "fire-schedule", scope)},
 	}

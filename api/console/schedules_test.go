@@ -39,3 +39,16 @@ func TestScheduleFromCreationToDeletion(t *testing.T) {
 	s.sql(`UPDATE queen.schedules SET cron = '0 0 */2 * 1-5'`) // as an earlier release has stored it
 	require.Contains(t, s.text("schedule"+scope), "crontab")
 }
+
+func TestScheduleOfATaskHasItsNameAndLeadsToItsJob(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("report")
+	s.sql(`SELECT queen.set_schedule_v1('report', 'cron', '@yearly', '"yearly"')`)
+	require.NotContains(t, s.text("schedules"), "cron")
+	dialog := s.follow(s.follow(s.get("schedules"), "report"), "Fire now")
+	require.Contains(t, dialog.text(), "Fire schedule report")
+	fired := s.submit(dialog)
+	require.Regexp(t, `Scheduled .*"yearly"`, s.after(fired).text())
+	s.sql(`CALL queen.run_maintenance_v1()`)
+	require.Regexp(t, `Pending .*"yearly"`, s.after(fired).text())
+}
