@@ -51,10 +51,15 @@ func scheduleMessageDialog(r *request) (ui.Dialog, error) {
 	)}, err
 }
 
-// requireNewSchedule refuses the name of an existing schedule, which the API would replace.
+// requireNewSchedule refuses the name of an existing schedule, which the API would replace, and an unknown queue, which the
+// schedule would create and fill with messages that nothing reads.
 func requireNewSchedule(r *request) error {
 	if r.queue() == "" || r.query.Get("name") == "" {
 		return wire.BadRequest("A schedule needs a task or queue, and a name.")
+	}
+	if statusOf(r.missingQueue()) == http.StatusNotFound {
+		return notFound("No task or queue has the name " + ui.DisplayName(r.queue()) + ". Check its spelling. " +
+			"If it is new, first start a worker of the task, or create the queue.")
 	}
 	_, err := findSchedule(r)
 	if statusOf(err) == http.StatusNotFound {

@@ -11,6 +11,9 @@ import (
 func TestScheduleFromCreationToDeletion(t *testing.T) {
 	s := newSite(t)
 	const scope = "?queue=reports&name=new-year"
+	require.Contains(t, s.get("create-schedule"+scope+"&cron=@daily").text(), "No task or queue has the name reports.")
+	require.Equal(t, http.StatusNotFound, s.send(http.MethodPost, "create-schedule"+scope+"&cron=@daily", "payload=1").Code)
+	s.push(object{"queue": "reports", "payload": 0})
 	require.Contains(t, s.get("create-schedule"+scope+"&cron=0+0+30+2+*").text(), "never fires")
 	form := s.get("create-schedule" + scope + "&cron=@yearly&timezone=Asia/Tokyo")
 	other := s.get("create-schedule" + scope + "&cron=@yearly&timezone=Asia/Tokyo")

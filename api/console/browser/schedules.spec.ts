@@ -11,6 +11,9 @@ test('create a schedule and see its next times', async ({ page, server }) => {
   await dialog.getByLabel('Expression').fill('0 0 30 2 *');
   await dialog.getByLabel('Time zone').fill('Asia/Tokyo');
   await button(dialog, 'Preview').click();
+  await expect(dialog).toContainText('No task or queue has the name reports.');
+  await server.push('reports', [{ payload: 0 }]);
+  await button(dialog, 'Preview').click();
   await expect(dialog).toContainText('never fires');
   await dialog.getByLabel('Expression').fill('@daily');
   await button(dialog, 'Preview').click();
