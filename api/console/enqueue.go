@@ -68,7 +68,7 @@ func readDelay(job *wire.NewJob, text string) error {
 	if strings.TrimSpace(text) == "" {
 		return nil
 	}
-	if seconds, err := inSeconds.parse("Delay", text); err == nil && seconds >= 0 && seconds <= math.MaxInt64/1000 {
+	if seconds, err := inSeconds.parse("Delay", strings.TrimPrefix(text, "in ")); err == nil && seconds >= 0 && seconds <= math.MaxInt64/1000 {
 		job.DelayMs = new(1000 * seconds)
 	} else if at, err := parseTime("Delay", text); err == nil {
 		job.DeliverAt = &at

@@ -65,7 +65,7 @@ var rewordings = []struct {
 	{regexp.MustCompile(`^(\S+): expected number <= `), "$1 must be at most "},
 	{regexp.MustCompile(`^(\S+): expected number >= `), "$1 must be at least "},
 	{regexp.MustCompile(`^(?i)bad body: invalid surrogate.*`), "payload has half of a surrogate pair"},
-	{regexp.MustCompile(`^match must be JSON, such as .*`), `match must be a field and its value, such as "user": 7, or any JSON value`},
+	{regexp.MustCompile(`^match must be JSON, such as .*`), `match must be a field and its value, such as user.id=7, or any JSON value`},
 	{regexp.MustCompile(`^match must be JSON that the type jsonb accepts$`), `match has a number that is too large, or a character such as \u0000`},
 	{regexp.MustCompile(`^after:? .*`), "the link to this page of the list is damaged. Open its first page"},
 	{regexp.MustCompile(`^reference is not one that .*`), "this is not the reference of a job"},

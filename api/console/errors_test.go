@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -57,5 +58,30 @@ func TestEmptyFilterGetsOnlyTheHintsThatFitTheTask(t *testing.T) {
 		text := s.text("jobs?panel=list&queue=" + queue + "&match=" + url.QueryEscape(`"user": 8`))
 		require.Equal(t, queue == "django", strings.Contains(text, "kwargs"), text)
 		require.Equal(t, queue == "single", strings.Contains(text, "single argument"), text)
+	}
+}
+
+func TestFiltersTakeWordsAndPaths(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("mail")
+	s.enqueue("mail", object{"payload": object{"kind": "newsletter", "user": object{"id": 7}}}, object{"payload": object{"kind": "a, b", "user": object{"id": 8}}})
+	for filter, want := range map[string]int{"kind=newsletter": 1, "user.id=7": 1, "user.id: 7": 1, `"kind": "newsletter"`: 1, `kind="newsletter"`: 1,
+		"kind=a, b": 1, "kind = newsletter, user.id=7": 1, "kind=newsletter, user.id=8": 0, `user.id="7"`: 0, `user={"id": 8}`: 1} {
+		require.Equal(t, want, s.ok(s.get("cancel-jobs?queue=mail&match="+url.QueryEscape(filter))).shown("Cancel # job"), filter)
+	}
+	for _, filter := range []string{"user.id", "kind=", `kind="news`, "kind=a, kind=b", "user.id==7"} {
+		require.Contains(t, s.get("cancel-jobs?queue=mail&match="+url.QueryEscape(filter)).text(), "such as user.id=7", filter)
+	}
+	for text, want := range map[string]time.Duration{"5 minutes ago": 5 * time.Minute, "An hour ago": time.Hour, "1h 30m ago": 90 * time.Minute,
+		"2 weeks ago": 14 * 24 * time.Hour, "90s ago": 90 * time.Second} {
+		earliest := time.Now().Add(-want - time.Second)
+		target, err := url.Parse(attribute(s.get("cancel-jobs?queue=mail&from=" + url.QueryEscape(text)).elements("hx-post")[0], "hx-post"))
+		require.NoError(t, err)
+		from, err := time.Parse(time.RFC3339, target.Query().Get("from"))
+		require.NoError(t, err)
+		require.WithinRange(t, from, earliest, time.Now().Add(-want), text)
+	}
+	for _, text := range []string{"5 months ago", "5 ago", "5ms ago", "ago"} {
+		require.Contains(t, s.get("cancel-jobs?queue=mail&from="+url.QueryEscape(text)).text(), "must be a time", text)
 	}
 }

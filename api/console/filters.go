@@ -3,8 +3,11 @@ package console
 import (
 	"encoding/json"
 	"net/url"
+	"regexp"
+	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/wire"
 )
 
 // filterField is a parameter that the console and the API share, with its label and the flag of the command line.
@@ -39,9 +42,37 @@ func (fields filterFields) describe(query url.Values) (facts []ui.Fact, flags []
 	return facts, flags
 }
 
-// resolveMatch lets the user leave out the braces around the parameter "match".
+// fieldStart matches the path that begins each field of a filter such as "kind=newsletter, user.id: 7".
+var fieldStart = regexp.MustCompile(`(?:^|,)\s*([\pL\pN_-]+(?:\.[\pL\pN_-]+)*)\s*[=:]\s*`)
+
+// resolveMatch rewrites the parameter "match" as JSON. The user may leave out its braces, or give fields as the command line takes them.
 func resolveMatch(query url.Values) {
-	if match := query.Get("match"); query.Has("match") && !json.Valid([]byte(match)) {
-		query.Set("match", "{"+match+"}")
+	match := strings.TrimSpace(query.Get("match"))
+	if match == "" || json.Valid([]byte(match)) {
+		return
 	}
+	query.Set("match", "{"+match+"}")
+	starts := fieldStart.FindAllStringSubmatchIndex(match, -1)
+	if len(starts) == 0 || starts[0][0] > 0 {
+		return
+	}
+	members := map[string]any{}
+	for i, start := range starts {
+		value := match[start[1]:]
+		if i+1 < len(starts) {
+			value = strings.TrimSpace(match[start[1]:starts[i+1][0]])
+		}
+		encoded := json.RawMessage(value)
+		if !json.Valid(encoded) {
+			if value == "" || strings.ContainsAny(value[:1], `"{[=`) { // it is unfinished or mistyped, so the API refuses the filter
+				return
+			}
+			encoded, _ = json.Marshal(value) // strings always encode
+		}
+		if !wire.SetMember(members, strings.Split(match[start[2]:start[3]], "."), encoded) {
+			return
+		}
+	}
+	encoded, _ := json.Marshal(members) // its values are valid
+	query.Set("match", string(encoded))
 }

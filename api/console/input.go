@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"net/url"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -52,10 +54,36 @@ func (us units) parse(field, text string) (int64, error) {
 		}
 		suffixes = append(suffixes, u.suffix)
 	}
+	if seconds, ok := parseSeconds(text); ok && slices.Equal(us, inSeconds) {
+		return seconds, nil
+	} else if ok && slices.Equal(us, inMilliseconds) {
+		return 1000 * seconds, nil
+	}
 	if len(us) == 0 {
 		return 0, wire.BadField(field, "must be a whole number")
 	}
 	return 0, wire.BadField(field, "must be a whole number, optionally followed by one of "+strings.Join(suffixes, ", "))
+}
+
+// durationPart matches the first part of a duration such as "1h 30m", "5 minutes" or "an hour".
+var durationPart = regexp.MustCompile(`^(\d{1,9}|an? ) *(weeks?|w|days?|d|hours?|hrs?|h|minutes?|mins?|m|seconds?|secs?|s) *`)
+
+// parseSeconds reads a duration with units, of at most 68 years.
+func parseSeconds(text string) (seconds int64, ok bool) {
+	sizes := map[byte]int64{'w': 7 * 86400, 'd': 86400, 'h': 3600, 'm': 60, 's': 1}
+	for text = strings.ToLower(strings.TrimSpace(text)); ; {
+		part := durationPart.FindStringSubmatch(text)
+		if part == nil {
+			return 0, false
+		}
+		n, err := strconv.ParseInt(part[1], 10, 64)
+		if err != nil { // an article
+			n = 1
+		}
+		if seconds, text = seconds+n*sizes[part[2][0]], text[len(part[0]):]; text == "" || seconds > math.MaxInt32 {
+			return seconds, seconds <= math.MaxInt32
+		}
+	}
 }
 
 func parseInt(field, text string) (int64, error) { return units{}.parse(field, text) }
@@ -118,10 +146,13 @@ const epoch = "1970-01-01T00:00:00Z"
 // parseTime reads a relative time, RFC 3339, or a date and time in UTC as the console shows it.
 func parseTime(field, text string) (time.Time, error) {
 	text = strings.TrimSuffix(strings.TrimSpace(text), " UTC")
-	if amount, relative := strings.CutSuffix(text, " ago"); relative && strings.ContainsAny(amount, "dhms") {
-		if seconds, err := inSeconds.parse(field, amount); err == nil && seconds <= math.MaxInt32 {
+	if amount, relative := strings.CutSuffix(strings.ToLower(text), " ago"); relative {
+		if seconds, ok := parseSeconds(amount); ok {
 			return time.Now().Add(-time.Duration(seconds) * time.Second).Truncate(time.Second), nil
 		}
+	}
+	if strings.EqualFold(text, "now") {
+		return time.Now(), nil
 	}
 	for _, layout := range []string{time.RFC3339, time.DateTime, "2006-01-02T15:04:05", "2006-01-02 15:04", time.DateOnly} {
 		if at, err := time.Parse(layout, text); err == nil {

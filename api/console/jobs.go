@@ -26,7 +26,7 @@ var jobFilters = filterFields{
 	{"partition", "Partition", "", "--partition"},
 	{"error", "Error contains", "", "--error"},
 	{"signature", "Cause", "", "--signature"},
-	{"match", "Payload has field", `e.g. "user": 7`, "--match"},
+	{"match", "Payload has field", "e.g. user.id=7", "--match"},
 	{"text", "Payload contains", "", "--text"},
 	{"from", "Since", "e.g. 15m ago", "--since"},
 	{"to", "Before", "Now", "--until"},

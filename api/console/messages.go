@@ -23,7 +23,7 @@ func messagesPage(r *request) (ui.Heading, []panel) {
 	order.Choices = []ui.Choice{{Label: "Newest first"}, {Value: "oldest", Label: "Oldest first"}}
 	list := panel{id: "messages", load: loadMessages, controls: ui.Filter("Search", nil,
 		r.field("queue", "Queue", "All"), r.field("partition", "Partition", "All"), r.field("transactionId", "Transaction id", ""),
-		r.field("messageId", "Message id", ""), r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("match", "Payload has field", `"order": 102`),
+		r.field("messageId", "Message id", ""), r.field("key", "Key", ""), r.field("text", "Payload contains", ""), r.field("match", "Payload has field", "e.g. order.id=102"),
 		r.field("from", "From", "e.g. 15m ago"),
 		r.field("to", "To", "Now"), r.field("offset", "Start at offset", ""), order)}
 	switch filters := r.filters(messageFilters...); {

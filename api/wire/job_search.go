@@ -129,3 +129,17 @@ func (r JobStepRequest) WithOptions(filter []byte) ([]byte, error) {
 	}
 	return json.Marshal(members)
 }
+
+// SetMember adds a field to the match of a filter. It reports false if the member, or one above it, already has a value.
+func SetMember(object map[string]any, path []string, value json.RawMessage) bool {
+	existing, exists := object[path[0]]
+	if len(path) == 1 {
+		object[path[0]] = value
+		return !exists
+	} else if !exists {
+		existing = map[string]any{}
+		object[path[0]] = existing
+	}
+	inner, isObject := existing.(map[string]any)
+	return isObject && SetMember(inner, path[1:], value)
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"regent.local/regent/api/wire"
 	"regent.local/regent/cmd/internal/client"
 	"regent.local/regent/cmd/internal/term"
 )
@@ -26,26 +27,12 @@ func matchOfFields(fields []string) (string, error) {
 		case !json.Valid([]byte(value)):
 			value = string(client.JSONText(value))
 		}
-		if !setMember(match, strings.Split(path, "."), json.RawMessage(value)) {
+		if !wire.SetMember(match, strings.Split(path, "."), json.RawMessage(value)) {
 			return "", fmt.Errorf("--field gives %.80q more than one value, but a job must match every --field", path)
 		}
 	}
 	text, err := json.Marshal(match)
 	return string(text), err
-}
-
-// setMember reports false if the member, or one above it, already has a value.
-func setMember(object map[string]any, path []string, value json.RawMessage) bool {
-	existing, exists := object[path[0]]
-	if len(path) == 1 {
-		object[path[0]] = value
-		return !exists
-	} else if !exists {
-		existing = map[string]any{}
-		object[path[0]] = existing
-	}
-	inner, isObject := existing.(map[string]any)
-	return isObject && setMember(inner, path[1:], value)
 }
 
 // printNotes tells why a filter may have missed jobs.
