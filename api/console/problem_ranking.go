@@ -19,6 +19,7 @@ type problemKind struct {
 	unit     string // what it affects, such as "job"
 	listURL  string
 	intended bool // a pause, which comes last
+	hasCause bool // the detail of each problem says why
 }
 
 // sizedProblem is the problem of one task, group or queue.
@@ -43,7 +44,10 @@ func rankProblems(problems []sizedProblem) (lines []ui.Problem) {
 		}
 	}
 	slices.SortStableFunc(kinds, func(a, b problemKind) int { return cmp.Compare(rank[b], rank[a]) })
-	for _, kind := range kinds {
+	for i, kind := range kinds {
+		if i == 0 && kind.hasCause && len(members[kind]) > 1 { // the worst problem has a name and a cause
+			lines, members[kind] = append(lines, kind.line(members[kind][:1])), members[kind][1:]
+		}
 		lines = append(lines, kind.line(members[kind]))
 	}
 	return lines
@@ -69,17 +73,18 @@ func (k problemKind) line(problems []sizedProblem) ui.Problem {
 }
 
 // consumerProblems returns those of tasks and of other groups.
-func consumerProblems(r *request) ([]ui.Problem, error) {
-	tasks, err := get[wire.TaskStatsPage](r, "stats/tasks", params("sort", "health", "seconds", recentSeconds, "limit", maxProblems))
-	if err != nil {
-		return nil, err
-	}
+func consumerProblems(r *request, tasks []wire.TaskStats) ([]ui.Problem, error) {
 	groups, err := get[wire.GroupStatsPage](r, "stats/groups", params("sort", "state", "limit", maxProblems))
-	return rankProblems(append(taskProblems(r, tasks.Tasks), groupProblems(groups.Groups, tasks.Tasks)...)), err
+	return rankProblems(append(taskProblems(r, tasks), groupProblems(groups.Groups, tasks)...)), err
 }
 
 func taskProblems(r *request, tasks []wire.TaskStats) (problems []sizedProblem) {
-	worstFailing := slices.IndexFunc(tasks, func(t wire.TaskStats) bool { return t.Health.State == "failing" })
+	worstFailing := -1
+	for i, t := range tasks {
+		if t.Health.State == "failing" && (worstFailing < 0 || t.Health.AffectedJobs > tasks[worstFailing].Health.AffectedJobs) {
+			worstFailing = i
+		}
+	}
 	for i, t := range tasks {
 		if t.Health.AffectedJobs == 0 && !t.Paused {
 			continue
@@ -90,7 +95,7 @@ func taskProblems(r *request, tasks []wire.TaskStats) (problems []sizedProblem) 
 			detail = cmp.Or(mainError(r, t.Queue), detail)
 		}
 		problems = append(problems, sizedProblem{
-			kind: problemKind{tone: tone, label: label, subject: "task", unit: "job", listURL: "tasks", intended: t.Paused},
+			kind: problemKind{tone: tone, label: label, subject: "task", unit: "job", listURL: "tasks", intended: t.Paused, hasCause: !t.Paused},
 			name: name, title: "Task " + name, detail: detail, url: taskURL(t.Queue), affected: cmp.Or(t.Health.AffectedJobs, t.Pending),
 		})
 	}
@@ -128,12 +133,19 @@ func groupProblems(groups []wire.GroupStats, tasks []wire.TaskStats) (problems [
 	return problems
 }
 
-func deadLetterProblems(queues []wire.QueueStats) []ui.Problem {
-	kind := problemKind{tone: ui.Warning, label: "Dead letters", subject: "queue", unit: "dead letter", listURL: "dead-letters"}
+// deadLetterProblems leaves out the dead letters of a failing task's workers, because the task already has a line for that cause.
+func deadLetterProblems(queues []wire.QueueStats, tasks []wire.TaskStats) []ui.Problem {
 	var problems []sizedProblem
 	for _, q := range queues {
+		kind := problemKind{tone: ui.Warning, label: "Dead letters", subject: "queue", unit: "dead letter", listURL: "dead-letters"}
+		if i := slices.IndexFunc(tasks, func(t wire.TaskStats) bool { return t.Queue == q.Name }); i >= 0 && tasks[i].Health.State == "failing" {
+			q.DeadLetters -= tasks[i].DeadLetters
+		} else if i >= 0 && q.DeadLetters <= tasks[i].DeadLetters {
+			kind.subject, kind.unit = "task", "job"
+		}
 		if name := ui.DisplayName(q.Name); q.DeadLetters > 0 {
-			problems = append(problems, sizedProblem{kind: kind, name: name, title: "Queue " + name, url: link("dead-letters", "queue", q.Name), affected: q.DeadLetters})
+			problems = append(problems, sizedProblem{kind: kind, name: name, title: capitalize(kind.subject) + " " + name,
+				url: link("dead-letters", "queue", q.Name), affected: q.DeadLetters})
 		}
 	}
 	return rankProblems(problems)

@@ -28,15 +28,20 @@ func loadProblems(r *request) (ui.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	tasks, err := get[wire.TaskStatsPage](r, "stats/tasks", params("sort", "health", "seconds", recentSeconds, "limit", maxProblems))
+	if err != nil {
+		return nil, err
+	}
+	consumers := func(r *request) ([]ui.Problem, error) { return consumerProblems(r, tasks.Tasks) }
 	problems = append(problems, statisticsProblems(queues.Queues)...)
-	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, consumerProblems, sinkProblems} {
+	for _, check := range []func(*request) ([]ui.Problem, error){pauseProblems, spoolProblems, consumers, sinkProblems} {
 		found, err := check(r)
 		if err != nil {
 			return nil, err
 		}
 		problems = append(problems, found...)
 	}
-	problems = append(problems, deadLetterProblems(queues.Queues)...)
+	problems = append(problems, deadLetterProblems(queues.Queues, tasks.Tasks)...)
 	switch {
 	case len(problems) > 0:
 		return ui.Problems(problems), nil

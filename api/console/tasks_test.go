@@ -171,3 +171,24 @@ func TestLinkOfACauseHasOnlyItsJobs(t *testing.T) {
 	require.Equal(t, []int{3, 2, 1}, counts)
 	require.Contains(t, s.get("/api/v1/jobs/search?queue=mail&state=pending&signature=x").text(), "applies only to retrying jobs")
 }
+
+func TestOverviewNamesTheWorstTaskAndShowsItOnce(t *testing.T) {
+	s := newSite(t)
+	for task, jobs := range map[string]int{"alerts": 6, "emails": 9, "texts": 7} {
+		s.defineTask(task)
+		for range jobs {
+			s.enqueue(task, object{"payload": 1}, object{"payload": 2})
+			s.lease(task).ack(object{"status": "failed", "error": task + " refused", "retryAfterSeconds": 3600})
+			s.lease(task).ack(object{"status": "dlq", "error": task + " refused"})
+		}
+	}
+	s.callWith(http.MethodPut, "workers/0199c2f4-6d1e-7b3a-9c55-2f1f4e6a8b70", object{"name": "mailer", "schedules": []object{}, "tasks": []object{
+		{"queue": "alerts", "definition": object{}, "running": 0}, {"queue": "emails", "definition": object{}, "running": 0}, {"queue": "texts", "definition": object{}, "running": 0}}})
+	s.sql(`UPDATE queen.workers SET reported_at = now() + '1 day'`)
+	s.defineTask("reports")
+	s.enqueue("reports", object{"payload": 1})
+	s.lease("reports").ack(object{"status": "dlq"})
+	s.call("stats/refresh", object{})
+	require.Regexp(t, `^Failing Task emails emails refused 18 jobs Failing 2 tasks texts 14 alerts 12 26 jobs Dead letters Task reports 1 job$`,
+		s.text("./?panel=problems"))
+}
