@@ -26,7 +26,7 @@ type bulkAction struct {
 type stepResult struct {
 	counts []resultCount
 	next   string
-	reason string // why a dead letter was kept
+	reason string // why it has left something out
 }
 
 type resultCount struct {
@@ -91,7 +91,7 @@ func (a bulkAction) progress(form url.Values, step stepResult) (progress ui.Prog
 	canceling, _ := parseInt("Canceling", form.Get("Canceling"))
 	body := []ui.Node{
 		ui.If(canceling > 0, ui.Notice(ui.Neutral, stillCanceling(canceling))),
-		ui.If(reason != "", ui.Notice(ui.Warning, "Some dead letters were kept: "+reason)),
+		ui.If(reason != "", ui.Notice(ui.Warning, "Some "+a.noun+"s were left out: "+dialogWords.Replace(reason))),
 		ui.If(form.Has("interrupted"), ui.Notice(ui.Neutral, "The result of a step was lost, so these counts may be too low.")),
 		ui.Figures(figures...), ui.Footer(note),
 	}

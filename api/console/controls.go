@@ -56,12 +56,12 @@ func pauseQueue(r *request) (outcome, error) {
 	if err != nil {
 		return outcome{}, err
 	}
-	route, summary := "resources/queues/%s/resume", "Resumed queue "
+	route, summary := "resources/queues/%s/resume", "Resumed "
 	if paused {
-		route, summary = "resources/queues/%s/pause", "Paused queue "
+		route, summary = "resources/queues/%s/pause", "Paused "
 	}
 	result, err := call[wire.QueuePause](r, http.MethodPost, apiPath(route, r.queue()), nil)
-	summary += ui.DisplayName(r.queue()) + "."
+	summary += r.kind() + " " + ui.DisplayName(r.queue()) + "."
 	if n := len(result.PausedGroups); n > 0 && !paused {
 		summary += " Still paused separately: " + ui.Plural(n, "group") + "."
 	}

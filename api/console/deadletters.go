@@ -142,13 +142,17 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 	original := func(offset int64) ui.Node { return ui.Link(messageURL(letter.PartitionID, offset), offsetText(offset)) }
 	task, err := findTask(r, letter.Queue)
 	record, ofTask := letterRecord(letter), task != nil
+	idLabel := "Transaction id"
+	if ofTask {
+		idLabel = "Id"
+	}
 	return recordDetails(record,
-		ui.Labeled("Transaction id", ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
+		ui.Labeled(idLabel, ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ownerFact(letter.Queue, ofTask),
 		ui.Labeled("Group", ui.Unless(ofTask && wire.IsInternalGroup(letter.ConsumerGroup), groupLink(letter.Queue, letter.ConsumerGroup))),
-		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
+		ui.Labeled(keyLabel(ofTask), ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),
 		ui.Labeled("Failed", ui.Time(letter.FailedAt)),
-		ui.Labeled("Offset", ui.Unless(ofTask, ui.Optional(letter.Offset, original))), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Key", record),
+		ui.Labeled("Offset", ui.Unless(ofTask, ui.Optional(letter.Offset, original))), ui.Labeled("Retries", ui.Count(letter.RetryCount)), keyFact("Message key", record),
 		ui.Labeled("Job", ui.Unless(!ofTask || letter.Offset == nil, letterJobLinks(r, letter, ofTask))),
 	), err
 }

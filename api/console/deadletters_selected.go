@@ -85,19 +85,31 @@ func replayDialog(r *request) (ui.Dialog, error) {
 	if err != nil {
 		return ui.Dialog{}, err
 	}
+	if r.queue() == "" && len(ids) == 1 { // the page of a dead letter does not name its queue, which chooses the words
+		letter, _ := get[wire.DeadLetter](r, apiPath("dlq/%s", ids[0]), nil) // redriveWarnings reports a failure
+		r.query.Set("queue", letter.Queue)
+	}
 	warnings, err := redriveWarnings(r, ids...)
 	var commands []string
 	for _, id := range ids {
 		commands = append(commands, command("dlq replay", []string{id}))
 	}
 	return ui.Dialog{
-		Title: "Redrive " + ui.Plural(len(ids), "dead letter"), Submit: "Redrive",
+		Title: "Redrive " + ui.Plural(len(ids), r.letterNoun()), Submit: "Redrive",
 		Body: ui.Join(warnings, recipientsField(r)), Command: strings.Join(commands, "\n"),
 	}, err
 }
 
+// letterNoun returns what the user calls the dead letters that are redriven.
+func (r *request) letterNoun() string {
+	if r.isOnlyTask() {
+		return "job"
+	}
+	return "dead letter"
+}
+
 func replaySelected(r *request) (outcome, error) {
-	return applyToSelection(r, "Moved", func(id string) error { return replayLetter(r, id) })
+	return applyToSelection(r, "Redrove", r.letterNoun(), func(id string) error { return replayLetter(r, id) })
 }
 
 func replayLetter(r *request, id string) error {
@@ -116,24 +128,24 @@ func deleteSelectedDialog(r *request) (ui.Dialog, error) {
 }
 
 func deleteSelected(r *request) (outcome, error) {
-	return applyToSelection(r, "Deleted", func(id string) error {
+	return applyToSelection(r, "Deleted", "dead letter", func(id string) error {
 		_, err := call[wire.PurgeResponse](r, http.MethodDelete, apiPath("dlq/%s", id), nil)
 		return err
 	})
 }
 
 // applyToSelection stops at the first failure. It skips dead letters that are gone, so it can be repeated.
-func applyToSelection(r *request, verb string, apply func(id string) error) (result outcome, err error) {
+func applyToSelection(r *request, verb, noun string, apply func(id string) error) (result outcome, err error) {
 	ids, err := selection(r)
 	done := 0
 	for _, id := range ids {
 		if err := apply(id); err == nil {
 			done++
 		} else if statusOf(err) != http.StatusNotFound {
-			return result, fmt.Errorf("%s %d of %d. Dead letter %s failed: %w", verb, done, len(ids), id, err)
+			return result, fmt.Errorf("%s %d of %s. The next one, %s, failed: %w", verb, done, ui.Plural(len(ids), noun), id, err)
 		}
 	}
-	result.summary = verb + " " + ui.Plural(done, "dead letter") + "."
+	result.summary = verb + " " + ui.Plural(done, noun) + "."
 	if done < len(ids) {
 		result.summary += fmt.Sprintf(" %d no longer existed.", len(ids)-done)
 	}

@@ -28,7 +28,7 @@ func TestEnqueueObeysTheRulesOfTheTask(t *testing.T) {
 
 	const payload = `{"n":  9007199254740993, "s": "<b>"}`
 	job := s.after(s.submit(open(), "payload", payload, "partition", "a", "uniqueKey", "u", "transactionId", "first"))
-	require.Regexp(t, "Pending .*Must start by .*Id first Partition a", job.text())
+	require.Regexp(t, "Pending .*Must start by .*Id first Key a", job.text())
 	require.Equal(t, payload, s.follow(job, "Download").Body.String())
 	require.Contains(t, s.after(s.submit(open(), "payload", "2", "partition", "a", "uniqueKey", "u")).text(), "Id first")
 	require.Contains(t, s.log.String(), "has the same unique key")

@@ -31,10 +31,10 @@ func (fields filterFields) labels() labels {
 func (r *request) labels() labels {
 	all := maps.Clone(commonLabels)
 	switch {
-	case r.name == "enqueue" || r.name == "create-schedule" && r.query.Get("kind") == "task":
+	case r.name == "enqueue" || r.name == "fire-schedule" && r.kind() == "task" || r.name == "create-schedule" && r.query.Get("kind") == "task":
 		maps.Copy(all, jobLabels)
 	case r.name == "jobs" || strings.HasSuffix(r.name, "-jobs"):
-		maps.Copy(all, jobFilters.labels())
+		maps.Copy(all, r.jobFilters().labels())
 	case r.name == "dead-letters" || r.name == "redrive" || r.name == "purge":
 		maps.Copy(all, deadLetterFilters.labels())
 	case r.name == "seek":
@@ -75,6 +75,19 @@ var rewordings = []struct {
 	{regexp.MustCompile(`^Unknown API key$`), "This API key does not exist, or has been revoked"},
 }
 
+// dialogWords replaces the options of the API and of the command line with the controls of the console.
+var dialogWords = strings.NewReplacer(
+	"redrive it alone or use includeCaught (--include-caught)", "choose “Redrive them too”",
+	"redrive it with fromStep (--from-step), from the first step", "select “Rewind”, and repeat it from the first step",
+	"redrive it with fromStep (--from-step)", "select “Rewind”",
+	"redrive it with allGroups (all_groups, --all-groups, or in SQL p_only_group => false)", "choose “Every group”",
+	"redrive it from an earlier step", "rewind it to an earlier step",
+	"its task has one_run_per, and its key", "its task runs only the newest job of a key, and its key",
+	"uniqueKey", "unique key", "transactionId", "id", "fromStep", "“Repeat from”")
+
+// jobWords replaces the words of the log with those of tasks.
+var jobWords = strings.NewReplacer("a partition", "a key", "its partition", "its key", "the partition", "the key")
+
 // horizonError matches the refusal of a delay that is too long.
 var horizonError = regexp.MustCompile(`^(delayMs|deliverAt) must be at most (\d+)`)
 
@@ -90,8 +103,8 @@ func (r *request) sentence(err error) string {
 	}
 	words := r.labels()
 	field, rest, _ := strings.Cut(text, " ")
-	if words["partition"] == "key" {
-		rest = strings.NewReplacer("a partition", "a key", "its partition", "its key").Replace(rest)
+	if rest = dialogWords.Replace(rest); words["partition"] == "key" {
+		rest = jobWords.Replace(rest)
 	}
 	subject := cmp.Or(words[field], field)
 	isOption := subject == field && (field != strings.ToLower(field) || r.query.Has(wasPrefix+field)) // it keeps its spelling

@@ -85,3 +85,24 @@ func TestFiltersTakeWordsAndPaths(t *testing.T) {
 		require.Contains(t, s.get("cancel-jobs?queue=mail&from="+url.QueryEscape(text)).text(), "must be a time", text)
 	}
 }
+
+func TestActionsOnATaskUseItsWords(t *testing.T) {
+	s := newSite(t)
+	parent, _ := s.start("orders")
+	parent.spawn("pack", 1, "", "dlq")
+	parent.journal("await", object{"kind": "child_wait", "name": "pack"})
+	parent.ack(object{"status": "completed"})
+	s.enqueue("pack", object{"payload": 1, "partition": "anna"})
+	s.lease("pack").ack(object{"status": "dlq"})
+	s.sql(`SELECT queen.set_schedule_v1('pack', 'daily', '@daily', '1')`)
+	s.call("stats/refresh", object{})
+
+	result := s.complete(s.get("redrive-jobs?queue=pack")).text()
+	require.Contains(t, result, "Some jobs were left out: its parent has continued without it; to run it anyway, choose “Redrive them too”")
+	for _, target := range []string{"replay?id=" + s.deadLetterID(), "pause-queue?queue=pack&paused=true", "fire-schedule?queue=pack&name=daily",
+		"cancel-jobs?queue=pack&partition=anna", "delete-queue?queue=pack"} {
+		dialog := s.get(target)
+		shown, _, _ := strings.Cut(dialog.text(), "From the command line")
+		require.NotRegexp(t, `(?i)\bqueue|partition|message|dead letter\b`, shown+s.ok(actionCase{}.confirm(s, dialog)).result(), target)
+	}
+}

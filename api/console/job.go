@@ -156,7 +156,7 @@ func jobDetails(r *request, j wire.Job) (ui.Node, error) {
 	return ui.Join(ui.Toolbar(state, content, jobButtons(r, j, ofTask, r.scope(jobParameters...))), whyWaiting(j, ofTask), jobTimeline(j), ui.Facts(
 		ownerFact(j.Queue, ofTask), ui.Labeled("Id", ui.Code(j.TransactionID)),
 		ui.Labeled("Waits for", awaited(j)), ui.Labeled("Parent", parentLink(j)),
-		ui.Labeled("Partition", ui.Unless(ofTask && wire.IsInternalPartition(j.Partition), ui.Name(j.Partition))),
+		ui.Labeled(keyLabel(ofTask), ui.Unless(ofTask && wire.IsInternalPartition(j.Partition), ui.Name(j.Partition))),
 		ui.Labeled("Group", ui.Unless(group == "" || ofTask && wire.IsInternalGroup(group), ui.Link(link("jobs", "queue", j.Queue, "group", group), ui.Name(groupLabel(group))))),
 		ui.Labeled("Worker", ui.Unless(j.Worker == nil, jobWorker(j))), ui.Labeled("Duration", jobDuration(j)),
 	), ui.If(orZero(j.Details).HasJournal, ui.Reveal(journalPanel))), err

@@ -61,13 +61,30 @@ func jobQuery(r *request) (url.Values, error) {
 	return query, resolveTimes(query, "from", "to")
 }
 
+// listsTasks reports whether the filter in the URL has the jobs of tasks, and not the messages of a log.
+func (r *request) listsTasks() bool { return r.queue() == "" || r.kind() == "task" }
+
+// jobFilters returns the filters with the labels that fit the URL.
+func (r *request) jobFilters() filterFields {
+	fields := slices.Clone(jobFilters)
+	for i, f := range fields {
+		switch {
+		case f.name == "partition":
+			fields[i].label = keyLabel(r.listsTasks())
+		case f.name == "queue" && r.listsTasks() && r.query.Get("task") == "": // with a Django task, it is that task's queue
+			fields[i].label = "Task"
+		}
+	}
+	return fields
+}
+
 func (r *request) jobState() string { return r.query.Get("state") }
 
 func jobStateLabel(state string) string { return capitalize(strings.ReplaceAll(state, "_", " ")) }
 
 func jobsPage(r *request) (ui.Heading, []panel) {
 	var fields []ui.Node
-	for _, f := range jobFilters {
+	for _, f := range r.jobFilters() {
 		if slices.Contains(typedJobFilters, f.name) || slices.Contains(linkedJobFilters, f.name) && r.query.Get(f.name) != "" {
 			fields = append(fields, r.field(f.name, f.label, f.placeholder))
 		}

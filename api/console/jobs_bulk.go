@@ -179,7 +179,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 	if v.name == "cancel" || query.Has("step") {
 		children = canceledChildren(r, preview.Children)
 	}
-	facts, flags := jobFilters.describe(query)
+	facts, flags := r.jobFilters().describe(query)
 	if jobStepRequest(query).ExcludePostponed {
 		flags = append(flags, "--exclude-postponed")
 	}
@@ -201,7 +201,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		Title:  capitalize(v.name) + " " + atLeast(partial) + affected(preview.Matched, preview.Unaffected, "job"),
 		Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, with(query, "before", preview.Before)),
 		Command: command("job "+v.name, nil, append(flags, "--yes")...),
-		Body: ui.Join(ui.Facts(facts...), previewTable(preview.Queues),
+		Body: ui.Join(ui.Facts(facts...), previewTable(r, preview.Queues),
 			ui.If(partial, ui.Join(ui.Hidden("partial", "true"),
 				ui.Notice(ui.Warning, "There was no time to examine all jobs. Every match is affected, even if it is not counted here."))),
 			ui.Notice(v.tone, effect+" Jobs that arrive later are left alone."), paragraphs(preview.Notes),
@@ -239,8 +239,12 @@ func affected(matches, leftOut int64, noun string) string {
 	return humanize.Comma(matches-leftOut) + " of " + ui.Plural(matches, noun)
 }
 
-func previewTable(counts []wire.JobStateCount) ui.Node {
-	table := ui.NewTable("Matching jobs", ui.Col("Queue"), ui.Col("State"), ui.Num("Jobs"))
+func previewTable(r *request, counts []wire.JobStateCount) ui.Node {
+	owner := "Task"
+	if len(counts) > 0 && taskGroupOf(r, counts[0].Queue) == "" {
+		owner = "Queue"
+	}
+	table := ui.NewTable("Matching jobs", ui.Col(owner), ui.Col("State"), ui.Num("Jobs"))
 	var others int64
 	for i, c := range counts {
 		if i < maxPreviewRows {

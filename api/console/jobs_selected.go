@@ -102,7 +102,7 @@ func (v jobVerb) selectionDialog(r *request) (ui.Dialog, error) {
 	}
 	warnings, err := redriveWarnings(r, letters...)
 	return ui.Dialog{Title: capitalize(v.name) + " " + ui.Plural(len(query["id"]), "job"), Submit: v.submit, Danger: v.tone == ui.Danger, URL: withQuery(r.name, query),
-		Body: ui.Join(previewTable(largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children), warnings, leftOut,
+		Body: ui.Join(previewTable(r, largestFirst(counts)), ui.Notice(v.tone, v.effect), canceledChildren(r, children), warnings, leftOut,
 			ui.If(others > 0, ui.Paragraph("This leaves out "+ui.Plural(others, "selected job")+" in another state.")))}, err
 }
 

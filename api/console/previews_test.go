@@ -274,7 +274,7 @@ func TestSelectionLeavesOutDeadLettersThatAreGone(t *testing.T) {
 	var ids string
 	require.NoError(t, s.db.Pool.QueryRow(t.Context(), `SELECT string_agg('&id=' || id, '') FROM queen.log_dlq`).Scan(&ids))
 	s.sql(`SELECT queen.delete_dead_letter_v1((SELECT id FROM queen.log_dlq LIMIT 1))`)
-	require.Contains(t, s.text("replay?queue=mail"+ids), "Redrive 2 dead letters")
+	require.Contains(t, s.text("replay?queue=mail"+ids), "Redrive 2 jobs")
 	dialog := s.get("delete-dead-letters?" + ids)
 	require.Contains(t, dialog.text(), "Delete 2 dead letters")
 	require.Contains(t, s.ok(s.submit(dialog, "confirm", "delete")).Header().Get("Set-Cookie"), "Deleted+2+dead")

@@ -51,7 +51,7 @@ func deleteQueueDialog(r *request) (ui.Dialog, error) {
 		figures = append(figures, ui.Labeled("Groups", ui.Count(q.Groups)))
 	}
 	return ui.Dialog{
-		Title: "Delete queue " + ui.DisplayName(r.queue()), Submit: "Delete queue", Danger: true,
+		Title: "Delete " + r.kind() + " " + ui.DisplayName(r.queue()), Submit: "Delete " + r.kind(), Danger: true,
 		Command: command("queue delete", []string{r.queue()}, "--yes"),
 		Body: ui.Join(ui.Notice(ui.Danger, effect), ui.Figures(figures...),
 			ui.If(q.Approximate, ui.Paragraph(tooLargeToCount)),
@@ -89,6 +89,7 @@ func declareQueueLosses(r *request, q wire.QueueDeletionPreview) error {
 const tooLargeToCount = "The queue is too large to count, so these numbers are from the last statistics refresh."
 
 func deleteQueue(r *request) (outcome, error) {
+	kind := r.kind()
 	result, err := call[wire.DeleteQueueResponse](r, http.MethodDelete, apiPath("resources/queues/%s", r.queue()), nil)
-	return outcome{summary: cmp.Or(result.Message, "Deleted queue "+ui.DisplayName(r.queue())+"."), location: "queues"}, err
+	return outcome{summary: cmp.Or(result.Message, "Deleted "+kind+" "+ui.DisplayName(r.queue())+"."), location: kind + "s"}, err
 }

@@ -99,7 +99,7 @@ func queueHeading(r *request) ui.Heading {
 	heading := ui.Heading{
 		Title: ui.DisplayName(r.queue()), Parents: []ui.NavLink{{Label: "Queues", URL: "queues"}},
 		Tabs:    slices.Concat([]ui.NavLink{{Label: "Summary", URL: "queue"}}, jobTabs, queueTabs),
-		Buttons: []ui.Node{r.button(ui.Danger, "Delete queue", "delete-queue", r.scope("queue")), add},
+		Buttons: []ui.Node{r.button(ui.Danger, "Delete "+r.kind(), "delete-queue", r.scope("queue")), add},
 	}
 	if r.task() != nil {
 		heading.Tabs = slices.Concat([]ui.NavLink{{Label: "Summary", URL: "task"}}, jobTabs, []ui.NavLink{{Label: "Queue", URL: "queue"}})

@@ -13,7 +13,7 @@ func scheduleDialog(r *request, verb, submit, effect string, flags ...string) (u
 	return ui.Dialog{
 		Title: submit + " " + r.scheduleName(), Submit: submit,
 		Command: command("schedule "+verb, []string{s.Queue, s.Name}, flags...),
-		Body:    ui.Join(ui.Facts(ui.Labeled("Queue", ui.Name(s.Queue)), ui.Labeled("Expression", ui.Code(s.Cron))), ui.Paragraph(effect)),
+		Body:    ui.Join(ui.Facts(ui.Labeled(capitalize(r.kind()), ui.Name(s.Queue)), ui.Labeled("Expression", ui.Code(s.Cron))), ui.Paragraph(effect)),
 	}, err
 }
 

@@ -21,7 +21,7 @@ func schedulesPage(r *request) (ui.Heading, []panel) {
 
 func loadSchedules(r *request) (ui.Node, error) {
 	page, err := get[wire.SchedulePage](r, "schedules", r.listQuery("queue"))
-	table := ui.NewTable("Schedules", ui.Col("Name"), ui.Col("Queue"), ui.Col("Expression"), ui.Col("State"), ui.Col("Next"), ui.Actions())
+	table := ui.NewTable("Schedules", ui.Col("Name"), ui.Col("Task or queue"), ui.Col("Expression"), ui.Col("State"), ui.Col("Next"), ui.Actions())
 	for _, s := range page.Schedules {
 		next := ui.Muted("None")
 		if len(s.Next) > 0 {
@@ -30,7 +30,7 @@ func loadSchedules(r *request) (ui.Node, error) {
 		table.Add(s.Queue+"\n"+s.Name, ui.Link(scheduleLink(s), idExcerpt(scheduleName(s.Queue, s.Name))), ui.Name(s.Queue),
 			ui.Described(ui.Code(wire.Clip(s.Cron, excerptBytes)), s.Timezone), scheduleState(s), next, pauseScheduleButton(r, s))
 	}
-	empty := ui.Empty("No schedules", "A schedule pushes a message at the times of a cron expression.")
+	empty := ui.Empty("No schedules", "A schedule enqueues a job or pushes a message at the times of a cron expression.")
 	return ui.Join(table.Or(r.emptyList(empty)), r.pager("", page.Next)), err
 }
 
@@ -96,7 +96,7 @@ func schedulePage(r *request) (ui.Heading, []panel) {
 var catchUpChoices = []ui.Choice{{Value: "latest", Label: "Fire the latest"}, {Value: "all", Label: "Fire all, up to 1,000"}, {Value: "none", Label: "Fire none"}}
 
 func scheduleDetails(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
-	catchUp := s.CatchUp
+	catchUp, ofTask := s.CatchUp, r.kind() == "task"
 	if i := slices.IndexFunc(catchUpChoices, func(c ui.Choice) bool { return c.Value == catchUp }); i >= 0 {
 		catchUp = catchUpChoices[i].Label
 	}
@@ -104,7 +104,7 @@ func scheduleDetails(r *request, s wire.PeriodicSchedule) (ui.Node, error) {
 		ui.Labeled("Expression", ui.Code(s.Cron)), ui.Labeled("Time zone", ui.Text(s.Timezone)),
 		ui.Labeled("State", scheduleState(s)), ui.Labeled("Missed times", ui.Text(catchUp)),
 		ui.Labeled("Last fired", ui.Optional(s.LastFiredAt, ui.Time)), ui.Labeled("Last missed", ui.Optional(s.LastMissedAt, ui.Time)),
-		ui.Labeled("Partition", ui.Name(s.Partition)), ui.Labeled("Changed", ui.Time(s.UpdatedAt)),
+		ui.Labeled(keyLabel(ofTask), ui.Unless(ofTask && wire.IsInternalPartition(s.Partition), ui.Name(s.Partition))), ui.Labeled("Changed", ui.Time(s.UpdatedAt)),
 		ui.Labeled("Producer", ui.Optional(s.ProducerSub, ui.Name)),
 	)
 	var warnings []ui.Node

@@ -86,7 +86,7 @@ func (r *request) isSubmitted() bool { return r.Method == http.MethodPost }
 // therefore no change.
 func queueIdentity(r *request, name string) ([]trait, error) {
 	q, err := queueStats(r, name)
-	id, what := "queue "+name, "queue "+ui.DisplayName(name)
+	id, what := "queue "+name, ui.DisplayName(name) // it may have been a task
 	switch {
 	case statusOf(err) != http.StatusNotFound:
 		return []trait{{id, q.CreatedAt, what + " was deleted and created again"}}, err
@@ -108,7 +108,7 @@ func queueSubject(r *request) ([]trait, error) {
 
 func queuePauseSubject(r *request) ([]trait, error) {
 	q, err := r.findOwnQueue()
-	return []trait{{"pause", q.PausedAt, "the queue was paused or resumed"}}, err
+	return []trait{{"pause", q.PausedAt, "the " + r.kind() + " was paused or resumed"}}, err
 }
 
 // optionsSubject has all options, because the effect of one depends on others.

@@ -62,6 +62,22 @@ func (r *request) isOnlyTask() bool {
 	return err == nil && q.Groups <= 1
 }
 
+// kind returns what the user calls the queue in the URL.
+func (r *request) kind() string {
+	if r.fixedGroup() != "" {
+		return "task"
+	}
+	return "queue"
+}
+
+// keyLabel returns what the user calls a partition.
+func keyLabel(ofTask bool) string {
+	if ofTask {
+		return "Key"
+	}
+	return "Partition"
+}
+
 func taskURL(queue string) string { return link("task", "queue", queue) }
 
 func taskLink(queue string) ui.Node { return ui.Link(taskURL(queue), ui.Name(queue)) }

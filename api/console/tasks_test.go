@@ -58,7 +58,7 @@ func TestTheGroupOfATaskCannotBeMovedOrDeleted(t *testing.T) {
 		require.Contains(t, s.text("group?queue=emails&group=audit"+panel), "Seek")
 		require.NotRegexp(t, "Seek|Skip |Delete group", strings.Replace(s.text("group?queue=emails&group=__QUEUE_MODE__"+panel), "Skip to", "", 1), panel)
 	}
-	require.Contains(t, s.follow(s.get("queue?queue=emails"), "Delete queue").text(), "Delayed jobs 1 Schedules 0")
+	require.Contains(t, s.follow(s.get("queue?queue=emails"), "Delete task").text(), "Delayed jobs 1 Schedules 0")
 }
 
 func TestJobsThatEndWithoutARunAreShown(t *testing.T) {

@@ -76,7 +76,7 @@ test('a selection survives refresh, and a purge can be stopped and continued', a
   await page.clock.runFor(5000);
   await button(page, 'Redrive selected').click();
   await button(dialog, 'Redrive').click();
-  await expect(page.getByRole('status')).toHaveText('Moved 2 dead letters.');
+  await expect(page.getByRole('status')).toHaveText('Redrove 2 dead letters.');
 
   await button(page, 'Purge all matches').click();
   await dialog.getByLabel('Rate limit').fill('4');
@@ -109,7 +109,7 @@ test('all dead letters of a page can be selected, and a redrive continues on oth
   await expect(all).toBeChecked({ indeterminate: true });
   await button(page, 'Redrive selected').click();
   await button(dialog, 'Redrive').click();
-  await expect(page.getByRole('status')).toHaveText('Moved 49 dead letters.');
+  await expect(page.getByRole('status')).toHaveText('Redrove 49 dead letters.');
 
   await button(page, 'Redrive all matches').click();
   await dialog.getByLabel('Rate limit').fill('4');

@@ -23,7 +23,7 @@ for (const width of [1280, 360]) {
     await server.ack('billing', await server.pop('orders', 'billing', 'batch=1'), 'dlq');
     await server.api('timers', { operations: [{ op: 'schedule', queue: 'orders', timerKey: 'reminder', delayMs: 3_600_000, payload: btoa('1') }] });
 
-    await open('queue?queue=parcels', 'Delete queue');
+    await open('queue?queue=parcels', 'Delete task');
     await shows('task', /Stored jobs\s*5\s*Unfinished\s*1\s*Delayed jobs\s*1/);
     await open('queue?queue=orders', 'Delete queue');
     await shows('log', /Messages\s*3.*1 timer and 0 schedules stay/);
