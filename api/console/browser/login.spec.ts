@@ -1,6 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { expect } from '@playwright/test';
-import { button, test } from './fixtures.js';
+import { button, loaded, screenshot, test } from './fixtures.js';
 
 const secret = 'a secret of at least thirty-two bytes';
 
@@ -38,4 +38,28 @@ test('log in with a JSON web token, which sets the user and the role', async ({ 
   await page.keyboard.press('Enter');
   await expect(page.getByRole('status')).toHaveText('Created queue orders.');
   await expect(page.locator('footer')).toContainText('on-call');
+});
+
+test.describe(() => {
+  test.use({ settings: { REGENT_API_KEYS: 'true' } });
+
+  test('a login to another tenant ends the open dialogs and pages', async ({ page, context, server }) => {
+    const other = 'b0000000-0000-4000-8000-000000000001';
+    const logIn = async (flags: string) => {
+      const { key } = JSON.parse(server.shell(`regent key create ${flags} --role admin --dsn "$(cat data/dsn)"`)) as { key: string };
+      await context.request.post('login', { form: { token: key } });
+    };
+    const dialog = page.getByRole('dialog');
+    await logIn('first');
+    await page.goto('queues');
+    await loaded(page);
+    await button(page, 'Create queue').click();
+    await dialog.getByLabel(/^Name/).fill('orders');
+    await logIn(`second --tenant ${other}`);
+    await button(dialog, 'Create').click();
+    await expect(dialog).toContainText('belongs to another tenant');
+    await screenshot(page, 'other-tenant');
+    await button(dialog, 'Cancel').click();
+    await expect(page.locator('footer').last()).toContainText('second');
+  });
 });

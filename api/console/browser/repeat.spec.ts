@@ -57,6 +57,49 @@ for (const [device, viewport] of Object.entries(devices)) {
     await screenshot(page, `damaged-${device}`);
   });
 
+  test(`an edited form, a later dead letter and a rerun on a ${device}`, async ({ page, server }) => {
+    await page.setViewportSize(viewport);
+    const dialog = page.getByRole('dialog');
+    const open = async (path: string, label: string) => {
+      await page.goto(path);
+      await loaded(page);
+      await button(page, label).click();
+      await expect(dialog).toBeVisible();
+    };
+    await server.api('kv', [{ op: 'put', ns: 'settings', key: 'color', value: 'blue', forever: true }]);
+    await open('key?namespace=settings&key=color', 'Edit value');
+    await dialog.getByLabel(/^Value/).fill('"green"');
+    await loseResponse(page, 'edit-key');
+    await button(dialog, 'Save').click();
+    await expect(dialog).toContainText('The server did not respond.');
+    await dialog.getByLabel(/^Value/).fill('"red"');
+    await button(dialog, 'Save').click();
+    await expect(dialog).toContainText('Your latest entries were not applied');
+    await screenshot(page, `edited-${device}`);
+
+    await server.push('orders', [{ payload: {} }]);
+    await server.pop('orders', 'audit');
+    await open('queue?queue=orders', 'Delete queue');
+    await server.drain('orders', 'billing', 'dlq');
+    await dialog.getByLabel('to confirm').fill('orders');
+    await button(dialog, 'Delete queue').click();
+    await expect(dialog).toContainText('Nothing was changed, because further dead letters arrived');
+    await screenshot(page, `grown-${device}`);
+
+    await server.api('resources/queues/mail/definition', {});
+    await server.api('jobs', { queue: 'mail', jobs: [{ payload: { kind: 'newsletter' } }] });
+    await server.drain('mail', '__QUEUE_MODE__');
+    await page.goto('jobs?state=completed&match=kind%3Dnewsletter&from=5+minutes+ago');
+    await loaded(page);
+    await page.locator('tbody [type="checkbox"]').check();
+    await screenshot(page, `rerun-list-${device}`);
+    await button(page, 'Rerun selected').click();
+    await expect(dialog).toContainText('Rerun 1 job');
+    await screenshot(page, `rerun-${device}`);
+    await button(dialog, 'Rerun').click();
+    await expect(page.locator('#result')).toHaveText('Enqueued 1 job again.');
+  });
+
   test(`repeated spaces on a ${device}`, async ({ page, server }) => {
     await page.setViewportSize(viewport);
     const name = 'a  b';
