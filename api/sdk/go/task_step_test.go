@@ -378,7 +378,7 @@ func (f stepFixture) stepAfterTimeout(t *testing.T) {
 	job := start(t, f.c, task)
 	requireFailure(t, job, rest.JobDeadLetter, "has not arrived in time")
 	must(job.SendSignal(t.Context(), "go", nil))
-	redrive(t, f.c, task)
+	must(job.Redrive(t.Context(), regent.JobRedriveOptions{})) // a redrive by filters would leave it
 	requireFailure(t, job, rest.JobDeadLetter, "later steps have run, so a redrive needs FromStep")
 }
 

@@ -10,12 +10,11 @@ const (
 )
 
 // hasExpiredJob reports whether a message from i to before end has expired while it waited in the worker. The
-// worker only releases it, and the server decides. The jobs of a task expire only in its own group.
+// worker only releases it, and the server decides.
 func (l *lease) hasExpiredJob(i, end int) bool {
 	for ; i < end; i++ {
 		m := &l.messages[i]
-		inTaskGroup := m.ConsumerGroup == queueMode || m.ConsumerGroup == conflatingGroup
-		if m.Headers == nil || !inTaskGroup || orZero(m.HasJournal) || time.Since(l.received) < expiryWait {
+		if m.Headers == nil || orZero(m.HasJournal) || time.Since(l.received) < expiryWait {
 			continue
 		}
 		if expiresAt, err := time.Parse(time.RFC3339, (*m.Headers)[expiresHeader]); err == nil && time.Now().After(expiresAt) {

@@ -62,6 +62,10 @@ var leaseAgeScenarios = []scenario{
 	}},
 	{name: "expiry: a delivery that arrives after its lease does not count as the start of a job that can expire", task: orderedTask, run: func(f *fixture) {
 		f.pushed++
+		if f.task == "" { // the enqueue would make the queue a task, whose jobs do not expire for a handler's group
+			f.configure(`{}`)
+			f.update(`UPDATE queen.queues SET kind = 'log' WHERE name = 'q'`)
+		}
 		f.exec(`SELECT queen.enqueue_v1('q', '{"n":1,"do":"ok"}', 'a', p_expires_at => now() + '1 hour')`)
 		delayed, resume := context.WithCancel(f.Context())
 		f.onRequest(func(w http.ResponseWriter, r *request) bool {

@@ -19,9 +19,6 @@ from ._lease_age import Instant
 _MAX_ERROR_LENGTH = 4000
 _MAX_STACK_LENGTH = 16_000
 
-# The jobs of a task expire only in its own group, which is one of these.
-_TASK_GROUPS = "__QUEUE_MODE__", "tasks"
-
 # The server decides whether a job has expired. With a fast clock, a worker would otherwise refuse a fresh one for ever.
 _EXPIRY_MARGIN = 0.1
 
@@ -131,8 +128,7 @@ class Lease:
     def has_expired(self, start: int, end: int) -> bool:
         """Report whether a job from start to before end seems to have expired while it waited in this worker."""
         for m in self.messages[start:end]:
-            text = m["headers"].get("regent-expires-at") if "headers" in m else None
-            if text and m["consumerGroup"] in _TASK_GROUPS:
+            if "headers" in m and (text := m["headers"].get("regent-expires-at")):
                 with contextlib.suppress(ValueError, TypeError):
                     if not m.get("hasJournal") and datetime.fromisoformat(text).timestamp() <= time.time():
                         return time.monotonic() - self._received >= _EXPIRY_MARGIN

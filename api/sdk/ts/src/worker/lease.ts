@@ -141,12 +141,10 @@ export class Lease {
 
   /**
    * Reports whether message i seems to have expired while it waited in this worker, so that the database must decide again. One
-   * that has just arrived has not, or a worker whose clock is ahead would release it again and again. The jobs of a task expire only
-   * in its own group.
+   * that has just arrived has not, or a worker whose clock is ahead would release it again and again.
    */
   hasExpired(i: number): boolean {
-    const { consumerGroup, headers } = this.messages[i];
-    const expiresAt = consumerGroup === '__QUEUE_MODE__' || consumerGroup === 'tasks' ? headers?.['regent-expires-at'] : undefined;
+    const expiresAt = this.messages[i].headers?.['regent-expires-at'];
     return expiresAt !== undefined && !this.messages[i].hasJournal && performance.now() - this.received >= 100 && Date.parse(expiresAt) <= Date.now();
   }
 
