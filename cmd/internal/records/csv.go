@@ -31,6 +31,8 @@ type csvReader struct {
 	headerLine int64
 	line       int64 // of the last row
 	guessed    bool  // the delimiter was detected
+	confirmed  bool  // the caller has named the format
+	hasRows    bool  // a row has followed the header
 }
 
 func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
@@ -39,7 +41,7 @@ func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
 	}
 	declared := declaredDelimiter(h)
 	delimiter := cmp.Or(o.Delimiter, declared)
-	c = &csvReader{guessed: delimiter == 0}
+	c = &csvReader{guessed: delimiter == 0, confirmed: o.Format == CSV}
 	if c.guessed {
 		if delimiter, err = detectDelimiter(h); err != nil {
 			return nil, err
@@ -65,7 +67,7 @@ func newCSVReader(h *lookahead, o Options) (c *csvReader, err error) {
 		return nil, err
 	}
 	c.headerLine = c.line
-	if reason := c.checkHeader(o.Format == CSV); reason != "" {
+	if reason := c.checkHeader(); reason != "" {
 		return nil, &Error{Line: c.line, Reason: reason, Fatal: true}
 	}
 	c.names, c.titleAt = distinctNames(c.header), indexColumns(c.header)
@@ -97,7 +99,7 @@ func distinctNames(header []string) []string {
 }
 
 // checkHeader trims the column names and returns what is wrong with them, if anything.
-func (c *csvReader) checkHeader(confirmed bool) string {
+func (c *csvReader) checkHeader() string {
 	for i, name := range c.header {
 		name = strings.TrimSpace(name)
 		switch {
@@ -105,7 +107,7 @@ func (c *csvReader) checkHeader(confirmed bool) string {
 			return NotUTF8
 		case strings.Count(name, "\r") > strings.Count(name, "\r\n"):
 			return fmt.Sprintf("column %.60q contains a CR; save the file with LF or CRLF line ends", name)
-		case !confirmed && dataField.MatchString(name):
+		case !c.confirmed && dataField.MatchString(name):
 			return fmt.Sprintf("%.60q looks like data, not a column name; add a header row or confirm it with --format csv", name)
 		}
 		c.header[i] = name
@@ -131,13 +133,44 @@ func (c *csvReader) next() (Record, error) {
 	if err != nil || blank(fields) {
 		return rec, err
 	}
-	if rec.Data, err = c.object(c.header, c.names, fields); err != nil {
+	if rec.Data, err = c.object(c.header, c.names, fields); err == nil && !c.hasRows {
+		err = c.checkFirstRow(fields)
+	}
+	if c.hasRows = true; err != nil {
+		rec.Data = nil
 		return rec, &Error{Line: c.line, Reason: err.Error()}
 	}
 	if c.rows.extraCRs > 0 || bytes.Contains(rec.Data, []byte(`\r\n`)) {
 		rec.released = c.released(fields)
 	}
 	return rec, nil
+}
+
+// checkFirstRow refuses a row that seems to name the columns which share a name in the header, as under a merged cell.
+func (c *csvReader) checkFirstRow(fields []string) error {
+	var fills, hasGap, hasNumber bool
+	first := indexColumns(c.header)
+	for i, field := range fields[:min(len(fields), len(c.header))] {
+		field = strings.TrimSpace(field)
+		hasNumber = hasNumber || field != "" && '0' <= field[0] && field[0] <= '9'
+		switch {
+		case i <= first, c.header[i] != "" && c.header[i] != c.header[i-1]:
+		case field == "":
+			hasGap = true
+		case hasGap:
+			return nil
+		default:
+			fills = true
+		}
+	}
+	const reason = "looks like a second header row; remove it, or skip it with --skip-bad"
+	switch {
+	case fills && blank(fields[:1]): // a record would have its id or time there
+		return errors.New(reason)
+	case fills && !hasNumber && !c.confirmed:
+		return errors.New(reason + "; if it is a record, confirm that with --format csv")
+	}
+	return nil
 }
 
 // released encodes a row as release 2 did. It read CR LF inside a field as LF, and took only one CR for part of the

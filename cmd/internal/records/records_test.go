@@ -66,6 +66,7 @@ func TestFormatsInEveryEncoding(t *testing.T) {
 }
 
 func TestIrregularInput(t *testing.T) {
+	const secondHeader = "looks like a second header row; remove it, or skip it with --skip-bad"
 	csv, long := Options{Name: "a.CSV.gz"}, strings.Repeat("1", MaxSize+10_000)
 	for _, c := range []struct {
 		o          Options
@@ -100,6 +101,11 @@ func TestIrregularInput(t *testing.T) {
 		{csv, "a,a\n1,2", `{"a":"1","a_2":"2"}`},
 		{csv, "a,a,a_2,a\n1,2,3,4", `{"a":"1","a_3":"2","a_2":"3","a_4":"4"}`},
 		{Options{}, "id,Fruits?,,,Other,Other,\n1,Apple,,Fig,x,,y", `{"id":"1","Fruits?":"Apple","column4":"Fig","Other":"x","Other_2":"","column7":"y"}`},
+		{Options{Format: CSV}, "id,Fruits?,,\n,Apple,Pear,Fig\n1,x,,y", "line 2: " + secondHeader + ` | {"id":"1","Fruits?":"x","column4":"y"}`},
+		{csv, ",sales,sales\n,2025,2026\n,1,2", "line 2: " + secondHeader + ` | {"sales":"1","sales_2":"2"}`},
+		{csv, "who,contact,\nname,phone,mail", "line 2: " + secondHeader + "; if it is a record, confirm that with --format csv"},
+		{Options{Format: CSV}, "who,contact,\nann,x,y", `{"who":"ann","contact":"x","column3":"y"}`},
+		{csv, "who,Fruits?,,\nann,Apple,,Fig", `{"who":"ann","Fruits?":"Apple","column4":"Fig"}`},
 		{csv, "a;b\r1;\"x\r\ny\rz\"\r\r2;3\r", `{"a":"1","b":"x\r\ny\rz"} | {"a":"2","b":"3"}`},
 		{csv, "\"a\nb\"\r1\r2\r\n3", `{"a\nb":"1"} | {"a\nb":"2"} | line 4: not CSV: this line has an LF, but the header ends with CR alone`},
 		{csv, "a,b\r\r\n1,2\r\r\n3,\"4\r\"\r\r\n", `{"a":"1","b":"2"} | {"a":"3","b":"4\r"}`},
