@@ -1,4 +1,5 @@
-package transact
+// Package payloadkey computes the unique key that a job has unless it is given one.
+package payloadkey
 
 import (
 	"bufio"
@@ -16,9 +17,9 @@ import (
 // withoutNUL gives a string the form that it has in jsonb, which cannot hold U+0000.
 var withoutNUL = strings.NewReplacer("\x00", "\x01\x01", "\x01", "\x01\x02")
 
-// payloadKey returns the default unique key of a valid payload, which the database cannot compute once the payload is
+// Of returns the default unique key of a valid payload, which the database cannot compute once the payload is
 // encrypted. Like queen._payload_key, it hashes the text that jsonb prints, without the zeros that end a fraction.
-func payloadKey(payload string) string {
+func Of(payload string) string {
 	decoder := json.NewDecoder(strings.NewReader(payload))
 	decoder.UseNumber()
 	var value any

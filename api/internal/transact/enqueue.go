@@ -16,6 +16,7 @@ import (
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/api/internal/quota"
+	"regent.local/regent/api/payloadkey"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/connect"
@@ -137,7 +138,7 @@ func (c *Committer) jobArguments(ctx context.Context, queue ident.QueueKey, jobs
 	for i, job := range jobs {
 		args.Payloads[i] = c.keyring.For(queue.Tenant).Prepare(string(job.Payload), args.Sealed)
 		if job.Unique && job.UniqueKey == nil && args.Payloads[i] != string(job.Payload) {
-			job.UniqueKey = new(payloadKey(string(job.Payload)))
+			job.UniqueKey = new(payloadkey.Of(string(job.Payload)))
 		}
 		job.Payload = nil
 		options[i] = job

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"regent.local/regent/api/internal/codec"
+	"regent.local/regent/api/payloadkey"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/input"
@@ -92,7 +93,7 @@ func (r *scheduleRequest) optionHeaders() wire.Headers {
 	if r.uniqueKey.Present {
 		headers[wire.UniqueKeyHeader] = r.uniqueKey.Text
 	} else if r.unique != nil && *r.unique {
-		headers[wire.UniqueKeyHeader] = payloadKey(r.payload)
+		headers[wire.UniqueKeyHeader] = payloadkey.Of(r.payload)
 	}
 	if r.expiresMs != nil {
 		headers[wire.ExpiresMsHeader] = strconv.FormatInt(*r.expiresMs, 10)

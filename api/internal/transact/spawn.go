@@ -14,6 +14,7 @@ import (
 	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/internal/metrics"
 	"regent.local/regent/api/internal/pool"
+	"regent.local/regent/api/payloadkey"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 	"regent.local/regent/db/dberr"
@@ -130,7 +131,7 @@ func itemKeys(chunk *wire.SpawnRequest) ([]spawnItem, error) {
 		if err := checkComparable(field, value, &excessDigits, "transactionId"); err != nil {
 			return nil, err
 		}
-		keys[i] = itemKey(job, "value", payloadKey(string(value)))
+		keys[i] = itemKey(job, "value", payloadkey.Of(string(value)))
 	}
 	return keys, nil
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"regent.local/regent/api/payloadkey"
 	"regent.local/regent/api/wire"
 )
 
@@ -152,18 +153,18 @@ func (p *parameters) stored(c taskCall, isOwn bool, field string) (taskCall, err
 // key returns the default unique key of a stored call, as queen._arguments_key does.
 func (p *parameters) key(c taskCall) string {
 	if p == nil || !c.has(argumentsHeader) || argumentType(c.payload) != "object" {
-		return payloadKey(string(c.payload))
+		return payloadkey.Of(string(c.payload))
 	}
 	others := c.members()
 	maps.DeleteFunc(others, func(name string, value json.RawMessage) bool {
-		return p.Defaults[name] != "" && p.Defaults[name] == payloadKey(string(value))
+		return p.Defaults[name] != "" && p.Defaults[name] == payloadkey.Of(string(value))
 	})
 	switch {
 	case p.Bare && len(others) == 1 && others[p.Names[0]] != nil:
-		return payloadKey(string(others[p.Names[0]]))
+		return payloadkey.Of(string(others[p.Names[0]]))
 	case p.Bare && len(others) == 0 && p.Defaults[p.Names[0]] != "":
 		return p.Defaults[p.Names[0]]
 	}
 	text, _ := json.Marshal(others) // the values have been decoded from JSON
-	return payloadKey(string(text))
+	return payloadkey.Of(string(text))
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"regent.local/regent/api/internal/ident"
+	"regent.local/regent/api/payloadkey"
 	"regent.local/regent/api/wire"
 	"regent.local/regent/db"
 )
@@ -149,7 +150,7 @@ func (c *Committer) hashScheduleKeys(ctx context.Context, args *db.StoreSchedule
 		}
 		if !isUnique && rules.isUnique {
 			args.PayloadKey = new(rules.parameters.key(call))
-		} else if isUnique && key == payloadKey(string(args.Payload)) {
+		} else if isUnique && key == payloadkey.Of(string(args.Payload)) {
 			key = rules.parameters.key(call)
 		}
 		if args.Payload, headers = call.payload, call.headers; headers != nil {

@@ -289,3 +289,30 @@ func TestExportOfAnEncryptedUniqueTaskLoads(t *testing.T) {
 		require.NotContains(t, storedMessages(t, conn, copied)[0], "[4711", rule)
 	}
 }
+
+func TestLoadedJobsKeepTheirUniqueKeys(t *testing.T) {
+	t.Parallel()
+	direct, conn := exportDatabase(t, "export_own_keys")
+	server := serveOn(t, direct[1], "QUEEN_ENCRYPTION_KEY="+strings.Repeat("ab", 32))
+	for name, target := range map[string][]string{"sql": direct, "http": server, "encrypted": server} {
+		source, copied := name+" source", name+" copy"
+		for _, task := range []string{source, copied} {
+			execAll(t, conn, fmt.Sprintf(`SELECT queen.define_job_queue_v1('%s', '{"jobs": {"unique": true}}')`, task),
+				fmt.Sprintf(`SELECT queen.configure_queue_v1('%s', '{"encryptionEnabled": %t}')`, task, name == "encrypted"))
+		}
+		enqueue := func(task string) {
+			for _, flags := range [][]string{nil, {"--unique-key", "a"}, {"--unique-key", strings.Repeat("b", 64)}} {
+				succeed(t, target, "", append([]string{"job", "enqueue", task, `{"n": 1}`}, flags...)...)
+			}
+		}
+		exported := func(task string) string { return succeed(t, target, "", "job", "list", "--task", task, "--export").Out }
+		enqueue(source)
+		file := clitest.WriteFile(t, exported(source))
+		require.Regexp(t, `"queued": ?3`, succeed(t, target, "", "push", copied, file).Out, name)
+		enqueue(copied)
+		require.Equal(t, 3, strings.Count(exported(copied), "\n"), "%s: each key is held", name)
+		if name != "encrypted" {
+			require.Regexp(t, `"queued": ?3`, succeed(t, target, "", "push", name+" new", file).Out, name)
+		}
+	}
+}

@@ -43,6 +43,7 @@ type exportReader struct {
 	// requireEncryption fails unless the queue of the push is encrypted.
 	requireEncryption func() (encryptedTarget, error)
 	target            encryptedTarget // its result, once an encrypted record has been read
+	replacesKeys      func() (bool, error)
 }
 
 // read returns the line of an export, or nil for any other record. Its errors are errOmitted or a *records.Error.

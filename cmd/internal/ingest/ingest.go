@@ -135,7 +135,8 @@ func (r *pushRun) makePusher() error {
 		batch: f.Batch, batchBytes: int64(f.BatchBytes), concurrency: f.Concurrency, skipBad: f.SkipBad,
 		maker: itemMaker{queue: r.queue, partition: cmp.Or(f.Partition, DefaultPartName), partitionKey: partitionKey, idKey: idKey, key: key,
 			headers: f.Headers, headersKey: headersKey, payloadKey: payloadKey, needsKey: f.SkipBad, hasPartition: f.Partition != "",
-			export: exportReader{fromQueue: f.FromQueue, partial: f.Partial, runsDelayed: f.Yes, requireEncryption: sync.OnceValues(r.requireEncryption)}},
+			export: exportReader{fromQueue: f.FromQueue, partial: f.Partial, runsDelayed: f.Yes,
+				requireEncryption: sync.OnceValues(r.requireEncryption), replacesKeys: sync.OnceValues(r.replacesKeys)}},
 		onBad: func(err error) { r.notify("%s: %v; skipped", r.name, err) },
 	}
 	return nil

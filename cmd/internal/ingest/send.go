@@ -134,8 +134,11 @@ func (p *pusher) prepare(l records.Record, length int64, err error) (*job, error
 	j := &job{no: l.No, line: l.Line, bytes: length, weight: min(int64(len(l.Data))+512, memoryBytes)}
 	hasItem := err == nil && len(l.Data) > 0
 	if hasItem {
-		j.item, err = p.maker.item(l)
-		j.unique = p.maker.export.target.uniqueJob(j.item)
+		if j.item, err = p.maker.item(l); err == nil {
+			if j.unique, err = p.maker.export.uniqueJob(j.item); err != nil {
+				return nil, err
+			}
+		}
 	}
 	if errors.Is(err, errOmitted) {
 		hasItem, err = false, nil
