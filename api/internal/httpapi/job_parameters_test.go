@@ -79,7 +79,11 @@ func TestACallHasOneFormWithAndWithoutEncryption(t *testing.T) {
 				}
 			}
 			require.Equal(t, c.storedHeaders, strings.Join(headers, ","), label)
-			own := fmt.Sprintf(`{"queue":%q,"applyDefinition":false,"jobs":[{"payload":%s,"unique":true}]}`, c.function, c.key)
+			var ownHeaders string
+			if c.function == "purge" { // as Python marks such an object
+				ownHeaders = first
+			}
+			own := fmt.Sprintf(`{"queue":%q,"applyDefinition":false,"jobs":[{"payload":%s,"unique":true,"headers":{%s}}]}`, c.function, c.key, ownHeaders)
 			require.Equal(t, job.Reference, apitest.DecodeOK[wire.EnqueueResponse](t, ts.Post("/api/v1/jobs", own)).Jobs[0].Reference, label)
 		}
 	}

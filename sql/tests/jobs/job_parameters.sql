@@ -5,6 +5,7 @@ SET LOCAL client_min_messages = error;
 \ir ../lib/unordered.sql
 \ir ../lib/refusal.sql
 \ir ../lib/enqueue.sql
+\ir ../lib/journal.sql
 CREATE TEMP TABLE ways (name text, call text);
 INSERT INTO ways VALUES
     ('enqueue', $q$SELECT queen.enqueue_v2(%1$L, %2$L)$q$),
@@ -63,12 +64,64 @@ BEGIN
     END LOOP;
 END $$;
 
+-- A declaration in another language cannot be told from release 9's Python, which sends any first argument without a header.
+DELETE FROM ways;
+INSERT INTO ways VALUES
+    ('enqueue', $q$SELECT queen.enqueue_v2(%1$L, %2$L, nullif(jsonb_build_object('headers', %3$L::jsonb), '{"headers": null}'), '{}')$q$),
+    ('delayed', $q$SELECT queen.enqueue_v2(%1$L, %2$L, jsonb_build_object('headers', %3$L::jsonb, 'delayMs', 1), '{}')$q$),
+    ('enqueue_many', $q$SELECT queen.enqueue_many_v2(%1$L, ARRAY[%2$L::json], jsonb_build_object('headers', %3$L::jsonb), '{}')$q$),
+    ('server_enqueue', $q$SELECT queen.log_enqueue_v2(%1$L, ARRAY[%2$L], jsonb_build_object('headers', %3$L::jsonb), false, NULL, -1, NULL, false)$q$),
+    ('push', $q$SELECT queen.log_push_v1(ARRAY[%1$L], '{Default}', '{1}', ARRAY[%2$L], p_headers => ARRAY[%3$L], p_own_options => '{t}')$q$),
+    ('pushes', $q$SELECT queen.log_push_v1(ARRAY['other', %1$L], '{Default,Default}', '{1,1}', ARRAY['1', %2$L],
+        p_headers => ARRAY[NULL, %3$L], p_own_options => '{f,t}')$q$),
+    ('schedule', $q$SELECT queen.fire_schedule_v1(%1$L, s.name)
+        FROM queen.set_schedule_v1(%1$L, md5(%2$L), '@yearly', %2$L, p_headers => %3$L, p_apply_definition => false) s$q$);
+
+DO $$
+DECLARE
+    c_both CONSTANT text := '{"filter": {}, "dry_run": true}';
+    w ways;
+    q text;
+BEGIN
+    FOR w IN SELECT * FROM ways LOOP
+        q := w.name || '-declared';
+        PERFORM queen.define_job_queue_v1(q, '{}'), queen.define_job_queue_v1(q, pg_temp.definition('purge', false));
+        FOR i IN 1..2 LOOP -- the short paths need a partition
+            EXECUTE format(w.call, q, '{"filter": "text"}', NULL);
+            PERFORM pg_temp.is(pg_temp.calls(q), '{"filter": "text"}', q);
+        END LOOP;
+        ASSERT bool_and(pg_temp.refusal(format(w.call, q, p, NULL)) LIKE 'QN400 %payload can be%header regent-arguments%')
+        FROM unnest(ARRAY[c_both, '{"filter": {}}', '{"filt\u0065r": {}}']) p;
+        EXECUTE format(w.call, q, c_both, '{"regent-arguments": "true"}');
+        EXECUTE format(w.call, q, '{"filter": {}}', '{"regent-first-argument": "true"}');
+        PERFORM pg_temp.is(pg_temp.calls(q), c_both || ' regent-arguments; {"filter": {}} regent-first-argument', q);
+    END LOOP;
+
+    PERFORM pg_temp.start('parent'), pg_temp.open('parent');
+    ASSERT (SELECT pg_temp.refusal(format('SELECT queen.log_spawn_jobs_v1(%L, %s, %L, ''parts'', 0, true, %L, ARRAY[%L], ''[{}]'', ''{a}'')',
+        h.partition_id, h.at, h.lease_id, q, c_both)) FROM held h WHERE h.queue = 'parent') LIKE 'QN400 %payload can be%', 'a child';
+
+    PERFORM queen.log_replay_spool_v1(gen_random_uuid(), 1, 0, 1, ARRAY[q], '{Default}', '{2}', ARRAY[c_both, '{"age": 9}'], '{a,b}',
+        p_own_options => '{t,t}');
+    PERFORM pg_temp.is(pg_temp.calls(q), '{"age": 9}; ' || c_both || ' regent-infer-arguments', 'a spooled call is left to the worker');
+
+    q := 'sealed';
+    PERFORM queen.define_job_queue_v1(q, pg_temp.definition('purge', false));
+    PERFORM queen.configure_queue_v1(q, '{"encryptionEnabled": true}');
+    PERFORM queen.log_push_v1(ARRAY[q], '{Default}', '{1}', ARRAY[e], p_sealed => '{t}', p_own_options => '{t}'),
+        queen.log_enqueue_v2(q, ARRAY[e], NULL, true, NULL, -1, NULL, false)
+    FROM (VALUES ('{"encrypted":"c2Vj","iv":"aXY=","authTag":"dGFn","kid":"k"}')) v (e);
+    ASSERT count(*) = 2 FROM queen.pop_v2(q, 10, p_max_partitions => 0) p WHERE p.headers = '{"regent-infer-arguments": "strict"}';
+
+    -- The first parameter's type has no member dry_run, so a worker reads the object by name.
+    PERFORM queen.define_job_queue_v1('typed', jsonb_set(pg_temp.definition('purge', false), '{jobs,parameters,firstMembers}', '["filter"]'));
+    PERFORM queen.enqueue_v2('typed', c_both::json, NULL, '{}');
+END $$;
+
 DO $$
 BEGIN
-    -- Release 9's Python sends any first argument without a header, and its rerun is the same call.
-    PERFORM queen.enqueue_v2('own', '{"filter": {}, "dry_run": true}', '{"unique": true}', pg_temp.definition('purge', true)),
-        queen.enqueue_v2('own', '{"filter": {}}', '{"unique": true}', '{"jobs": {"unique": true}}');
-    PERFORM pg_temp.is(pg_temp.calls('own'), '{"filter": {}, "dry_run": true}; {"filter": {}}', 'the calls of the task''s code');
+    PERFORM queen.enqueue_v2('own', '{"filter": {}, "dry_run": true}', '{"unique": true}', pg_temp.definition('purge', true));
+    PERFORM pg_temp.is(pg_temp.calls('own'), '{"filter": {}, "dry_run": true}', 'a call that has the parameters in its definition');
 
     PERFORM queen.enqueue_v2('declared', '7', '{"unique": true}', pg_temp.definition('sync', true));
     ASSERT (SELECT duplicate FROM queen.enqueue_v2('declared', '{"account": 7}', '{"unique": true}', '{"jobs": {"unique": true}}')),

@@ -171,15 +171,18 @@ class Arguments(Case):
     def test_a_worker_reads_what_the_database_could_not(self) -> None:
         task = self.regent.task(self.name, rollout=0)(lambda filter, dry_run=False: [filter, dry_run])
         sql = "SELECT reference FROM queen.enqueue_v2(%s, %s, %s, '{}')"
-        options = json.dumps({"headers": {"regent-infer-arguments": "unread"}})
+        unread, strict = (json.dumps({"headers": {"regent-infer-arguments": how}}) for how in ("unread", "strict"))
         rows: list[Any] = [
             self.database.execute(sql, [self.name, json.dumps(payload), options]).fetchone()
+            for options in (unread, strict)
             for payload in ({"filter": 1, "dry_run": True}, {"other": 1}, {"filter": 1})
         ]
-        by_name, bare, ambiguous = (task.job(row[0]) for row in rows)
+        by_name, bare, ambiguous, declared, declared_bare, _ = (task.job(row[0]) for row in rows)
         with self.assertLogs("regent"), self.working():
             self.assertEqual([by_name.wait(PATIENCE), bare.wait(PATIENCE)], [[1, True], [{"other": 1}, False]])
             self.assertRaisesRegex(JobFailed, "header regent-arguments", ambiguous.wait, PATIENCE)
+            self.assertRaisesRegex(JobFailed, "header regent-arguments", declared.wait, PATIENCE)
+            self.assertEqual(declared_bare.wait(PATIENCE), [{"other": 1}, False])
 
     def test_another_program_matches_a_single_argument_by_its_name(self) -> None:
         task: Any = self.regent.task(self.name)(lambda account, full=False: None)

@@ -2,7 +2,7 @@
  * The short path of _push_partition for one unencrypted message. The comments of _lock_pooled, _append and
  * _write_segments explain its steps. Returns NULL, having stored no message, if the partition is missing or busy, if the
  * message may be a duplicate, if the clock has stepped back, if the queue's kind is undecided, and above READ COMMITTED.
- * With p_checks_rules, it also does so if the message needs the rules of a task.
+ * It also does so if the message needs _check_own_call, or with p_checks_rules the rules of a task.
  *
  * PostgreSQL sets up each expression anew in every transaction, which costs more than evaluating it. Conditions are
  * therefore nested, so that a push reaches few operators.
@@ -24,6 +24,7 @@ DECLARE
     v_number integer; -- of a spread partition
     v_is_task boolean;
     v_kind text;
+    v_checks_own_calls boolean;
     v_recorded_from timestamptz;
     v_is_own boolean; -- the id needs a row in job_ids
     v_id_hash uuid;
@@ -44,8 +45,8 @@ DECLARE
     v_bytes bigint;
 BEGIN
     SELECT q.id, q.dedup_window_seconds, q.ever_spread, q.spread_partitions, q.numbered_partitions, q.ordered, q.records_completions,
-        q.kind, q.ids_recorded_from
-    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_kind, v_recorded_from
+        q.kind, q.ids_recorded_from, q.checks_own_calls
+    INTO v_queue_id, v_window, v_ever_spread, v_spread, v_numbered, v_ordered, v_is_task, v_kind, v_recorded_from, v_checks_own_calls
     FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.kind <> 'undecided';
     IF NOT FOUND OR current_setting('transaction_isolation') <> 'read committed' THEN
@@ -55,6 +56,10 @@ BEGIN
     END IF;
     IF v_kind = 'task' AND p_checks_rules THEN
         IF queen._rules_of_message(p_tenant_id, p_queue, p_partition, p_headers, p_payload) IS NOT NULL THEN
+            RETURN NULL;
+        END IF;
+    ELSIF v_checks_own_calls THEN
+        IF queen._is_unclear_call(p_tenant_id, p_queue, p_payload, p_headers::jsonb) THEN
             RETURN NULL;
         END IF;
     END IF;

@@ -112,6 +112,8 @@ LANGUAGE sql VOLATILE AS $$
     SET kind = 'task', records_completions = true,
         ids_recorded_from = CASE WHEN r_queue.ever_spread THEN clock_timestamp() ELSE '-infinity' END
     WHERE q.id = r_queue.id AND NOT q.records_completions;
+    UPDATE queen.queues q SET checks_own_calls = NOT q.checks_own_calls
+    WHERE q.id = r_queue.id AND q.checks_own_calls <> queen._checks_own_calls(p_definition #> '{jobs,parameters}');
     INSERT INTO queen.queue_definitions (tenant_id, queue, queue_id, definition, created_queue)
     VALUES (r_queue.tenant_id, r_queue.name, r_queue.id, p_definition, p_created_queue)
     ON CONFLICT (tenant_id, queue) DO UPDATE

@@ -17,8 +17,8 @@ BEGIN
 END $$;
 
 -- Returns a schedule in the stored form of its call. A unique key that has been computed from the payload is computed again.
--- Raises as _apply_parameters.
-CREATE OR REPLACE FUNCTION queen._with_stored_call(r queen.schedules) RETURNS queen.schedules
+-- p_is_own marks a call of the task's own code. Raises as _apply_parameters.
+CREATE OR REPLACE FUNCTION queen._with_stored_call(r queen.schedules, p_is_own boolean) RETURNS queen.schedules
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_rules jsonb := (SELECT m.rules FROM queen._message_rules(r.tenant_id, ARRAY[r.queue]) m);
@@ -27,6 +27,8 @@ DECLARE
 BEGIN
     IF v_rules -> 'parameters' IS NULL OR r.payload IS NULL OR jsonb_typeof(r.headers) NOT IN ('object', 'null') THEN
         RETURN r;
+    ELSIF p_is_own THEN
+        v_rules := jsonb_build_object('parameters', v_rules -> 'parameters', 'own', true);
     END IF;
     v_is_unique := NOT r.encrypted AND CASE WHEN r.headers ->> 'regent-unique-key' IS NULL THEN v_rules ? 'unique'
         WHEN r.headers ->> 'regent-unique-key' ~ '^[0-9a-f]{64}$'

@@ -34,18 +34,23 @@ END $$;
  * Returns a job's payload and options in the stored form of its call. p_rules has parameters, and can also have accepted if it
  * is too late to refuse the job, or own as from _own_rules. Invalid options are left to _parse_job.
  *
- * Raises:    QN400 for an ambiguous payload; as _arguments_key.
+ * Raises:    QN400 for an ambiguous payload; as _check_own_call and _arguments_key.
  */
 CREATE OR REPLACE FUNCTION queen._apply_parameters(p_rules jsonb, INOUT payload text, INOUT options jsonb)
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_parameters jsonb := p_rules -> 'parameters';
     v_headers jsonb := coalesce(nullif(options -> 'headers', 'null'), '{}');
+    v_unclear jsonb;
     r record;
 BEGIN
     IF jsonb_typeof(options) NOT IN ('object', 'null') THEN
         RETURN;
     ELSIF p_rules ? 'own' THEN
+        v_unclear := queen._check_own_call(v_parameters, payload, v_headers, p_may_refuse => true);
+        IF v_unclear IS NOT NULL THEN
+            options := coalesce(nullif(options, 'null'), '{}') || jsonb_build_object('headers', v_unclear);
+        END IF;
         -- Release 9's Python sends any first argument without a header, so only what cannot be one is converted.
         IF v_headers ?| '{regent-arguments,regent-first-argument}' OR v_parameters -> 'firstMembers' <> '[]'
            OR queen._argument_type(payload) <> 'object' THEN
@@ -56,9 +61,7 @@ BEGIN
     IF p_rules ? 'own' AND r.reading IS DISTINCT FROM 'names' THEN
         RETURN;
     ELSIF r.reading = 'ambiguous' AND NOT p_rules ? 'accepted' THEN
-        PERFORM queen._raise('QN400', format('payload can be the arguments by name or the value of the parameter %1$s; send the '
-            'arguments with the header regent-arguments: true, and such a value as {%1$s: value} with that header',
-            v_parameters #> '{names,0}'), 'payload');
+        PERFORM queen._raise_ambiguous_call(v_parameters);
     END IF;
     payload := r.payload;
     options := coalesce(nullif(options, 'null'), '{}');
@@ -71,15 +74,19 @@ BEGIN
     options := nullif(options, '{}');
 END $$;
 
--- Returns the rules for a call of a task's own code, which may be a declaration of a Python task in another language. Only
--- the key of a unique job depends on the form of its arguments, so other jobs cost no lookup.
+-- Returns the rules for a call of a task's own code, which may be a declaration of a Python task in another language. They
+-- are NULL unless the call can be ambiguous, or has a unique key that depends on the form of its arguments.
 CREATE OR REPLACE FUNCTION queen._own_rules(p_tenant_id uuid, p_queue text, p_options jsonb, p_definition jsonb) RETURNS jsonb
 LANGUAGE plpgsql STABLE AS $$
 DECLARE
     v_parameters jsonb;
 BEGIN
-    IF p_options @? 'lax $.unique ? (@ == true)' AND p_definition #> '{jobs,parameters}' IS NULL THEN
+    IF p_definition #> '{jobs,parameters}' IS NULL THEN
         v_parameters := queen._job_rules(p_tenant_id, p_queue) -> 'parameters';
     END IF;
-    RETURN CASE WHEN v_parameters IS NOT NULL THEN jsonb_build_object('parameters', v_parameters, 'own', true) END;
+    IF v_parameters IS NULL THEN
+        RETURN NULL;
+    END IF;
+    RETURN CASE WHEN queen._checks_own_calls(v_parameters) OR p_options @? 'lax $.unique ? (@ == true)'
+        THEN jsonb_build_object('parameters', v_parameters, 'own', true) END;
 END $$;

@@ -19,6 +19,7 @@ DECLARE
     v_rules jsonb;
     v_queue_id uuid;
     v_ordered boolean;
+    v_checks_own_calls boolean;
     r queen._appended;
     r_job queen.enqueued_job;
 BEGIN
@@ -32,9 +33,13 @@ BEGIN
                 SELECT c.payload, c.options INTO v_payload, p_options FROM queen._apply_parameters(v_rules, v_payload, p_options) c;
             END IF;
         END IF;
-        SELECT q.id, q.ordered INTO v_queue_id, v_ordered FROM queen.queues q
+        SELECT q.id, q.ordered, q.checks_own_calls INTO v_queue_id, v_ordered, v_checks_own_calls FROM queen.queues q
         WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL AND NOT q.encryption_enabled AND q.records_completions;
         EXIT short_path WHEN NOT FOUND OR v_payload IS NULL;
+        IF v_checks_own_calls THEN
+            EXIT short_path WHEN p_definition IS NOT NULL AND p_definition #> '{jobs,parameters}' IS NULL
+                AND queen._is_unclear_call(v_tenant, p_queue, v_payload, p_options -> 'headers');
+        END IF;
         IF p_options IS NOT NULL THEN
             IF p_options ?| '{delayMs,deliverAt}' THEN
                 -- _store_jobs must see a job that may repeat or replace another.

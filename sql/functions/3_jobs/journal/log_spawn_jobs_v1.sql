@@ -57,7 +57,8 @@ BEGIN
         PERFORM queen._raise('QN503', 'a newer server has begun this spawn, and only such a server can resume it');
     ELSE
         v_computes_keys := p_keyless_items <> p_items AND queen._job_rules(j.tenant_id, p_queue) ? 'needsPartition';
-        v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options), NULL, 1000);
+        v_jobs := queen._parse_jobs(p_payloads, queen._child_options(j, s, p_options),
+            queen._own_rules(j.tenant_id, p_queue, p_options, p_definition => NULL), 1000);
         SELECT array_agg(n.key ORDER BY n.item), array_agg(v_jobs[n.item] ORDER BY n.item) INTO v_keys, v_jobs
         FROM queen._new_items(s, queen._item_identities(s, p_items, p_keyless_items, v_computes_keys, p_options)) n;
         FOR i IN 1..coalesce(cardinality(v_jobs), 0) LOOP

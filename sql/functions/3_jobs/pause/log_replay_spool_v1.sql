@@ -61,6 +61,8 @@ BEGIN
     r_out.frames := '{}';
     IF r_out.replayed THEN
         PERFORM queen._decide_marked(queen._tenant(p_tenant_id), p_queues, p_counts, p_own_options, false);
+        p_headers := queen._check_own_pushes(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_headers,
+            p_own_options, p_may_refuse => false);
         -- The time of a reference is a minute before the server accepted the message.
         v_ruled := queen._ruled_groups(queen._tenant(p_tenant_id), p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,
             p_sealed, p_headers, p_own_options, ARRAY(

@@ -17,8 +17,8 @@
  *            message needs the rules of a task, as _push_by_rules.
  * Isolation: any; above READ COMMITTED, a concurrent push causes 40001.
  * Raises:    QN400 for mismatched arrays, invalid names, a partition that a numbered queue does not have, and as
- *            _check_priorities and _ruled_groups; 40001 if a partition is deleted concurrently; QN503 if the call has
- *            been abandoned.
+ *            _check_priorities, _check_own_call and _ruled_groups; 40001 if a partition is deleted concurrently; QN503 if
+ *            the call has been abandoned.
  */
 CREATE OR REPLACE FUNCTION queen.log_push_v1(
     p_queues text[],
@@ -74,6 +74,8 @@ BEGIN
     ELSE
         IF true = ANY (p_own_options) THEN
             PERFORM queen._decide_marked(p_tenant_id, p_queues, p_counts, p_own_options, p_skip_locked);
+            p_headers := queen._check_own_pushes(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_headers, p_own_options,
+                p_may_refuse => true);
         END IF;
         IF (true = ALL (p_own_options)) IS NOT TRUE THEN
             v_ruled := queen._ruled_groups(p_tenant_id, p_queues, p_partitions, p_counts, p_payloads, p_transaction_ids, p_keys,

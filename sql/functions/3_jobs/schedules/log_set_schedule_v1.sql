@@ -50,11 +50,13 @@ BEGIN
     FOR UPDATE;
     IF FOUND THEN
         r := queen._keep_declared(r, r_declared, p_null_payload OR json_typeof(p_payload) = 'null');
-        IF r.payload <> r_declared.payload AND p_apply_definition IS NOT FALSE THEN
-            r := queen._with_stored_call(r);
+        IF r.payload <> r_declared.payload THEN
+            r := queen._with_stored_call(r, p_is_own => p_apply_definition IS FALSE);
         END IF;
     ELSIF p_apply_definition IS NOT FALSE THEN
-        r := queen._with_task_rules(queen._with_stored_call(r), p_payload_key);
+        r := queen._with_task_rules(queen._with_stored_call(r, p_is_own => false), p_payload_key);
+    ELSE
+        r := queen._with_stored_call(r, p_is_own => true);
     END IF;
     PERFORM queen._check_unambiguous(r.tenant_id, r.queue, r.name, r.cron, r.timezone);
     r_out := queen._store_schedule(r, p_paused);

@@ -29,6 +29,7 @@ FIRST_HEADER = "regent-first-argument"
 INFER_HEADER = "regent-infer-arguments"
 """Marks an object that the database has left to the worker. It holds the arguments if it names only parameters, and the
 first. true says that a person has written it. With unread, it is ambiguous unless it names a further parameter too.
+With strict, it is from the task's code in any language or release, and so is ambiguous even then.
 """
 
 POSITIONAL_HEADER = "regent-positional"
@@ -197,13 +198,14 @@ class ArgumentFunction(TaskFunction):
                 self._type(name)
 
     def read(self, data: Any, headers: Mapping[str, str], *, prefer_names: bool = False) -> Any:
-        if (infer := headers.get(INFER_HEADER)) in ("true", "unread") and isinstance(data, dict):
+        if (infer := headers.get(INFER_HEADER)) in ("true", "unread", "strict") and isinstance(data, dict):
             names = self._parameters.named
             first = next(iter(names), "")
             with contextlib.suppress(*MISMATCH):  # the first parameter's type may have a member of the same name
-                if first in data and data.keys() <= names.keys() and (infer == "true" or len(data) > 1):
+                is_enough = infer == "true" or (infer == "unread" and len(data) > 1)
+                if is_enough and first in data and data.keys() <= names.keys():
                     return self._read(data, {**headers, ARGUMENTS_HEADER: "true"}, prefer_names)
-            if infer == "unread" and data.keys() & names.keys() and self._has_both_readings(first, data):
+            if infer != "true" and data.keys() & names.keys() and self._has_both_readings(first, data):
                 raise ValueError(f"{AMBIGUOUS} {first}; enqueue it again by name with the header {ARGUMENTS_HEADER}")
         with self._hinting():
             return self._read(data, headers, prefer_names)
