@@ -106,6 +106,21 @@ func TestARefusedPushDoesNotFailThoseThatShareItsCommit(t *testing.T) {
 	require.Equal(t, 2, ts.QueryInt(`SELECT count(*) FROM queen.jobs WHERE task = 'q'`))
 }
 
+func TestALoadedCopyStaysItsGroupsAmongOtherPushes(t *testing.T) {
+	t.Parallel()
+	ts := apitest.NewServer(t)
+	queued, resume := ts.Producer.SuspendPushes()
+	var all sync.WaitGroup
+	for i, headers := range []string{``, `"regent-for-group":"billing"`, ``} {
+		item := `{"queue":"log","payload":1,"headers":{` + headers + `}}`
+		all.Go(func() { assert.Equal(t, http.StatusCreated, ts.Post("/api/v1/push", apitest.Items(item)).Status) })
+		ts.Await("the push waits", func() bool { return queued() == i+1 })
+	}
+	resume()
+	all.Wait()
+	require.Equal(t, 1, ts.QueryInt(`SELECT count(*) FROM queen.log_redrives WHERE consumer_group = 'billing'`))
+}
+
 func TestAPushThatWaitsForAUniqueKeyHoldsUpNoOther(t *testing.T) {
 	t.Parallel()
 	ts := apitest.NewServer(t, apitest.WithLongLockWait)

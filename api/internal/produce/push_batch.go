@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -24,6 +25,9 @@ import (
 // canJoin keeps two requests with the same id for the same partition out of one batch. Within a
 // batch the second would be a duplicate regardless of the queue's deduplication window.
 func canJoin(b *pushBatch, next *pushEntry) bool {
+	if next.Work.isLoadedCopy() || b.Entries[0].Work.isLoadedCopy() {
+		return false
+	}
 	if len(next.Work.firstByID) == 0 {
 		return true
 	}
@@ -39,6 +43,16 @@ func canJoin(b *pushBatch, next *pushEntry) bool {
 		}
 	}
 	return true
+}
+
+// isLoadedCopy reports whether the group is a message for one consumer group. The database restricts it only if it is
+// alone in its batch; see loaded_copies.sql.
+func (g *pushGroup) isLoadedCopy() bool {
+	if len(g.items) != 1 {
+		return false
+	}
+	headers := g.request.items[g.items[0]].headers
+	return headers != nil && strings.Contains(*headers, `"regent-for-group"`)
 }
 
 // sendPush stores the pending items of the batches. If the response is lost, it looks up what was
