@@ -19,6 +19,10 @@ BEGIN
     PERFORM pg_temp.is(pg_temp.payloads('t', '{"state": "canceled"}'), '5', 'canceled');
     PERFORM pg_temp.is(pg_temp.payloads('t', '{"state": "completed,canceled", "to": "2200-01-01Z"}'), '1 2 3 4 5', 'with an end');
 
+    PERFORM queen.define_job_queue_v1('behind', '{"ordered": true}'), pg_temp.enqueue('behind', 1, pg_temp.times(3));
+    PERFORM queen.cancel_job_v1((pg_temp.job('behind', 3)).reference);
+    PERFORM pg_temp.is(pg_temp.payloads('behind', '{"state": "canceled"}'), '3', 'canceled behind pending jobs');
+
     -- A filter on the error finds a canceled job by its own error, and not by that of the job that has run after it.
     PERFORM queen.define_job_queue_v1('latest', '{"ordered": true, "conflation": true}'), pg_temp.enqueue('latest', 1, pg_temp.times(3));
     PERFORM queen.cancel_job_v1((pg_temp.job('latest', 2)).reference);

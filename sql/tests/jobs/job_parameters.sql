@@ -123,6 +123,12 @@ BEGIN
     PERFORM queen.enqueue_v2('own', '{"filter": {}, "dry_run": true}', '{"unique": true}', pg_temp.definition('purge', true));
     PERFORM pg_temp.is(pg_temp.calls('own'), '{"filter": {}, "dry_run": true}', 'a call that has the parameters in its definition');
 
+    PERFORM queen.define_job_queue_v1('rerun', '{}'), queen.enqueue_v2('rerun', '{"filter": {}, "dry_run": true}');
+    PERFORM queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id) FROM queen.pop_v2('rerun', 1) p;
+    PERFORM queen.define_job_queue_v1('rerun', pg_temp.definition('purge', false));
+    PERFORM queen.rerun_jobs_step_v1('{"task": "rerun"}');
+    PERFORM pg_temp.is(pg_temp.calls('rerun'), '{"filter": {}, "dry_run": true}', 'the rerun of an earlier job is the same call');
+
     PERFORM queen.enqueue_v2('declared', '7', '{"unique": true}', pg_temp.definition('sync', true));
     ASSERT (SELECT duplicate FROM queen.enqueue_v2('declared', '{"account": 7}', '{"unique": true}', '{"jobs": {"unique": true}}')),
         'a declaration in another language';
