@@ -77,6 +77,8 @@ CREATE TABLE queen.consumer_groups_metadata (
     passed_before timestamp with time zone,
     -- If set, the group starts at this time in the partitions that are older than the subscription and in which it has no cursor.
     replay_from timestamp with time zone,
+    -- Whether a handler of events has received messages in the group, which then has the retries of a task by default.
+    has_handler boolean NOT NULL DEFAULT false,
     CONSTRAINT consumer_groups_metadata_identity_key UNIQUE NULLS NOT DISTINCT (tenant_id, consumer_group, queue_id, partition_name, namespace, task),
     CONSTRAINT consumer_groups_metadata_pkey PRIMARY KEY (id),
     CONSTRAINT consumer_groups_metadata_queue_id_fkey FOREIGN KEY (queue_id) REFERENCES queen.queues(id) ON DELETE CASCADE
@@ -839,9 +841,9 @@ CREATE TABLE queen.log_dlq (
     CONSTRAINT log_dlq_queue_id_check CHECK (queue_id IS NOT NULL) NOT VALID
 );
 CREATE INDEX log_dlq_failed_at_id_idx ON queen.log_dlq USING btree (failed_at, id);
-CREATE INDEX log_dlq_partition_id_failed_at_idx ON queen.log_dlq USING btree (partition_id, failed_at DESC);
+CREATE INDEX log_dlq_id_hash_idx ON queen.log_dlq USING btree (partition_id, hashtextextended(transaction_id, (0)::bigint)) WHERE (hashtextextended(transaction_id, (0)::bigint) IS NOT NULL);
 CREATE INDEX log_dlq_partition_id_offset_idx ON queen.log_dlq USING btree (partition_id, "offset");
-CREATE INDEX log_dlq_partition_id_transaction_id_idx ON queen.log_dlq USING btree (partition_id, hashtextextended(transaction_id, (0)::bigint));
+CREATE INDEX log_dlq_partition_order_idx ON queen.log_dlq USING btree (partition_id, failed_at, id) WHERE (failed_at > '-infinity'::timestamp with time zone);
 CREATE INDEX log_dlq_queue_id_failed_at_id_idx ON queen.log_dlq USING btree (queue_id, failed_at, id);
 CREATE TRIGGER log_dlq_deleted AFTER DELETE ON queen.log_dlq REFERENCING OLD TABLE AS deleted FOR EACH STATEMENT EXECUTE FUNCTION queen._dead_letters_deleted();
 

@@ -3074,7 +3074,7 @@ type JobRules struct {
 	OnCancel *bool `json:"onCancel,omitempty"`
 
 	// Parameters Describes the function of a Python task, so that each call has one stored form.
-	Parameters *json.RawMessage `json:"parameters,omitempty"`
+	Parameters any `json:"parameters,omitempty"`
 
 	// Priority high, normal or low. A job with a partition does not get it.
 	//
