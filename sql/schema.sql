@@ -1369,6 +1369,8 @@ CREATE TABLE queen.queues (
     has_journals boolean NOT NULL DEFAULT false,
     -- task once a definition or an enqueue has used the queue; log once a push, numbering or compaction has; until then undecided.
     kind text NOT NULL DEFAULT 'undecided'::text,
+    -- Whether an object can be both the arguments of the task and the first of them. It spares the calls of other tasks a lookup of their definition.
+    checks_own_calls boolean NOT NULL DEFAULT false,
     CONSTRAINT queues_cleanup_policy CHECK (cleanup_policy = ANY (ARRAY['delete'::text, 'compact'::text, 'compact,delete'::text])),
     CONSTRAINT queues_kind_check CHECK (kind = ANY (ARRAY['task'::text, 'log'::text, 'undecided'::text])),
     CONSTRAINT queues_name_length CHECK (char_length(name) <= 255),
