@@ -22,7 +22,7 @@ func TestImportRules(t *testing.T) {
 	components := map[string]string{
 		"quota": "pool", "encryption": "codec", "waiting": "metrics", "kv": "codec pool quota",
 		"notify": "pool", "pause": "pool", "metrics": "pool", "auth": "codec pool",
-		"consume": services, "produce": services + " spool", "transact": services + " produce",
+		"consume": services, "produce": services + " spool", "transact": services + " produce payloadkey",
 		"kafka": services + " auth admission", "httpapi": all, "components": all,
 	}
 	list := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "../...")
