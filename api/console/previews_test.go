@@ -444,3 +444,19 @@ func TestRedriveOfOneChildWarnsIfItsParentHasContinued(t *testing.T) {
 		require.Contains(t, s.submit(early[i]).text(), "Nothing was changed, because a parent continued")
 	}
 }
+
+func TestRerunLeavesOutJobsThatCompleteAfterItsPreview(t *testing.T) {
+	for name, filter := range map[string]string{"without an end": "", "with a later end": "&to=2999-01-01"} {
+		t.Run(name, func(t *testing.T) {
+			s := newSite(t)
+			s.defineTask("mail")
+			s.enqueue("mail", object{"payload": 1}, object{"payload": 2}, object{"payload": 3})
+			s.lease("mail").ack(object{"status": "completed"})
+			dialog := s.get("rerun-jobs?queue=mail&state=completed" + filter)
+			require.Equal(t, 1, dialog.shown("Rerun # job"))
+			require.Equal(t, 2, s.drain("mail", "__QUEUE_MODE__"))
+			require.Equal(t, 1, s.complete(dialog, "confirm", "mail").shown("Enqueued #"))
+			require.Equal(t, 1, s.jobsIn("pending", "mail"))
+		})
+	}
+}
