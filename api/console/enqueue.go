@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"regent.local/regent/api/console/internal/ui"
+	"regent.local/regent/api/internal/ident"
 	"regent.local/regent/api/wire"
 )
 
@@ -110,21 +111,29 @@ func scheduledNamesake(r *request, job wire.NewJob) (*time.Time, error) {
 	if job.TransactionID == nil {
 		return nil, nil
 	}
-	query := params("queue", r.queue(), "transactionId", *job.TransactionID)
-	if job.Partition != nil {
-		query.Set("partition", *job.Partition)
-	}
-	j, err := get[wire.Job](r, "jobs", query)
-	switch {
-	case statusOf(err) == http.StatusBadRequest: // the enqueue names the field
+	found, err := get[wire.LocatedJobs](r, "jobs/locate", params("queue", r.queue(), "transactionId", *job.TransactionID))
+	if statusOf(err) == http.StatusBadRequest { // the enqueue names the field
 		return nil, nil
-	case err != nil || j.State != "scheduled":
-		return nil, err
-	case r.PostForm.Get("scheduled") != "replace":
-		return nil, conflict("Nothing was enqueued, because a job with this id is scheduled for " + ui.UTC(orZero(j.RunAt)) +
-			". Choose “Replace that job”, or enter another id.")
 	}
-	return j.RunAt, nil
+	for _, reference := range found.References {
+		j, err := get[wire.Job](r, apiPath("jobs/%s", reference), nil)
+		switch {
+		case err != nil:
+			return nil, err
+		case j.State != "scheduled" || !sharesIDs(*cmp.Or(job.Partition, new(ident.DefaultPartition)), j.Partition):
+			continue
+		case r.PostForm.Get("scheduled") != "replace":
+			return nil, conflict("Nothing was enqueued, because a job with this id is scheduled for " + ui.UTC(orZero(j.RunAt)) +
+				". Choose “Replace that job”, or enter another id.")
+		}
+		return j.RunAt, nil
+	}
+	return nil, err
+}
+
+// sharesIDs reports whether a job with one key replaces a scheduled job with the other and the same id, as in _scheduled_with_id.
+func sharesIDs(key, other string) bool {
+	return key == other || key == ident.DefaultPartition || other == ident.DefaultPartition
 }
 
 func enqueueSummary(r *request, stored wire.EnqueuedJob, replaced *time.Time) string {

@@ -75,6 +75,31 @@ func TestEnqueueReplacesAScheduledJobOnRequest(t *testing.T) {
 	require.Equal(t, "2", s.value(`SELECT count(*) FROM queen.jobs`))
 }
 
+func TestEnqueueNoticesAScheduledJobWithAnotherKey(t *testing.T) {
+	for _, c := range []struct {
+		scheduled, entered string
+		replaces           bool
+	}{{"anna", "", true}, {"", "anna", true}, {"anna", "bert", false}} {
+		for _, delay := range []string{"", "3h"} {
+			t.Run(c.scheduled+","+c.entered+","+delay, func(t *testing.T) {
+				s := newSite(t)
+				s.defineTask("mail")
+				enqueue := func(fields ...string) string {
+					return s.submit(s.get("enqueue?queue=mail"), append(fields, "transactionId", "reminder", "payload", "1")...).result()
+				}
+				require.Equal(t, "Enqueued the job.", enqueue("partition", c.scheduled, "delay", "2h"))
+				result, jobs := enqueue("partition", c.entered, "delay", delay), 2
+				if c.replaces {
+					require.Contains(t, result, "is scheduled for")
+					require.Contains(t, enqueue("partition", c.entered, "delay", delay, "scheduled", "replace"), "Replaced the job")
+					jobs = 1
+				}
+				require.Equal(t, jobs, s.number(`SELECT count(*) FROM queen.jobs`))
+			})
+		}
+	}
+}
+
 func TestSpaceAroundAKeyNeedsQuotes(t *testing.T) {
 	s := newSite(t)
 	s.defineTask("mail")
