@@ -28,6 +28,10 @@ func (r *request) atMost(id string, n int64, change string) {
 // atMost would refuse every submission.
 func (r *request) onlyIfShown(id string, n int64, change string) { r.atMost(id, min(n, 1), change) }
 
+// mayCompare reports whether to declare a number that is only a lower bound if partial. Such a number limits nothing in a dialog,
+// but in a submission it can already exceed what the dialog has shown.
+func (r *request) mayCompare(partial bool) bool { return !partial || r.isSubmitted() }
+
 func encodeEffects(effects []effect) string {
 	sizes := url.Values{}
 	for _, e := range effects {

@@ -17,3 +17,6 @@ func PageNames() []string { return slices.Collect(maps.Keys(pages())) }
 
 // ActionNames returns the path of every action.
 func ActionNames() []string { return slices.Collect(maps.Keys(actions())) }
+
+// JobSearchTime is how long a preview counts.
+const JobSearchTime = jobSearchTime

@@ -172,7 +172,7 @@ func (v jobVerb) dialog(r *request) (ui.Dialog, error) {
 		return ui.Dialog{Title: capitalize(v.name) + " jobs", Body: ui.Join(
 			ui.Paragraph("No job that matches this filter is in a state to which this applies."), paragraphs(preview.Notes))}, err
 	}
-	if v.name == "cancel" && !partial { // a job can come to match by failing, for example
+	if v.name == "cancel" && r.mayCompare(partial) { // a job can come to match by failing, for example
 		r.atMost("jobs", preview.Matched, "further jobs came to match the filter")
 	}
 	var children ui.Node

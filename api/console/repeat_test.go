@@ -2,6 +2,7 @@ package console_test
 
 import (
 	"context"
+	"encoding/json"
 	"log/slog"
 	"maps"
 	"net/http"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
@@ -483,6 +485,50 @@ func TestSeekToTheEndSparesLaterMessages(t *testing.T) {
 			s.sql(`SELECT queen.push_v1('orders', '1', p_partition => p) FROM unnest('{orders,orders,new}'::text[]) p`)
 			require.Contains(t, s.ok(s.submit(dialog)).result(), "Skipped 1 message.")
 			require.Equal(t, 3, s.drain("orders", "orders"))
+		})
+	}
+}
+
+// rewriting lets edit see each request of the console to a route of the API, and change its response.
+func (s site) rewriting(route string, edit func(r *http.Request, body object)) site {
+	api := s.handler
+	s.handler = console.New(s.consoleConfig(), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !strings.HasSuffix(r.URL.Path, route) {
+			api.ServeHTTP(w, r)
+			return
+		}
+		recorded, body := httptest.NewRecorder(), object{}
+		api.ServeHTTP(recorded, r)
+		require.NoError(s.t, json.Unmarshal(recorded.Body.Bytes(), &body))
+		edit(r, body)
+		w.WriteHeader(recorded.Code)
+		require.NoError(s.t, json.NewEncoder(w).Encode(body))
+	}))
+	return s
+}
+
+func TestHarmThatHasBecomeTooLargeToCountIsRefused(t *testing.T) {
+	for name, c := range map[string]struct {
+		route, change string
+		makePartial   func(*http.Request, object)
+	}{
+		"seek to the end": {"/seek", "further messages became pending", func(_ *http.Request, body object) {
+			if preview, ok := body["preview"].(object); ok {
+				preview["partial"] = true
+			}
+		}},
+		"cancel-jobs in one state": {"/jobs/cancel", "came to match", func(_ *http.Request, body object) {
+			body["next"] = "more"
+			time.Sleep(console.JobSearchTime)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, action := newSite(t), actionCases()[name]
+			dialog := s.get(action.prepare(s))
+			action.changes[c.change](s)
+			before := s.contents()
+			require.Contains(t, action.confirm(s.rewriting(c.route, c.makePartial), dialog).result(), c.change)
+			require.Equal(t, before, s.contents())
 		})
 	}
 }

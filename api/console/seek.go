@@ -118,7 +118,7 @@ func previewSeek(r *request) (ui.Dialog, error) {
 	target.body.DryRun = new(true)
 	result, err := post[wire.SeekResponse](r, seekRoute(r), target.body)
 	preview := orZero(result.Preview)
-	if !preview.Partial {
+	if r.mayCompare(preview.Partial) {
 		r.atMost("skipped", preview.Skipped, "further messages became pending before that position")
 		r.onlyIfShown("repeated", preview.Repeated, "the group passed that position")
 	}
