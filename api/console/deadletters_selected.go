@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"time"
 
 	"regent.local/regent/api/console/internal/ui"
 	"regent.local/regent/api/wire"
@@ -49,8 +50,10 @@ func redriveWarnings(r *request, ids ...string) (ui.Node, error) {
 		} else if err != nil {
 			return nil, err
 		}
+		// Without the times, the summary would read all dead letters of the partition. FailedAt has only milliseconds.
 		summary, err := get[wire.DeadLetterSummary](r, "dlq/summary",
-			params("queue", l.Queue, "consumerGroup", l.ConsumerGroup, "partition", l.Partition, "transactionId", l.TransactionID))
+			params("queue", l.Queue, "consumerGroup", l.ConsumerGroup, "partition", l.Partition, "transactionId", l.TransactionID,
+				"from", timestamp(l.FailedAt.Add(-time.Millisecond)), "to", timestamp(l.FailedAt.Add(time.Millisecond))))
 		if err != nil {
 			return nil, err
 		}

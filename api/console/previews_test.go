@@ -460,3 +460,14 @@ func TestRerunLeavesOutJobsThatCompleteAfterItsPreview(t *testing.T) {
 		})
 	}
 }
+
+func TestRedriveOfASelectionLooksOnlyAtItsTimes(t *testing.T) {
+	s := newSite(t)
+	s.populate("orders")
+	var totals []any
+	s.rewriting("/dlq/summary", func(r *http.Request, body object) {
+		totals = append(totals, body["total"])
+		require.True(t, r.URL.Query().Has("from") && r.URL.Query().Has("to"), "no index serves the filter on the id")
+	}).text("replay?id=" + s.deadLetterID())
+	require.Equal(t, []any{1.0}, totals)
+}
