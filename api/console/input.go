@@ -94,15 +94,27 @@ func parseName(field, text string) (string, error) {
 	if text != strings.TrimSpace(text) {
 		return "", wire.BadField(field, "begins or ends with a space. Remove that, or enter "+strconv.Quote(text)+" with the quotes if it is meant")
 	}
-	if name, err := strconv.Unquote(text); err == nil && text[0] == '"' && name != strings.TrimSpace(name) {
+	if name, isQuoted := unquoteName(text); isQuoted {
 		return name, nil
 	}
 	return text, nil
 }
 
+// unquoteName removes the quotes around a name that needs them. Any others are a part of the name.
+func unquoteName(text string) (name string, isQuoted bool) {
+	name, err := strconv.Unquote(text)
+	return name, err == nil && text[0] == '"' && needsQuotes(name)
+}
+
+// needsQuotes reports whether a name has space around it, or would be taken for another one in quotes.
+func needsQuotes(name string) bool {
+	_, isQuoted := unquoteName(name)
+	return isQuoted || name != strings.TrimSpace(name)
+}
+
 // formatName returns a name as parseName reads it.
 func formatName(name string) string {
-	if name != strings.TrimSpace(name) {
+	if needsQuotes(name) {
 		return strconv.Quote(name)
 	}
 	return name

@@ -27,6 +27,14 @@ func TestQuantities(t *testing.T) {
 	require.Equal(t, "7d", inSeconds.format(604800))
 }
 
+func TestNamesAreReadAsTheyAreShown(t *testing.T) {
+	for _, name := range []string{"", "a", "a ", `"a"`, `"a "`, `"\"a \""`, "`a `", `"`} {
+		parsed, err := parseName("key", formatName(name))
+		require.NoError(t, err)
+		require.Equal(t, name, parsed)
+	}
+}
+
 func TestTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // the clock starts at 2000-01-01
 		for _, text := range []string{"30m ago", "30 minutes ago", "1999-12-31 23:30", " 1999-12-31 23:30:00 UTC", "2000-01-01T01:30:00+02:00"} {
