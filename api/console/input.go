@@ -65,13 +65,13 @@ func (us units) parse(field, text string) (int64, error) {
 	return 0, wire.BadField(field, "must be a whole number, optionally followed by one of "+strings.Join(suffixes, ", "))
 }
 
-// durationPart matches the first part of a duration such as "1h 30m", "5 minutes" or "an hour".
-var durationPart = regexp.MustCompile(`^(\d{1,9}|an? ) *(weeks?|w|days?|d|hours?|hrs?|h|minutes?|mins?|m|seconds?|secs?|s) *`)
+// durationPart matches the first part of a duration such as "1h 30m", "5 minutes" or "an hour". It refuses M, which often means months.
+var durationPart = regexp.MustCompile(`^(?i)(\d{1,9}|an? ) *(weeks?|w|days?|d|hours?|hrs?|h|minutes?|mins?|(?-i:m)|seconds?|secs?|s) *`)
 
 // parseSeconds reads a duration with units, of at most 68 years.
 func parseSeconds(text string) (seconds int64, ok bool) {
 	sizes := map[byte]int64{'w': 7 * 86400, 'd': 86400, 'h': 3600, 'm': 60, 's': 1}
-	for text = strings.ToLower(strings.TrimSpace(text)); ; {
+	for text = strings.TrimSpace(text); ; {
 		part := durationPart.FindStringSubmatch(text)
 		if part == nil {
 			return 0, false
@@ -80,7 +80,7 @@ func parseSeconds(text string) (seconds int64, ok bool) {
 		if err != nil { // an article
 			n = 1
 		}
-		if seconds, text = seconds+n*sizes[part[2][0]], text[len(part[0]):]; text == "" || seconds > math.MaxInt32 {
+		if seconds, text = seconds+n*sizes[strings.ToLower(part[2])[0]], text[len(part[0]):]; text == "" || seconds > math.MaxInt32 {
 			return seconds, seconds <= math.MaxInt32
 		}
 	}
@@ -158,7 +158,7 @@ const epoch = "1970-01-01T00:00:00Z"
 // parseTime reads a relative time, RFC 3339, or a date and time in UTC as the console shows it.
 func parseTime(field, text string) (time.Time, error) {
 	text = strings.TrimSuffix(strings.TrimSpace(text), " UTC")
-	if amount, relative := strings.CutSuffix(strings.ToLower(text), " ago"); relative {
+	if amount, word, _ := strings.CutLast(text, " "); strings.EqualFold(word, "ago") {
 		if seconds, ok := parseSeconds(amount); ok {
 			return time.Now().Add(-time.Duration(seconds) * time.Second).Truncate(time.Second), nil
 		}

@@ -18,7 +18,7 @@ func TestQuantities(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, n, parsed)
 		}
-		for _, text := range []string{"", "s", "1.5h", "1,000", "7 months", "1GB", "-1s", "9223372036854775807h"} {
+		for _, text := range []string{"", "s", "1.5h", "1,000", "7 months", "7M", "1GB", "-1s", "9223372036854775807h"} {
 			_, err := us.parse("size", text)
 			require.ErrorContains(t, err, "size must be a whole number", text)
 		}
@@ -37,12 +37,12 @@ func TestNamesAreReadAsTheyAreShown(t *testing.T) {
 
 func TestTimes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // the clock starts at 2000-01-01
-		for _, text := range []string{"30m ago", "30 minutes ago", "1999-12-31 23:30", " 1999-12-31 23:30:00 UTC", "2000-01-01T01:30:00+02:00"} {
+		for _, text := range []string{"30m ago", "30 minutes ago", "30 Minutes AGO", "1999-12-31 23:30", " 1999-12-31 23:30:00 UTC", "2000-01-01T01:30:00+02:00"} {
 			at, err := parseTime("from", text)
 			require.NoError(t, err)
 			require.Equal(t, "1999-12-31T23:30:00Z", timestamp(at), text)
 		}
-		for _, text := range []string{"", "30 ago", "30m", "01/02/2026", "999999999d ago"} {
+		for _, text := range []string{"", "30 ago", "30m", "6M ago", "01/02/2026", "999999999d ago"} {
 			_, err := parseTime("from", text)
 			require.ErrorContains(t, err, "from must be a time", text)
 		}
