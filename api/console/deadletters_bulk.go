@@ -41,8 +41,8 @@ func deadLetterDialog(r *request, verb, cliVerb string, describe func(wire.DeadL
 	if !query.Has("queue") {
 		flags = append(flags, "--all")
 	}
-	facts, filterFlags := deadLetterFilters.describe(query)
-	facts = slices.Insert(facts, 0, ui.Labeled("Queue", ui.Name(cmp.Or(r.queue(), "All queues"))))
+	facts, filterFlags := deadLetterFilters.withLabel("partition", keyLabel(r.kind() == "task")).describe(query)
+	facts = slices.Insert(facts, 0, ui.Labeled(capitalize(r.kind()), ui.Name(cmp.Or(r.queue(), "All queues"))))
 	leftOut, extra := describe(summary)
 	return ui.Dialog{
 		Title: verb + " " + affected(summary.Total, leftOut, "dead letter"), Submit: verb, URL: withQuery(r.name, query),

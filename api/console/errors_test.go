@@ -97,6 +97,9 @@ func TestActionsOnATaskUseItsWords(t *testing.T) {
 	s.sql(`SELECT queen.set_schedule_v1('pack', 'daily', '@daily', '1')`)
 	s.call("stats/refresh", object{})
 
+	for _, action := range []string{"redrive", "purge"} {
+		require.Contains(t, s.text(action+"?queue=pack&partition=anna"), "Task pack Key anna")
+	}
 	result := s.complete(s.get("redrive-jobs?queue=pack")).text()
 	require.Contains(t, result, "Some jobs were left out: its parent has continued without it; to run it anyway, choose “Redrive them too”")
 	for _, target := range []string{"replay?id=" + s.deadLetterID(), "pause-queue?queue=pack&paused=true", "fire-schedule?queue=pack&name=daily",
@@ -105,4 +108,14 @@ func TestActionsOnATaskUseItsWords(t *testing.T) {
 		shown, _, _ := strings.Cut(dialog.text(), "From the command line")
 		require.NotRegexp(t, `(?i)\bqueue|partition|message|dead letter\b`, shown+s.ok(actionCase{}.confirm(s, dialog)).result(), target)
 	}
+}
+
+func TestResultOfASelectionNamesNoOption(t *testing.T) {
+	s := newSite(t)
+	s.sql(`SELECT queen.define_job_queue_v1('sync', '{"conflation": true}')`)
+	s.enqueue("sync", object{"partition": "anna", "payload": 1})
+	s.drain("sync", "tasks")
+	dialog := s.follow(s.get("job?reference="+s.value(`SELECT reference FROM queen.jobs`)), "Rerun")
+	s.enqueue("sync", object{"partition": "anna", "payload": 2})
+	require.Contains(t, s.ok(s.submit(dialog)).result(), "Left out 1 job: its task runs only the newest job of a key")
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 
 	"regent.local/regent/api/console/internal/ui"
@@ -21,6 +22,13 @@ func (fields filterFields) names() (names []string) {
 		names = append(names, f.name)
 	}
 	return names
+}
+
+// withLabel returns a copy in which one field has another label.
+func (fields filterFields) withLabel(name, label string) filterFields {
+	fields = slices.Clone(fields)
+	fields[slices.Index(fields.names(), name)].label = label
+	return fields
 }
 
 // describe returns the filters of a query for a dialog, and for the command that it shows.

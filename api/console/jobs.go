@@ -66,14 +66,9 @@ func (r *request) listsTasks() bool { return r.queue() == "" || r.kind() == "tas
 
 // jobFilters returns the filters with the labels that fit the URL.
 func (r *request) jobFilters() filterFields {
-	fields := slices.Clone(jobFilters)
-	for i, f := range fields {
-		switch {
-		case f.name == "partition":
-			fields[i].label = keyLabel(r.listsTasks())
-		case f.name == "queue" && r.listsTasks() && r.query.Get("task") == "": // with a Django task, it is that task's queue
-			fields[i].label = "Task"
-		}
+	fields := jobFilters.withLabel("partition", keyLabel(r.listsTasks()))
+	if r.listsTasks() && r.query.Get("task") == "" { // with a Django task, it is that task's queue
+		return fields.withLabel("queue", "Task")
 	}
 	return fields
 }

@@ -128,7 +128,7 @@ func (v jobVerb) applyToSelection(r *request) (outcome, error) {
 		sentences = append(sentences, stillCanceling(sum.Canceling))
 	}
 	if sum.Kept > 0 {
-		sentences = append(sentences, "Left out "+ui.Plural(sum.Kept, "job")+": "+sum.Reason+".")
+		sentences = append(sentences, "Left out "+ui.Plural(sum.Kept, "job")+": "+dialogWords.Replace(sum.Reason)+".")
 	}
 	if others := int64(len(r.query["id"])) - sum.Changed - sum.Kept; others > 0 {
 		sentences = append(sentences, "It no longer applied to "+ui.Plural(others, "job")+".")
