@@ -158,6 +158,8 @@ func TestLinkOfACauseHasOnlyItsJobs(t *testing.T) {
 		}
 	}
 	s.enqueue("mail", object{"payload": "pending"})
+	strict := s.ok(s.send("POST", "/api/v1/jobs/cancel", `{"strict": true, "signature": "timeout after <n> s", "dryRun": true}`))
+	require.Contains(t, strict.Body.String(), `"matched":2,`)
 	var counts []int
 	for _, a := range s.get("task?queue=mail&panel=errors").elements("href") {
 		if target := attribute(a, "href"); strings.HasPrefix(target, "jobs?") {

@@ -89,7 +89,7 @@ DECLARE
 BEGIN
     IF v_is_unlimited AND NOT f.is_strict THEN
         PERFORM queen._raise('QN400', 'queue or task is required unless all is true', 'queue');
-    ELSIF v_is_unlimited AND NOT p_filter ?| '{match,state,error,text,from,to,partition}' THEN
+    ELSIF v_is_unlimited AND NOT p_filter ?| '{match,state,error,signature,text,from,to,partition}' THEN
         PERFORM queen._raise('QN400', 'a change of the jobs of all tasks needs a filter, such as task or state', 'task');
     ELSIF (p_limit BETWEEN 1 AND 5000) IS NOT TRUE THEN
         PERFORM queen._raise('QN400', 'limit must be from 1 to 5000', 'limit');
