@@ -62,3 +62,16 @@ func TestRunningJobsAreNotReportedAsCanceled(t *testing.T) {
 	s.start("other")
 	require.Contains(t, s.complete(s.get("cancel-jobs?queue=other"), "confirm", "other").text(), "Began to cancel 1 job.")
 }
+
+func TestCancellationRunsNoHookThatItHasNotShown(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("orders")
+	s.defineTask("orders.on_cancel")
+	s.enqueue("orders", object{"payload": 1})
+	dialog := s.get("cancel-job?reference=" + s.value(`SELECT reference FROM queen.jobs`))
+	require.NotContains(t, dialog.text(), "cancellation hook")
+	s.lease("orders").journal("record", object{"name": "reserve"})
+	before := s.contents()
+	require.Contains(t, s.submit(dialog).result(), "its cancellation hook would run")
+	require.Equal(t, before, s.contents())
+}

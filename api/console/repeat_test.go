@@ -201,6 +201,8 @@ func actionCases() map[string]actionCase {
 		"delete-key":                {prepare: log("delete-key?namespace=settings&key=orders"), changes: map[string]func(site){"changed": putKey}},
 		"delete-stream": {prepare: log("delete-stream?name=orders"), changes: map[string]func(site){"another version": func(s site) {
 			s.sql(`SELECT queen.register_stream_query_v1('orders', 'orders', 'second', p_reset => true)`)
+		}, "stored more state": func(s site) {
+			s.sql(`SELECT queen.put_stream_state_v1(query_id, partition_id, 'other', '1') FROM queen_streams.state`)
 		}}},
 		"pause": {prepare: log("pause?traffic=pops&paused=true"), independent: true,
 			changes: map[string]func(site){"pops were paused": api(http.MethodPost, "system/maintenance/pop", object{"enabled": true})}},
