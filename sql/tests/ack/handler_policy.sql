@@ -52,6 +52,15 @@ BEGIN
     PERFORM pg_temp.push(v_queue, 1);
     RETURN v_queue;
 END $$;
+-- Configures a queue that release 5 has created.
+CREATE FUNCTION pg_temp.old_queue(p_ordered boolean, p_options jsonb) RETURNS text LANGUAGE plpgsql AS $$
+DECLARE
+    v_queue text := pg_temp.queue(p_ordered);
+BEGIN
+    UPDATE queen.queues SET set_options = NULL WHERE name = v_queue;
+    PERFORM queen.configure_queue_v1(v_queue, p_options);
+    RETURN v_queue;
+END $$;
 
 DO $$
 DECLARE
@@ -65,6 +74,8 @@ BEGIN
         ASSERT cardinality(d) = 12 AND d[1] <= 7 AND d[5] BETWEEN 70 AND 100 AND d[12] BETWEEN 3590 AND 3600, d::text;
         ASSERT (SELECT sum(s) > 3 * 3600 FROM unnest(d) s);
         ASSERT pg_temp.delays(v_queue, 'other') = '{0,0,0}', 'another group keeps the defaults of the queue';
+        PERFORM pg_temp.push(v_queue, 1);
+        ASSERT queen.describe_job_v1(queen.reference_v1(v_queue, 'p', '1', 1), 'handler') ->> 'maxAttempts' = '13', 'its description';
 
         d := pg_temp.delays(pg_temp.queue(v_ordered), 'handler', p_default_ms => 0);
         ASSERT d = array_fill(0::float8, '{12}'), 'the handler has its own back-off';
@@ -83,6 +94,10 @@ BEGIN
         ASSERT pg_temp.crashes(pg_temp.queue(v_ordered, '{"maxDeliveries": 0}'), 'handler') = 10;
         ASSERT pg_temp.crashes(pg_temp.queue(v_ordered, '{"maxDeliveries": 5}'), 'handler') = 5;
         ASSERT pg_temp.crashes(pg_temp.queue(v_ordered, '{"deadLetterQueue": false, "dlqAfterMaxRetries": false}'), 'handler') = 10;
+
+        ASSERT cardinality(pg_temp.delays(pg_temp.old_queue(v_ordered, '{}'), 'handler')) = 12;
+        ASSERT cardinality(pg_temp.delays(pg_temp.old_queue(v_ordered, '{"retryLimit": 3}'), 'handler')) = 3, 'it can keep its retries';
+        ASSERT pg_temp.crashes(pg_temp.old_queue(v_ordered, '{"maxDeliveries": 0}'), 'handler') = 10, 'and its crashes';
     END LOOP;
     ASSERT NOT queen.configure_queue_v1(v_queue, '{"retryBackoffMaxMs": 9000}') ? 'warnings', 'it applies to the handler';
 END $$;

@@ -41,6 +41,20 @@ BEGIN
 END $$;
 
 /*
+ * Records the options that differ from their defaults as set, which release 5 and earlier did not do. Returns the queue.
+ *
+ * Locks:     the caller holds the queue row.
+ */
+CREATE OR REPLACE FUNCTION queen._infer_set_options(p_queue_id uuid) RETURNS queen.queues
+LANGUAGE sql VOLATILE AS $$
+    UPDATE queen.queues q
+    SET set_options = ARRAY(SELECT o.key FROM queen._option_catalog() o
+        WHERE to_jsonb(q) -> o.column_name NOT IN (o.default_value, 'null'))
+    WHERE q.id = p_queue_id
+    RETURNING q.*
+$$;
+
+/*
  * Gives a queue its first definition, except for the options and limits that somebody has set. With p_owns, the task
  * also decides about order and retention, but it does not turn on a limit that would delete jobs which have not run.
  *
@@ -53,11 +67,8 @@ DECLARE
     v_group text := queen._definition_group(p_definition);
     v_set text[];
 BEGIN
-    IF p_owns AND r_queue.set_options IS NULL THEN -- release 5 and earlier did not record them
-        UPDATE queen.queues q
-        SET set_options = ARRAY(SELECT o.key FROM queen._option_catalog() o
-            WHERE to_jsonb(q) -> o.column_name NOT IN (o.default_value, 'null'))
-        WHERE q.id = r_queue.id RETURNING q.* INTO r_queue;
+    IF p_owns AND r_queue.set_options IS NULL THEN
+        r_queue := queen._infer_set_options(r_queue.id);
     END IF;
     v_set := r_queue.set_options || CASE WHEN NOT p_owns OR queen._needs_order(r_queue) THEN '{ordered}'::text[] END
         || CASE WHEN queen._has_own_limits(r_queue) THEN '{retentionEnabled}'::text[] END
@@ -110,6 +121,10 @@ DECLARE
     v_reset text[];
     v_set text[];
 BEGIN
+    -- _group_policy must see that one of these has been set, even to its default.
+    IF r_queue.set_options IS NULL AND NOT r_queue.records_completions AND p_options ?| '{maxDeliveries,retryBackoffMaxMs,retryLimit}' THEN
+        r_queue := queen._infer_set_options(r_queue.id);
+    END IF;
     SELECT array_agg(o.key) FILTER (WHERE p_columns ? o.column_name AND NOT v.is_given),
         array_agg(o.key ORDER BY o.pos) FILTER (WHERE v.is_given OR NOT p_columns ? o.column_name AND o.key = ANY (r_queue.set_options))
     INTO v_reset, v_set
