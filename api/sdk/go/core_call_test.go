@@ -31,6 +31,14 @@ func TestAProxysSuccessIsAnError(t *testing.T) {
 	}
 }
 
+func TestAProxysNoContentConfirmsNoRouteWithAResult(t *testing.T) {
+	t.Parallel()
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
+	defer proxy.Close()
+	queue := regent.NewQueue(must(regent.New(proxy.URL, regent.WithTries(1))), "q")
+	require.ErrorContains(t, errorOf(queue.Pause(t.Context())), "the response is not from Regent")
+}
+
 func TestNothingCountsAsStoredWithoutItsResult(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

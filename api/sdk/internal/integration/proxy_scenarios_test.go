@@ -131,6 +131,18 @@ var proxyScenarios = []scenario{
 		require.Equal(f, `completed "x"`, f.echo(`"x"`))
 		require.Zero(f, f.count("request", "/api/v1/outputs"), "it is an outage, and no reason for a fallback")
 	}},
+	{name: "proxy: it may remove the header of the release", run: func(f *fixture) {
+		f.onRequest(func(_ http.ResponseWriter, r *request) bool {
+			r.server = withoutRelease(r.server)
+			return false
+		})
+		f.push("a", "ok", "fail once")
+		f.start(workerConfig{Loop: "stream", BackoffMs: 1})
+		f.awaitDone(2)
+		f.startEcho()
+		require.Equal(f, `completed "x"`, f.echo(`"x"`))
+		require.NotContains(f, f.output.String(), "not from Regent")
+	}},
 	{name: "proxy: a worker uses its fallbacks if only some routes pass", task: orderedTask, run: func(f *fixture) {
 		f.startEcho()
 		f.refuseNext(1000, "ack/outputs")

@@ -92,6 +92,25 @@ func (w waitedSince) Write(body []byte) (int, error) {
 
 func (w waitedSince) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
+// withoutRelease is a proxy that removes the header by which a client recognizes Regent's responses.
+func withoutRelease(server http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { server.ServeHTTP(releaseRemover{w}, r) })
+}
+
+type releaseRemover struct{ http.ResponseWriter }
+
+func (w releaseRemover) WriteHeader(status int) {
+	w.Header().Del("Regent-Release")
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w releaseRemover) Write(body []byte) (int, error) {
+	w.Header().Del("Regent-Release")
+	return w.ResponseWriter.Write(body)
+}
+
+func (w releaseRemover) Unwrap() http.ResponseWriter { return w.ResponseWriter }
+
 // postdateResponses makes further responses claim to be from the future, so that no lease is released for its age.
 func (f *fixture) postdateResponses() {
 	f.onRequest(func(_ http.ResponseWriter, r *request) bool {
