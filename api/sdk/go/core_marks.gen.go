@@ -131,7 +131,7 @@ var resultMarks = map[string]string{
 
 	"POST /api/v1/journal/open": "journalId entries",
 
-	"POST /api/v1/journal/record": "canceled earlier failure lastAttempt retry retryAfterMs",
+	"POST /api/v1/journal/record": "canceled earlier failure lastAttempt",
 
 	"POST /api/v1/journal/reopen": "204",
 

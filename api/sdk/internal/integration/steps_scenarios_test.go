@@ -127,6 +127,22 @@ var stepScenarios = []stepScenario{
 		require.Equal(c, 1, j.count("(a)"))
 		require.Equal(c, 2, child.runCount())
 	}},
+	{"a proxy's JSON is no result, but a response without the release is", func(c *stepCase) {
+		j, child := c.newJob("flow"), c.newJob("plain", value(2))
+		var seen sync.Map
+		j.replace(j.intercept(func(server http.Handler, w http.ResponseWriter, r *http.Request) {
+			if _, isRepeated := seen.LoadOrStore(r.URL.Path, true); isRepeated {
+				withoutRelease(server).ServeHTTP(w, r)
+				return
+			}
+			w.Header().Set("Content-Type", "application/json")
+			fmt.Fprint(w, `{"success": true, "retry": true}`)
+		}), plainStep("a", countCalls("count")), sleep("nap").withMs(100), spawnList("plain", "parts", child.name, child.name), resultsOf("parts"))
+		j.enqueue().ends("completed")
+		require.Contains(c, j.lastRun(), `a=1 nap parts parts=[2,2]`)
+		require.Equal(c, 1, j.count("(a)"))
+		require.Equal(c, 2, child.runCount())
+	}},
 	{"a sleep lasts for its duration, or until its time", func(c *stepCase) {
 		began := time.Now()
 		until := began.Add(1500 * time.Millisecond)

@@ -65,7 +65,7 @@ RESULT_MARKS = {
     "POST /api/v1/jobs/{reference}/signals": "duplicate",
     "POST /api/v1/journal/await": "entry",
     "POST /api/v1/journal/open": "journalId entries",
-    "POST /api/v1/journal/record": "canceled earlier failure lastAttempt retry retryAfterMs",
+    "POST /api/v1/journal/record": "canceled earlier failure lastAttempt",
     "POST /api/v1/journal/reopen": "204",
     "POST /api/v1/journal/spawn": "canceled",
     "POST /api/v1/kv": "failedIndex kvReason results",
