@@ -272,9 +272,6 @@ func (v jobVerb) step(r *request) (outcome, error) {
 			body := jobStepRequest(query)
 			body.Before, body.Limit, body.After = r.query.Get("before"), size, after
 			body.IncludeCaught = includesCaught(r)
-			if v.name == "rerun" { // before alone would include the jobs that were waiting at the preview, and have completed since
-				body.To = cmp.Or(body.To, body.Before)
-			}
 			step, err := post[wire.JobStep](r, "jobs/"+v.name, body)
 			return stepResult{counts: v.counts(step), next: step.Next, reason: step.Reason}, err
 		}}.step(r)

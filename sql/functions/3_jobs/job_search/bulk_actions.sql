@@ -34,6 +34,9 @@ BEGIN
         RETURN v_result;
     END IF;
     f.arrived_before := queen._clamp_time(least(p_before, r_after.began_at, f.as_of));
+    IF p_action = 'rerun' AND p_before IS NOT NULL THEN
+        f.to_at := least(f.to_at, f.arrived_before); -- a job that was waiting at the preview must not run twice
+    END IF;
     IF p_filter ? 'reference' THEN
         v_runs := queen._completed_run(f, p_filter ->> 'reference');
     ELSE
