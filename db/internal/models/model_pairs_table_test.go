@@ -116,7 +116,9 @@ const workerOptions = "Concurrency"
 
 func TestPairsCoverEveryOption(t *testing.T) {
 	t.Parallel()
-	covered := workerOptions + " OnCancel" // it only adds a job to another task; sql/tests/journal has each way to cancel
+	// sql/tests/journal has each way to cancel a job with OnCancel. Parameters only decides the stored form of a payload, which
+	// sql/tests/jobs/job_parameters.sql checks for each way to create a job.
+	covered := workerOptions + " OnCancel Parameters"
 	for _, option := range pairOptions {
 		covered += " " + option.covers
 	}
