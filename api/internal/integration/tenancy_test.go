@@ -326,7 +326,7 @@ var functionArguments = map[string]string{
 	"p_query_id": `'{queryId}'`, "p_source_queue": `'{queue}'`, "p_config_hash": `'v2'`, "p_reset": `true`, "p_state_idle_seconds": `1`,
 	"p_sink": `'default'`, "p_source": `'s'`, "p_sources": `'{s}'`, "p_counts": `'{1}'`, "p_keys": `NULL`, "p_trace_ids": `NULL`, "p_producer_subs": `NULL`,
 	"log_restore_v1.p_from": `0`, "log_restore_v1.p_to": `1`, "log_restore_v1.p_partitions": `ARRAY['{partition}']`,
-	"p_number": `1`, "p_phase": `1`, "p_expect": `0`, "p_queue_id": `gen_random_uuid()`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
+	"p_number": `1`, "p_call": `1`, "p_phase": `1`, "p_expect": `0`, "p_queue_id": `gen_random_uuid()`, "p_operations": `'[{"op":"get","ns":"{ns}","key":"{key}"}]'`,
 	"p_trace_name": `'{traceName}'`, "p_trace_names": `ARRAY['{traceName}']`, "p_namespace": `'{namespace}'`, "p_name": `'{name}'`,
 	"p_payload": `'1'`, "p_payloads": `'{1}'`, "p_data": `'{"b":1}'`, "p_timestamp": `'2030-01-01T00:00:00Z'`, "p_role": `'admin'`,
 	"p_sha256": `sha256('{name}')`, "p_mode": `'merge'`, "p_key": `'{key}'`, "p_value": `'1'`, "p_partition_ids": `ARRAY['{partitionId}']::uuid[]`,

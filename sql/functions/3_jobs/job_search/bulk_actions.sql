@@ -98,6 +98,8 @@ BEGIN
         PERFORM queen._raise('QN400', 'limit must be from 1 to 5000', 'limit');
     ELSIF p_dry_run IS NULL THEN
         PERFORM queen._raise('QN400', 'p_dry_run must not be null', 'p_dry_run');
+    ELSIF queen._printed_digits(p_filter) > 1000000 THEN -- _bulk_step_id prints the filter
+        PERFORM queen._raise('QN400', 'the numbers in match have more than 1,000,000 digits', 'match');
     ELSIF p_action = 'rerun' AND (SELECT queen._task_group(q.id) IS NULL FROM queen._named_queue(f.tenant_id, f.queue) q) THEN
         PERFORM queen._raise('QN409', format('queue %s has no task; to deliver its messages again, seek their group', to_json(f.queue)));
     END IF;
