@@ -34,11 +34,11 @@ func TestKafkaRecordsAreShownAndSavedAsTheirBytes(t *testing.T) {
 		"binary": {
 			`"` + encode([]byte("\x00\xff<b>")) + `"`, "sha256:1234",
 			object{"regent-encoding": "base64", "regent-kafka-key": encode([]byte{0, 7}), "regent-kafka-headers": encode([]byte(list)), "<b>": "<i>"},
-			"\x00\xff<b>", `Key hex:0007 .*Header Value a hex:ff a null <b> <i> z "" [^<]*00000000 00 ff 3c 62 3e \|\.\.<b>\| 5 bytes`, "hex:00ff3c623e",
+			"\x00\xff<b>", `[Kk]ey hex:0007 .*Header Value a hex:ff a null <b> <i> z "" [^<]*00000000 00 ff 3c 62 3e \|\.\.<b>\| 5 bytes`, "hex:00ff3c623e",
 		},
-		"text":  {`"<b>\"é\""`, "<k>", object{"regent-encoding": "text", "h": "1"}, `<b>"é"`, `Key <k> .*Header Value h 1 .* <b>"é" 7 bytes`, `<b>"é"`},
-		"empty": {`""`, "k", object{"regent-encoding": "text"}, "", `Key k .* 0 bytes`, ""},
-		"json":  {" 1\n", "k", object{}, " 1\n", `Key k .* 1 3 bytes`, "1"},
+		"text":  {`"<b>\"é\""`, "<k>", object{"regent-encoding": "text", "h": "1"}, `<b>"é"`, `[Kk]ey <k> .*Header Value h 1 .* <b>"é" 7 bytes`, `<b>"é"`},
+		"empty": {`""`, "k", object{"regent-encoding": "text"}, "", `[Kk]ey k .* 0 bytes`, ""},
+		"json":  {" 1\n", "k", object{}, " 1\n", `[Kk]ey k .* 1 3 bytes`, "1"},
 		"wrong": {`"?"`, "k", object{"regent-encoding": "base64", "regent-kafka-headers": "Ag=="}, `"?"`, `regent-encoding base64 regent-kafka-headers Ag== .* "\?" 3 bytes`, `"?"`},
 	} {
 		message, letter := s.pushRecord(queue, c.payload, c.key, c.headers)

@@ -12,6 +12,7 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/records"
+	"regent.local/regent/db/dbtest"
 )
 
 // storedMessages returns the id, key, headers and payload of each message of a queue, in the order of its partitions.
@@ -32,10 +33,18 @@ func exportDatabase(t *testing.T, name string) (backend []string, conn *pgx.Conn
 }
 
 func TestExportsLoadExactly(t *testing.T) {
+	requireExactExports(t, "export_exact", `{"n":  9007199254740993, "price": 1.50, "n": 1e400}`, "{\r\n\t\"a\": [1,\n 2]\n}", `null`, `"<\u00e9\u0000é`+"\u2028"+`>"`,
+		`{"regentExport":{"line":1,"last":true}}`, strings.Repeat("[", 9990)+strings.Repeat("]", 9990), `"`+strings.Repeat("x", 1<<20)+`"`)
+}
+
+func TestExportsLoadPayloadsAboveTheLimitOfOtherRecords(t *testing.T) {
+	dbtest.Long(t)
+	requireExactExports(t, "export_large", `"`+strings.Repeat("x", records.MaxSize)+`"`)
+}
+
+func requireExactExports(t *testing.T, database string, payloads ...string) {
 	t.Parallel()
-	direct, conn := exportDatabase(t, "export_exact")
-	payloads := []string{`{"n":  9007199254740993, "price": 1.50, "n": 1e400}`, "{\r\n\t\"a\": [1,\n 2]\n}", `null`, `"<\u00e9\u0000é` + "\u2028" + `>"`,
-		`{"regentExport":{"line":1,"last":true}}`, strings.Repeat("[", 9990) + strings.Repeat("]", 9990), `"` + strings.Repeat("x", records.MaxSize) + `"`}
+	direct, conn := exportDatabase(t, database)
 	for i, payload := range payloads {
 		_, err := conn.Exec(t.Context(), `SELECT queen.push_v2('source', $1::text::json, p_partition => $2, p_transaction_id => $3, p_key => $4,
 			p_headers => jsonb_build_object('trace "id"', $3::text))`, payload, fmt.Sprint("p ", i%2), fmt.Sprint(`<id "`, i), map[bool]*string{true: new("ké y")}[i%3 == 0])

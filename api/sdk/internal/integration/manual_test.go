@@ -2,6 +2,7 @@ package integration
 
 import (
 	"context"
+	"hash/crc32"
 	"net/http"
 	"os"
 	"os/exec"
@@ -19,12 +20,44 @@ import (
 	"regent.local/regent/db/dbtest"
 )
 
-// TestManual runs the examples of the manual, or of the pages whose path matches REGENT_TEST_PAGES. Its subtests
-// compile them, so no other test runs beside it.
+// TestManual runs the examples of each page of the manual in one language, or those of the pages whose path matches
+// REGENT_TEST_PAGES in every language. Its subtests compile them, so no other test runs beside it.
 //
 //test:slow
 func TestManual(t *testing.T) {
-	all := manualExamples(t, os.Getenv("REGENT_TEST_PAGES"))
+	pages := os.Getenv("REGENT_TEST_PAGES")
+	all := manualExamples(t, pages)
+	if pages == "" {
+		all, _ = splitByLanguage(all)
+	}
+	runExamples(t, all)
+}
+
+func TestManualInOtherLanguages(t *testing.T) {
+	dbtest.Long(t)
+	_, others := splitByLanguage(manualExamples(t, ""))
+	runExamples(t, others)
+}
+
+// splitByLanguage chooses one of the languages of each page by a checksum of its path.
+func splitByLanguage(all []*example) (chosen, others []*example) {
+	languagesOf := map[string][]string{}
+	for _, e := range all {
+		if !slices.Contains(languagesOf[e.page], e.language) {
+			languagesOf[e.page] = append(languagesOf[e.page], e.language)
+		}
+	}
+	for _, e := range all {
+		if names := languagesOf[e.page]; e.language == names[crc32.ChecksumIEEE([]byte(e.page))%uint32(len(names))] {
+			chosen = append(chosen, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	return chosen, others
+}
+
+func runExamples(t *testing.T, all []*example) {
 	for _, name := range exampleLanguages {
 		examples := slices.DeleteFunc(slices.Clone(all), func(e *example) bool { return e.language != name })
 		if len(examples) == 0 {

@@ -61,14 +61,14 @@ var sagaEndings = []sagaEnding{
 	}},
 	{name: "a cancellation long before the response", fault: waitsAtGate, run: func(s *saga) {
 		s.cancelAtPoint()
-		s.awaitNotice()
+		s.awaitNotice(s.reference)
 		assert.Equal(s, "canceling", s.state())
 		s.bookingGate.open()
 		s.stopsAfterPoint()
 	}},
 	{name: "a cancellation and an error", fault: failsAfterGate, run: func(s *saga) {
 		s.cancelAtPoint()
-		s.awaitNotice()
+		s.awaitNotice(s.reference)
 		s.bookingGate.open()
 		s.ends("canceled")
 		assert.Equal(s, 1, s.callsFor(s.point), "a canceled job is not retried")
@@ -80,14 +80,14 @@ var sagaEndings = []sagaEnding{
 		s.await(s.undoGate)
 		s.cancel()
 		s.cancelByFilter()
-		s.awaitNotice()
+		s.awaitNotice(s.reference)
 		s.undoGate.open()
 		s.ends("canceled")
 	}},
 	{name: "a cancellation during the undo", fault: failsAlways, holdsUndo: true, run: func(s *saga) {
 		s.await(s.undoGate)
 		s.cancel()
-		s.awaitNotice()
+		s.awaitNotice(s.reference)
 		s.undoGate.open()
 		s.ends("canceled")
 	}},
@@ -97,7 +97,7 @@ var sagaEndings = []sagaEnding{
 		s.request("GET", "/jobs/"+s.reference+"/children?name="+s.spawnOf(s.point), nil, &page)
 		require.Len(s, page.Children, 1)
 		s.post("/jobs/"+page.Children[0].Reference+"/cancel", struct{}{})
-		s.awaitNotice()
+		s.awaitNotice(page.Children[0].Reference)
 		s.bookingGate.open()
 		child := s.parts[s.spawnOf(s.point)]
 		if child.Kind == "tour" && (child.Stages[0][0].Name == s.point || s.parts[s.point].Kind == "child") {

@@ -415,7 +415,7 @@ func (s *saga) await(gate serviceGate) {
 }
 
 // hasUncanceledDescendant reports whether a job has a descendant that has neither ended nor been canceled.
-func (s *saga) hasUncanceledDescendant() (found bool) {
+func (s *saga) hasUncanceledDescendant(reference string) (found bool) {
 	err := s.env.db.Pool.QueryRow(s.env.Context(), `
 		WITH RECURSIVE family (reference) AS (
 			SELECT $1::text
@@ -423,14 +423,14 @@ func (s *saga) hasUncanceledDescendant() (found bool) {
 			SELECT child ->> 'reference' FROM family,
 				json_array_elements(queen.get_journal_v1(family.reference) -> 'entries') entry,
 				json_array_elements(CASE WHEN entry ->> 'kind' = 'spawn' THEN queen.list_children_v1(family.reference, entry ->> 'name') -> 'children' END) child)
-		SELECT bool_or(job.state IN ('pending', 'running', 'retrying')) FROM family, queen.get_job_v2(family.reference) job`, s.reference).Scan(&found)
+		SELECT bool_or(job.state IN ('pending', 'running', 'retrying')) FROM family, queen.get_job_v2(family.reference) job`, reference).Scan(&found)
 	return found || err != nil
 }
 
 // awaitNotice lets maintenance pass a cancellation on to the descendants, and then gives the worker time to learn of it. The worker asks
 // every two seconds, about calls that are not new.
-func (s *saga) awaitNotice() {
-	s.eventually("the cancellation to reach the descendants", func() bool { return !s.hasUncanceledDescendant() })
+func (s *saga) awaitNotice(canceled string) {
+	s.eventually("the cancellation to reach the descendants", func() bool { return !s.hasUncanceledDescendant(canceled) })
 	time.Sleep(4 * time.Second)
 	before := s.env.notices.Load()
 	s.eventually("the worker to ask for cancellations", func() bool { return s.env.notices.Load() > before })

@@ -23,18 +23,26 @@ import (
 // call. The effects must be those of some run without replays. A dead letter is then repaired and rewound, and must run afresh.
 //
 //test:slow
-func TestModelOfSteps(t *testing.T) { runDrawnPrograms(t, 1) }
+func TestModelOfSteps(t *testing.T) { runDrawnPrograms(t, 1, "Go", "TypeScript") }
+
+func TestModelOfStepsInOtherLanguages(t *testing.T) {
+	dbtest.Long(t)
+	runDrawnPrograms(t, 1, "Python", "asyncio")
+}
 
 func TestModelOfStepsWithOtherPrograms(t *testing.T) {
 	dbtest.Long(t)
-	runDrawnPrograms(t, 2)
+	runDrawnPrograms(t, 2, "Go", "TypeScript", "Python", "asyncio")
 }
 
-// runDrawnPrograms runs the first or the second program of each language.
-func runDrawnPrograms(t *testing.T, program int) {
+// runDrawnPrograms runs the first or the second program of some languages.
+func runDrawnPrograms(t *testing.T, program int, languageNames ...string) {
 	prepareLanguages()
 	t.Parallel()
 	for n, l := range languages {
+		if !slices.Contains(languageNames, l.name) {
+			continue
+		}
 		t.Run(l.name, func(t *testing.T) {
 			t.Parallel()
 			requireTools(t, l.tools)
