@@ -251,7 +251,8 @@ async def run_program(client: Regent | AsyncRegent) -> None:
 
         return await scripts(client, CONFIG)
     if CONFIG["program"] == "sagas":  # these programs have their own clients
-        return await importlib.import_module("saga_async" if isinstance(client, AsyncRegent) else "saga_sync").work()
+        await importlib.import_module("saga_async" if isinstance(client, AsyncRegent) else "saga_sync").work()
+        return
     programs = PROGRAMS | INPUT_PROGRAMS | BYTES_PROGRAMS | REMOTE_PROGRAMS | QUERY_PROGRAMS
     programs["registrations"] = registrations
     await programs[CONFIG["program"]](client, CONFIG)
