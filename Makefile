@@ -95,7 +95,7 @@ explore: postgresql build extension ## Try new seeds, full sizes, soaks and furt
 ## Further stages of CI
 
 test-compat: postgresql build extension ## Check that the data and the programs of the latest release still work
-	.tools/test/compat -skip '^TestEarlier'
+	.tools/test/compat -skip '^Test(Earlier|Further)'
 test-browser: ## Open every page of the web console in Chromium
 test-kafka: ## Test the Kafka listener with kcat
 test-packages: ## Install the three clients into empty projects and run their examples
@@ -117,8 +117,8 @@ test-race: postgresql ## Test the server, maintenance and the Go client with the
 test-long: postgresql ## Run the long tests: scenarios in the other kinds of worker, Django, Wagtail, deployments and short soaks
 	@REGENT_TEST_LONG=1 $(RUNNER) -tiers long -p 1 $(IN)
 
-test-compat-earlier: postgresql build extension ## Check that the data of every earlier release still opens
-	.tools/test/compat -run '^TestEarlier'
+test-compat-earlier: postgresql build extension ## Check that the data of every earlier release still opens, and further cases of the latest
+	.tools/test/compat -run '^Test(Earlier|Further)'
 
 test-cluster: ## Cause each kind of fault in a Patroni cluster under load, and account for every message
 test-kafka-all: ## Test Kafka clients and tools, and compare responses with Apache Kafka's

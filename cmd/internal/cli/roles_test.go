@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,6 +13,7 @@ import (
 
 	"regent.local/regent/cmd/internal/clitest"
 	"regent.local/regent/cmd/internal/term"
+	"regent.local/regent/db/dbtest"
 )
 
 // roleData has an object for each command. In it and in commandRoles, Q stands for a name that differs for each role.
@@ -128,8 +130,18 @@ const mappedTenant = "b0000000-0000-4000-8000-000000000001"
 
 //test:slow
 func TestCommandsUnderEachRole(t *testing.T) {
+	runUnderRoles(t, "default_reader", "mapped_writer", "mapped_admin")
+}
+
+func TestCommandsUnderTheOtherRolesAndTenants(t *testing.T) {
+	dbtest.Long(t)
+	runUnderRoles(t, "default_writer", "default_admin", "default_server", "mapped_reader", "mapped_server")
+}
+
+// runUnderRoles runs every command under logins whose names consist of a tenant, default or mapped, and a role.
+func runUnderRoles(t *testing.T, logins ...string) {
 	t.Parallel()
-	dsn, owner := ownDatabase(t, "command_roles")
+	dsn, owner := ownDatabase(t, "command_roles_"+logins[0])
 	succeed(t, nil, "", "migrate", "up", "--dsn", dsn)
 	succeed(t, nil, "", "migrate", "--roles", "--dsn", dsn)
 	execAll(t, owner, `INSERT INTO queen_streams.quota (tenant_id, enabled) VALUES ('`+mappedTenant+`', true)`)
@@ -145,11 +157,14 @@ func TestCommandsUnderEachRole(t *testing.T) {
 	}
 	for i, tenant := range []string{"", mappedTenant} {
 		scope := []string{"default", "mapped"}[i]
-		conn, err := pgx.Connect(t.Context(), login(scope+"_setup", "server", tenant))
+		conn, err := pgx.Connect(t.Context(), login(scope+"_setup_"+logins[0], "server", tenant))
 		require.NoError(t, err)
 		defer conn.Close(t.Context())
 		for _, role := range []string{"reader", "writer", "admin", "server"} {
 			name := scope + "_" + role
+			if !slices.Contains(logins, name) {
+				continue
+			}
 			t.Run(name, func(t *testing.T) {
 				backend, names := []string{"--dsn", login(name, role, tenant)}, createRoleData(t, conn, name)
 				for _, c := range commandRoles {

@@ -11,30 +11,31 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The programs of the latest release run on the current server, with their own client and with the current one.
-func TestClients(t *testing.T) {
+// The programs of the latest release run on the current server, with the current client and with their own.
+func TestClients(t *testing.T)        { testClients(t, current) }
+func TestFurtherClients(t *testing.T) { testClients(t, latest) }
+
+func testClients(t *testing.T, client *tree) {
 	t.Parallel()
 	in := install(t, current)
 	in.serve(current)
-	forEach(t, []*tree{latest, current}, func(t *testing.T, client *tree) {
-		for _, l := range languages {
-			for _, s := range l.sources(t, latest) {
-				subtest := func(suffix string, run func(*installation, program)) {
-					t.Run(l.name+"/"+s.kind()+suffix, func(t *testing.T) {
-						t.Parallel()
-						run(in.session(t), ofKind(l.programs(t, latest, client), s.kind()))
-					})
-				}
-				if _, isScript := scripts[s.kind()]; !isScript {
-					subtest(",unordered", (*installation).runUnordered)
-				}
-				// TestTasksSurviveUpgrade runs both halves of the programs that store jobs with the current client.
-				if s.kind() != "batch_worker" && (client == latest || !s.storesJobs()) {
-					subtest("", (*installation).runProgram)
-				}
+	for _, l := range languages {
+		for _, s := range l.sources(t, latest) {
+			subtest := func(suffix string, run func(*installation, program)) {
+				t.Run(l.name+"/"+s.kind()+suffix, func(t *testing.T) {
+					t.Parallel()
+					run(in.session(t), ofKind(l.programs(t, latest, client), s.kind()))
+				})
+			}
+			if _, isScript := scripts[s.kind()]; !isScript {
+				subtest(",unordered", (*installation).runUnordered)
+			}
+			// TestTasksSurviveUpgrade runs both halves of the programs that store jobs with the current client.
+			if s.kind() != "batch_worker" && (client == latest || !s.storesJobs()) {
+				subtest("", (*installation).runProgram)
 			}
 		}
-	})
+	}
 }
 
 // The schema has been upgraded, but not yet the server.

@@ -29,7 +29,7 @@ failure __main__.convert ['intro.mov']
 
 func TestTasksSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	testReleasedWorkersFinishCurrentJobs(t, testTasksSurviveUpgrade(t, latest))
+	testTasksSurviveUpgrade(t, latest)
 }
 
 // Tasks exist from release 5 on.
@@ -39,12 +39,11 @@ func TestEarlierTasksSurviveUpgrade(t *testing.T) {
 }
 
 // Applications keep the references and result ids of the jobs that they have stored with a release. They then move to the
-// current client, whose Django app upgrades the schema, and finish those jobs. It returns the storedForm of the release.
-func testTasksSurviveUpgrade(t *testing.T, released *tree) (form []string) {
+// current client, whose Django app upgrades the schema, and finish those jobs.
+func testTasksSurviveUpgrade(t *testing.T, released *tree) {
 	in := install(t, released)
 	stop := in.serve(released)
 	stored := in.storeTasks(released, released)
-	form = in.storedForm()
 	stop()
 	if released.release >= 8 {
 		in.leaveChecks(released)
@@ -61,12 +60,18 @@ func testTasksSurviveUpgrade(t *testing.T, released *tree) (form []string) {
 	require.Empty(t, stored, "no program has finished these jobs")
 	in.run(current, "", "verify")
 	stop()
-	return form
 }
 
 // While the clients are replaced, released workers receive the jobs of current producers. The current client must therefore
 // store them in the same form.
-func testReleasedWorkersFinishCurrentJobs(t *testing.T, releasedForm []string) {
+func TestFurtherReleasedWorkersFinishCurrentJobs(t *testing.T) {
+	t.Parallel()
+	released := install(t, latest)
+	stop := released.serve(latest)
+	released.storeTasks(latest, latest)
+	releasedForm := released.storedForm()
+	stop()
+
 	in := install(t, current)
 	in.serve(current)
 	stored := in.storeTasks(latest, current)

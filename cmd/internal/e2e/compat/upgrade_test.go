@@ -30,7 +30,7 @@ func testUpgradeByMigration(t *testing.T, released *tree) {
 }
 
 // The update script has the migrations of TestUpgradeByMigration, so a part of its data suffices.
-func TestUpgradeByExtension(t *testing.T) {
+func TestFurtherUpgradeByExtension(t *testing.T) {
 	t.Parallel()
 	in, update := installExtension(t, latest)
 	testUpgrade(t, in, latest, jobKinds[:2], update)
