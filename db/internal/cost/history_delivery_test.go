@@ -192,8 +192,9 @@ func deliveryTopic(name, queue string, setup ...string) historyTopic {
 		{"cancel_jobs_step_v1", `SELECT queen.cancel_jobs_step_v1('{"queue": "$q", "partition": "live1", "consumerGroup": "g"}', p_limit => 1)`},
 		{"cancel_job_v1", `SELECT queen.cancel_job_v1(` + job + `, 'g')`},
 		{"cancel_job_v2", `SELECT queen.cancel_job_v2(` + job + `, p_force => true, p_group => 'g')`},
-		{"cancel_job_v1, at the commit", `SELECT queen._apply_cancellation(ROW($id, 5, q.id, now(), 'g', NULL, 'final')::queen.log_cancellations)
-			FROM queen._named_queue(queen._tenant(NULL), '$q') q`},
+		// The pop gives the group a cursor. Otherwise that would depend on which partition an earlier topic has happened to pop.
+		{"cancel_job_v1, at the commit", `SELECT queen._apply_cancellation(ROW(p.partition_id, 5, q.id, now(), 'g', NULL, 'final')::queen.log_cancellations)
+			FROM queen._named_queue(queen._tenant(NULL), '$q') q, queen.pop_v2('$q', 1, 'g', 'live1', p_auto_ack => true) p`},
 		{"retry_job_v1", `SELECT queen.retry_job_v1(queen.reference_v1('$q', 'live1', p.transaction_id, p."offset"), 'g')` + popped +
 			`, queen.ack_v1(p.partition_id, ARRAY[p.transaction_id], p.lease_id, 'g', 'dlq')`},
 		{"read_v2", `SELECT queen.read_v2('$q', 'live1')`},
