@@ -121,7 +121,7 @@ test('previews, progress and outages are accessible', async ({ page, server }) =
 
   await page.goto('schedules');
   await button(page, 'Create schedule').click();
-  for (const [label, value] of [['Task or queue', 'reports'], ['Name', 'daily'], ['Expression', '0 6 * * *'], ['Time zone', 'Europe/Berlin']]) {
+  for (const [label, value] of [['Task or queue', 'payments'], ['Name', 'daily'], ['Expression', '0 6 * * *'], ['Time zone', 'Europe/Berlin']]) {
     await dialog.getByLabel(new RegExp(`^${label}`)).fill(value);
   }
   await button(dialog, 'Preview').click();
