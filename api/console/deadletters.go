@@ -35,10 +35,13 @@ func summarizeDeadLetters(r *request) (query url.Values, summary wire.DeadLetter
 }
 
 func deadLettersPage(r *request) (ui.Heading, []panel) {
-	fields, kept := []ui.Node{r.field("queue", "Queue", "All")}, r.filters("signature") // a cause is chosen from their list
 	onlyTask := !r.query.Has("panel") && r.isOnlyTask()
+	fields, kept := []ui.Node{r.field("queue", ownerLabel(onlyTask), "All")}, r.filters("signature") // a cause is chosen from their list
 	for _, filter := range deadLetterFilters {
 		internal := onlyTask && (filter.name == "consumerGroup" || filter.name == "partition") && r.query.Get(filter.name) == ""
+		if filter.name == "partition" {
+			filter.label = keyLabel(onlyTask)
+		}
 		if filter.name != "signature" && !internal {
 			fields = append(fields, r.field(filter.name, filter.label, filter.placeholder))
 		}
@@ -61,11 +64,12 @@ func loadCauses(r *request) (ui.Node, error) {
 	if summary.Sampled < summary.Total {
 		count, note = "In sample", note+" The causes are from a sample of the newest "+ui.FormatNumber(float64(summary.Sampled))+"."
 	}
+	ofTask := r.task() != nil
 	table := ui.NewTable("Causes", ui.Col("Cause"), ui.Num(count), ui.Col("Queues"), ui.Col("Tasks"), ui.Col("Last failure"), ui.Actions())
 	for _, cause := range summary.Causes {
 		scope := with(query, "signature", cause.Signature)
 		table.Add(cause.Signature, ui.Link(r.here("signature", cause.Signature), ui.Prose(cause.Signature)), ui.Count(cause.Count),
-			ui.Name(strings.Join(cause.Queues, ", ")), functionNames(cause), ui.Time(cause.LastFailedAt),
+			ui.Unless(ofTask, ui.Name(strings.Join(cause.Queues, ", "))), functionNames(cause), ui.Time(cause.LastFailedAt),
 			ui.Inline(r.button(ui.Danger, "Purge", "purge", scope), r.button(ui.Neutral, "Redrive", "redrive", scope)))
 	}
 	asOf, live := liveIfSmall(summary.Total)
@@ -82,16 +86,17 @@ func loadDeadLetters(r *request) (ui.Node, error) {
 	}
 	maps.Copy(query, r.listQuery())
 	list, err := get[wire.DeadLetterPage](r, "dlq/search", with(query, "preview", "true"))
-	table := ui.NewTable("Dead letters", append([]ui.Column{ui.Selection()}, deadLetterColumns()...)...)
+	ofTask := r.task() != nil
+	table := ui.NewTable("Dead letters", append([]ui.Column{ui.Selection()}, deadLetterColumns(ofTask)...)...)
 	for _, letter := range list.Messages {
 		box := ui.Checkbox(letter.ID, "Select "+wire.Clip(wire.FirstID(letter.TransactionID, letter.Headers), excerptBytes))
-		table.Add(letter.ID, append([]ui.Node{box}, deadLetterCells(letter, r.task() != nil)...)...)
+		table.Add(letter.ID, append([]ui.Node{box}, deadLetterCells(letter, ofTask)...)...)
 	}
 	return ui.Join(table.Or(ui.Paragraph("Nothing to list.")), r.pager("", list.Next)), err
 }
 
-func deadLetterColumns() []ui.Column {
-	return []ui.Column{ui.Col("Transaction id"), ui.Col("Error"), ui.Col("Queue"), ui.Col("Partition"), ui.Col("Group"), ui.Col("Failed")}
+func deadLetterColumns(ofTask bool) []ui.Column {
+	return []ui.Column{ui.Col(idLabel(ofTask)), ui.Col("Error"), ui.Col(ownerLabel(ofTask)), ui.Col(keyLabel(ofTask)), ui.Col("Group"), ui.Col("Failed")}
 }
 
 // callPreview finds the function at the beginning of a Django task's payload.
@@ -142,12 +147,8 @@ func deadLetterDetails(r *request, letter wire.DeadLetter) (ui.Node, error) {
 	original := func(offset int64) ui.Node { return ui.Link(messageURL(letter.PartitionID, offset), offsetText(offset)) }
 	task, err := findTask(r, letter.Queue)
 	record, ofTask := letterRecord(letter), task != nil
-	idLabel := "Transaction id"
-	if ofTask {
-		idLabel = "Id"
-	}
 	return recordDetails(record,
-		ui.Labeled(idLabel, ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
+		ui.Labeled(idLabel(ofTask), ui.Code(wire.FirstID(letter.TransactionID, letter.Headers))), ui.Labeled("Dead letter id", ui.Code(letter.ID)),
 		ownerFact(letter.Queue, ofTask),
 		ui.Labeled("Group", ui.Unless(ofTask && wire.IsInternalGroup(letter.ConsumerGroup), groupLink(letter.Queue, letter.ConsumerGroup))),
 		ui.Labeled(keyLabel(ofTask), ui.Unless(ofTask && wire.IsInternalPartition(letter.Partition), partitionLink(letter.Queue, letter.Partition))),

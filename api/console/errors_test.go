@@ -100,6 +100,9 @@ func TestActionsOnATaskUseItsWords(t *testing.T) {
 	for _, action := range []string{"redrive", "purge"} {
 		require.Contains(t, s.text(action+"?queue=pack&partition=anna"), "Task pack Key anna")
 	}
+	letters := s.text("dead-letters?queue=pack&partition=anna")
+	require.Contains(t, letters, "Id Error Task Key")
+	require.NotContains(t, letters, "Partition")
 	result := s.complete(s.get("redrive-jobs?queue=pack")).text()
 	require.Contains(t, result, "Some jobs were left out: its parent has continued without it; to run it anyway, choose “Redrive them too”")
 	for _, target := range []string{"replay?id=" + s.deadLetterID(), "pause-queue?queue=pack&paused=true", "fire-schedule?queue=pack&name=daily",

@@ -107,7 +107,7 @@ func searchDeadLetterByID(id uuid.UUID) loader {
 		if statusOf(err) == http.StatusNotFound {
 			return ui.Absent(), nil
 		}
-		table := ui.NewTable("Dead letter", deadLetterColumns()...)
+		table := ui.NewTable("Dead letter", deadLetterColumns(false)...)
 		table.Add(letter.ID, deadLetterCells(letter, false)...)
 		return table, err
 	}
@@ -161,7 +161,7 @@ func searchMessages(id string) func(*request) (ui.Node, error) {
 func searchDeadLetters(id string) func(*request) (ui.Node, error) {
 	return func(r *request) (ui.Node, error) {
 		list, err := get[wire.DeadLetterPage](r, "dlq/search", params("transactionId", id, "limit", pageSize, "preview", "true"))
-		table := ui.NewTable("Dead letters", deadLetterColumns()...)
+		table := ui.NewTable("Dead letters", deadLetterColumns(false)...)
 		for _, letter := range list.Messages {
 			table.Add(letter.ID, deadLetterCells(letter, false)...)
 		}

@@ -70,6 +70,22 @@ func (r *request) kind() string {
 	return "queue"
 }
 
+// ownerLabel returns what the user calls a queue.
+func ownerLabel(isTask bool) string {
+	if isTask {
+		return "Task"
+	}
+	return "Queue"
+}
+
+// idLabel returns what the user calls a transaction id.
+func idLabel(ofTask bool) string {
+	if ofTask {
+		return "Id"
+	}
+	return "Transaction id"
+}
+
 // keyLabel returns what the user calls a partition.
 func keyLabel(ofTask bool) string {
 	if ofTask {
