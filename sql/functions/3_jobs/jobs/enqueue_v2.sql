@@ -72,7 +72,8 @@ BEGIN
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
             queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), NULL, NULL);
     ELSE
-        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[v_payload::json], jsonb_build_array(p_options), p_definition);
+        p_payload := CASE WHEN v_rules ? 'parameters' THEN v_payload::json ELSE p_payload END; -- the cast parses the text again
+        RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);
     END IF;
     v_timeout := set_config('lock_timeout', v_timeout, true);
 END $$;
