@@ -1092,9 +1092,9 @@ CREATE TABLE queen.log_timers (
     CONSTRAINT log_timers_pkey PRIMARY KEY (tenant_id, queue, timer_key)
 ) WITH (autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_threshold=1000, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
 CREATE INDEX log_timers_awaited_key_idx ON queen.log_timers USING btree (tenant_id, queue, unique_key, message_id) WHERE (key_role = 'awaits'::text);
+CREATE INDEX log_timers_due_by_queue_idx ON queen.log_timers USING btree (tenant_id, queue, fire_at, message_id) WHERE (fire_at <= 'infinity'::timestamp with time zone);
 CREATE INDEX log_timers_fire_at_idx ON queen.log_timers USING btree (fire_at);
 CREATE INDEX log_timers_newest_idx ON queen.log_timers USING btree (tenant_id, queue, updated_at, message_id) WHERE (attempts >= 0);
-CREATE INDEX log_timers_queue_due_idx ON queen.log_timers USING btree (tenant_id, queue, fire_at, message_id) WHERE (fire_at IS NOT NULL);
 CREATE INDEX log_timers_transaction_id_idx ON queen.log_timers USING btree (hashtextextended(transaction_id, (0)::bigint));
 CREATE TRIGGER log_timers_announce AFTER INSERT OR UPDATE OF fire_at ON queen.log_timers FOR EACH ROW EXECUTE FUNCTION queen._row_changed();
 

@@ -50,6 +50,11 @@ func TestFunctionRules(t *testing.T) {
 			WHERE EXISTS (SELECT FROM unnest(proconfig) c WHERE c LIKE 'lock\_timeout=%')`,
 		"disabled plan type without jit = off: using one anyway makes a plan look worth compiling": `SELECT sig FROM routine
 			WHERE public AND proconfig::text ~ 'enable_\w+=off' AND NOT 'jit=off' = ANY (proconfig)`,
+		"IS TRUE or IS FALSE around a test for NULL, which PostgreSQL 19 removes": `SELECT sig FROM routine
+			WHERE prosrc ~ '\([\w."]+ IS (NOT )?NULL\) IS (NOT )?(TRUE|FALSE)'`,
+		"index that is partial only by a NOT NULL column, whose predicate PostgreSQL 19 ignores": `SELECT i.indexrelid::regclass::text
+			FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid
+			WHERE a.attnotnull AND pg_get_expr(i.indpred, i.indrelid) = format('(%I IS NOT NULL)', a.attname)`,
 		"overloaded": `SELECT proname::text FROM routine GROUP BY proname HAVING count(*) > 1`,
 	} {
 		require.Empty(t, lines(t, b.conn, query), rule)

@@ -64,7 +64,7 @@ BEGIN
         CROSS JOIN LATERAL (SELECT x.queue_id, x.name FROM queen.log_partitions x WHERE x.id = c.id OFFSET 0) p
         CROSS JOIN LATERAL (
             SELECT x.tenant_id, x.name, x.namespace, x.task FROM queen.queues x
-            WHERE x.id = p.queue_id AND (x.deleted_at IS NULL) IS TRUE -- IS TRUE rules out the partial indexes
+            WHERE x.id = p.queue_id AND num_nulls(x.deleted_at) = 1 -- num_nulls rules out the partial indexes
             OFFSET 0
         ) q
         UNION ALL

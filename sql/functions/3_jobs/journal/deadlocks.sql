@@ -42,7 +42,7 @@ BEGIN
             LEFT JOIN LATERAL (
                 SELECT x.watched_id, x.watched_offset FROM queen.job_checks x
                 WHERE x.partition_id = parent.partition_id AND x."offset" = parent."offset" AND x.name = '' AND x.item = 0
-                  AND (x.watched_id IS NOT NULL) IS TRUE LIMIT 1) own ON true
+                  AND num_nulls(x.watched_id) = 0 LIMIT 1) own ON true
             WHERE j.partition_id IS NOT NULL AND (
                 SELECT true FROM queen.job_journal w
                 WHERE w.partition_id = parent.partition_id AND w."offset" = parent."offset" AND w.state = 'waiting'

@@ -168,7 +168,7 @@ LANGUAGE sql STABLE AS $$
         CROSS JOIN LATERAL (
             SELECT k.watched_id, k.watched_offset FROM queen.job_checks k
             WHERE k.partition_id = parent.partition_id AND k."offset" = parent."offset" AND k.name = '' AND k.item = 0
-              AND (k.watched_id IS NOT NULL) IS TRUE LIMIT 1) own
+              AND num_nulls(k.watched_id) = 0 LIMIT 1) own
     )
     SELECT * FROM above LIMIT 101
 $$;

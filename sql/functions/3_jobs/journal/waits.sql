@@ -112,7 +112,7 @@ BEGIN
                 || CASE WHEN EXISTS (
                 SELECT FROM queen.job_checks k
                 WHERE k.partition_id = w.partition_id AND k."offset" = w."offset" AND k.name = ''
-                  AND (k.deadlocked_queue_id IS NOT NULL) IS TRUE)
+                  AND num_nulls(k.deadlocked_queue_id) = 0)
                 THEN ' It is stuck: a child needs the key of a job that in turn waits for this one. Cancel one of them.' ELSE '' END
             FROM queen._child_counts(w.partition_id, w."offset", w.name) c) END;
     RETURN r;

@@ -67,6 +67,7 @@ BEGIN
     IF cardinality(v_queues) > 1 THEN
         PERFORM FROM unnest(v_queues) q (name) CROSS JOIN LATERAL (
             SELECT FROM queen.log_timers t WHERE t.tenant_id = p_tenant_id AND t.queue = q.name AND t.fire_at <= p_now
+              AND t.fire_at <= 'infinity' -- implies the predicate of the index by queue
             ORDER BY t.fire_at OFFSET 0) d
         OFFSET p_limit LIMIT 1;
         v_share := CASE WHEN FOUND THEN greatest(p_limit / cardinality(v_queues), 1) ELSE p_limit END;
@@ -81,7 +82,7 @@ BEGIN
             FROM (
                 SELECT t.ctid AS id, octet_length(t.payload) + coalesce(octet_length(t.headers), 0) AS bytes
                 FROM queen.log_timers t
-                WHERE t.tenant_id = p_tenant_id AND t.queue = q.name AND t.fire_at <= p_now
+                WHERE t.tenant_id = p_tenant_id AND t.queue = q.name AND t.fire_at <= p_now AND t.fire_at <= 'infinity'
                 ORDER BY t.fire_at, t.message_id
                 LIMIT v_share
                 FOR UPDATE SKIP LOCKED
