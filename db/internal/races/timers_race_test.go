@@ -99,7 +99,7 @@ func TestTimerCostIgnoresPendingTimers(t *testing.T) {
 		before := r.A.Rows()[0][0].(int64)
 		r.A.Exec(t, call)
 		r.A.Exec(t, blocks)
-		require.Less(t, r.A.Rows()[0][0].(int64)-before, int64(120), call)
+		require.Less(t, r.A.Rows()[0][0].(int64)-before, int64(200), call) // firing takes about 125 blocks, and a scan over 1,000
 	}
 	r.A.Exec(t, enginetest.Commit)
 }
