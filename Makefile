@@ -107,6 +107,7 @@ test-matrix: ## Run the quick tests, migrations and costs on PostgreSQL 18, and 
 	@.tools/test/with-postgresql 18 $(RUNNER) -tiers slow db/migrate db/internal/cost
 	@.tools/test/with-postgresql '16 17' $(RUNNER) -tiers quick db/internal/engine db/internal/races
 	@CI= .tools/test/with-postgresql 19 $(RUNNER) -tiers quick db/internal/engine db/internal/races
+	@CI= .tools/test/with-postgresql 19 $(RUNNER) -tiers slow db/internal/cost
 
 # In the next two stages the clients' tests run alone, because they depend on real leases.
 test-race: postgresql ## Test the server, maintenance and the Go client with the race detector
