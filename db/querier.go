@@ -452,6 +452,9 @@ type Querier interface {
 	// MessageMode reports whether the matching partitions have consumers without a group, and how many named groups
 	// consume them.
 	MessageMode(ctx context.Context, arg MessageModeParams) (MessageModeRow, error)
+	// MoveArrivalsStep moves the jobs that were enqueued in transactions, and that no pop has taken yet, into their
+	// partitions.
+	MoveArrivalsStep(ctx context.Context) (StepRow, error)
 	// NackMessages returns messages of one partition for another attempt after a delay.
 	NackMessages(ctx context.Context, arg NackMessagesParams) ([]AckRow, error)
 	// NextCleanupPartitionsStep deletes empty partitions that have been unused for the given number of days. It continues

@@ -26,6 +26,9 @@ var upwardCalls = map[string][]string{
 		"progress _alert_watchers", "progress _follow_redrives", "progress _forget_journals", "progress _request_cancel_hooks",
 		"progress _watchers",
 	},
+	"The cancellations and signals of an arrival must follow it in the transaction that moves it, which can be that of a pop.": {
+		"arrivals _drop_arrival_signals", "arrivals _follow_arrivals",
+	},
 	"The output and the progress of a job are stored as keys.": {
 		"progress _kv_put", "jobs _kv_put",
 	},

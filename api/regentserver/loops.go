@@ -18,7 +18,10 @@ import (
 // them and waits for the running steps.
 func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) (stop func()) {
 	q := db.New(pool)
-	loops := []*workers.Loop{workers.Settle(q, log), workers.DeadLetters(q, log), workers.Reclaim(q, log), workers.Compaction(q, cfg.CompactEvery, log)}
+	loops := []*workers.Loop{
+		workers.Settle(q, log), workers.Arrivals(q, log), workers.DeadLetters(q, log), workers.Reclaim(q, log),
+		workers.Compaction(q, cfg.CompactEvery, log),
+	}
 	loops = append(loops, workers.RetentionWalk(q, cfg.RetentionWalk, log), workers.Retention(q, workers.RetentionConfig{
 		Every: cfg.RetentionEvery, BatchSize: cfg.RetentionBatch, Parallelism: cfg.RetentionParallelism, DueCap: cfg.RetentionDueCap,
 		KeepEmpty: !cfg.PartitionCleanup, CleanupDays: max(cfg.PartitionCleanupDays, 1), MetricsDays: cfg.MetricsRetentionDays,

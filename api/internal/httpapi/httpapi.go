@@ -75,7 +75,8 @@ type Deps struct {
 
 // New returns the handler for all routes, and their OpenAPI document.
 func New(cfg Config, deps Deps) (http.Handler, *huma.OpenAPI, error) {
-	api, b := newRouter(cfg), &base{cfg: cfg, pool: deps.Pool, log: deps.Log}
+	b := &base{cfg: cfg, pool: deps.Pool, log: deps.Log}
+	api := newRouter(b)
 	for _, r := range resources(b, deps) {
 		r.register(api)
 	}

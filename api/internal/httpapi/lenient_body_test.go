@@ -17,7 +17,7 @@ func TestLenientBodyAlwaysReachesTheHandler(t *testing.T) {
 	t.Parallel()
 	type input struct{ Body lenientBody[wire.SeekRequest] }
 	var got *input
-	api := newRouter(Config{MaxBodyBytes: 100})
+	api := newRouter(&base{cfg: Config{MaxBodyBytes: 100}})
 	route(api, auth.Admin, huma.Operation{Method: "POST", Path: "/seek", RequestBody: optionalBody("Where to.", nil)},
 		func(_ context.Context, in *input) (*struct{}, error) {
 			got = in

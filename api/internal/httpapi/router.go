@@ -18,14 +18,14 @@ import (
 // router holds the routes, each with its access rule. It accepts no route without one.
 type router struct {
 	huma.API
-	cfg   Config
+	*base
 	mux   *http.ServeMux
 	rules map[string]auth.Rule // by pattern, such as "GET /health"
 }
 
-func newRouter(cfg Config) *router {
-	r := &router{cfg: cfg, mux: http.NewServeMux(), rules: map[string]auth.Rule{}}
-	r.API = newAPI(cfg, r)
+func newRouter(b *base) *router {
+	r := &router{base: b, mux: http.NewServeMux(), rules: map[string]auth.Rule{}}
+	r.API = newAPI(b.cfg, r)
 	r.mux.HandleFunc("/", r.notFound)
 	return r
 }
@@ -78,6 +78,11 @@ func route[I, O any](api *router, rule auth.Rule, op huma.Operation, handler fun
 			}
 		}
 		restoreNames(fields)
+		if showsLog[op.OperationID] {
+			if err := api.moveArrivals(ctx); err != nil {
+				return nil, err
+			}
+		}
 		return handler(ctx, in)
 	})
 }

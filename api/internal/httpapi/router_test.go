@@ -34,7 +34,7 @@ func TestRouteOfAnyMethodKeepsItsRule(t *testing.T) {
 	}
 	for _, method := range everyMethod {
 		t.Run(method, func(t *testing.T) {
-			api, h := newRouter(Config{}), &base{cfg: Config{ReadOnly: true}, log: log}
+			api, h := newRouter(&base{}), &base{cfg: Config{ReadOnly: true}, log: log}
 			route(api, auth.Admin, huma.Operation{Method: method, Path: "/documented", DefaultStatus: 204}, noContent)
 			route(api, auth.Admin, huma.Operation{Method: method, Path: "/hidden", DefaultStatus: 204, Hidden: true}, noContent)
 			authorized, readOnly := h.authorize(authenticator, api, api), h.rejectWrites(api, api)
@@ -55,14 +55,14 @@ func TestRouteWithoutARuleIsRejected(t *testing.T) {
 	t.Parallel()
 	for _, method := range everyMethod {
 		op, want := huma.Operation{Method: method, Path: "/open"}, method+" /open has no access rule: register it with route"
-		require.PanicsWithValue(t, want, func() { huma.Register(newRouter(Config{}), op, noContent) })
-		require.PanicsWithValue(t, want, func() { route(newRouter(Config{}), auth.Rule{}, op, noContent) })
+		require.PanicsWithValue(t, want, func() { huma.Register(newRouter(&base{}), op, noContent) })
+		require.PanicsWithValue(t, want, func() { route(newRouter(&base{}), auth.Rule{}, op, noContent) })
 	}
 }
 
 func TestAllowListsTheMethodsOfAPath(t *testing.T) {
 	t.Parallel()
-	api := newRouter(Config{})
+	api := newRouter(&base{})
 	route(api, auth.Admin, huma.Operation{Method: "PATCH", Path: "/a"}, noContent)
 	route(api, auth.Admin, huma.Operation{Method: "GET", Path: "/a"}, noContent)
 	route(api, auth.Admin, huma.Operation{Method: "PUT", Path: "/b"}, noContent)

@@ -149,7 +149,7 @@ func (s *Subscription) claim(ctx context.Context, args db.ClaimParams, candidate
 			break
 		}
 		rows, refused, err := s.call(ctx, withCandidates(args, tried))
-		missed := l.claimed(tried, rows, err != nil || refused, time.Now())
+		missed := g.claimed(l, tried, rows, err != nil, refused)
 		// A partition that the claim has not reached keeps its earlier time, so it counts as ready at began.
 		l.pacing.claimed(Messages(rows), s.leftNothing(args, rows) && l.ready(began, 1) == 0, resumes, began, time.Now())
 		if err != nil || len(rows) > 0 || refused {
@@ -161,6 +161,19 @@ func (s *Subscription) claim(ctx context.Context, args db.ClaimParams, candidate
 		candidates = min(4*candidates, maxCandidates)
 	}
 	return nil, nil
+}
+
+// claimed applies the outcome of a claim to its list, and returns the candidates that it has passed over.
+func (g *Group) claimed(l *list, tried []candidate, rows []db.SliceRow, failed, refused bool) (missed []candidate) {
+	now := time.Now()
+	tried, moved := l.withoutArrivals(tried, failed)
+	if !moved {
+		return l.claimed(tried, rows, failed || refused, now)
+	}
+	tried, known := l.adoptMoved(tried, rows, now)
+	missed = l.claimed(tried, known, refused, now)
+	g.tracker.noteMoved(g.key.QueueKey, rows)
+	return missed
 }
 
 // search lets the database find the partitions. A search that leaves nothing over shows that the consumers have caught

@@ -233,6 +233,9 @@ func (t *Tracker) apply(c *db.ChangesRowV2) (found foundPushes) {
 		named, labelled := namedSources(queue, name), labelSources(queue, c.Namespaces[i], c.Tasks[i])
 		switch kind {
 		case "write":
+			if name == arrivalsName && len(t.byQueue[queue]) > 0 {
+				t.owners.record(id, name, Source{QueueKey: queue}) // for the hints of further arrivals
+			}
 			// A spread push of this server may be known only as Default. Only those who wait for its partition by its
 			// real name have yet to hear of it.
 			ownSpread := t.feed.isOwn(ownPartition{id, ident.DefaultPartition}, end) &&

@@ -44,6 +44,10 @@ func (t *Tracker) Hinted(id uuid.UUID, endOffset int64) {
 		if t.writtenEarly(o.queue, o.partition, id, endOffset) {
 			f.hinted.add(hint{id, endOffset}, true)
 		}
+		if o.partition == arrivalsName { // a claim will usually have moved them before the next read
+			f.hintedAt = time.Now()
+			t.noteForeign(hint{id, endOffset})
+		}
 	}
 }
 

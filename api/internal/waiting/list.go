@@ -84,6 +84,7 @@ func (e *entry) candidate() candidate { return candidate{e, e.version, e.since} 
 // list holds the pending partitions of one group, each once. It serves them in the order in which they became ready. A
 // partition stays until nothing is pending in it, because the feed reports each write only once.
 type list struct {
+	queueID uuid.UUID // the id of the entry for the queue's arrivals
 	entries map[uuid.UUID]*entry
 	queue   entryHeap // the queued entries
 	blocked entryHeap // the leased and missed entries
@@ -95,7 +96,9 @@ type list struct {
 	pacing     pacing
 }
 
-func newList() *list { return &list{entries: map[uuid.UUID]*entry{}, horizon: never, partial: true} }
+func newList(queueID uuid.UUID) *list {
+	return &list{queueID: queueID, entries: map[uuid.UUID]*entry{}, horizon: never, partial: true}
+}
 
 func (l *list) heapOf(e *entry) *entryHeap {
 	if e.state == queued {
@@ -135,6 +138,10 @@ func (l *list) remove(e *entry) {
 
 // written records a segment that ends at the given offset.
 func (l *list) written(id uuid.UUID, end int64, now time.Time) {
+	if id == l.queueID {
+		l.arrived(now)
+		return
+	}
 	e := l.entries[id]
 	if e == nil {
 		e = l.add(id, queued, now)

@@ -12,7 +12,7 @@ import (
 
 func TestListServesInOrderOfReadiness(t *testing.T) {
 	t.Parallel()
-	l, start := newList(), time.Unix(1e9, 0)
+	l, start := newList(uuid.Nil), time.Unix(1e9, 0)
 	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
 	for i, id := range []byte{3, 1, 3, 2} {
 		l.written(uuid.UUID{id}, int64(i), at(i))
@@ -28,7 +28,7 @@ func TestListServesInOrderOfReadiness(t *testing.T) {
 
 func TestListDiscardsAnAnswerThatALaterOneOvertook(t *testing.T) {
 	t.Parallel()
-	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l, now, id := newList(uuid.Nil), time.Unix(1e9, 0), uuid.UUID{1}
 	l.merge([]db.PendingPartitionRow{{PartitionID: id, HeadOffset: 3, Leased: true}}, never, now, now)
 	first, second := l.notReady(1, now)[0], l.notReady(1, now)[0]
 	l.observed(second, &db.PendingPartitionRow{PartitionID: id, HeadOffset: 4, Leased: true}, now)
@@ -41,7 +41,7 @@ const unorderedLease = "00000000-0000-8001-8000-000000000000"
 
 func TestListKeepsAFailureThatOvertookAClaim(t *testing.T) {
 	t.Parallel()
-	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l, now, id := newList(uuid.Nil), time.Unix(1e9, 0), uuid.UUID{1}
 	l.written(id, 1, now)
 	tried := l.take(1, now)
 	l.released(id, unorderedLease, false, now)
@@ -52,7 +52,7 @@ func TestListKeepsAFailureThatOvertookAClaim(t *testing.T) {
 // After order has been turned on, a partition with new messages seems ready, but gives none until no message is open.
 func TestListChecksAtOnceWhenAnOpenMessageHasHeldBackOthers(t *testing.T) {
 	t.Parallel()
-	l, now, id := newList(), time.Unix(1e9, 0), uuid.UUID{1}
+	l, now, id := newList(uuid.Nil), time.Unix(1e9, 0), uuid.UUID{1}
 	l.written(id, 1, now)
 	missed := l.claimed(l.take(1, now), nil, false, now)
 	l.observed(missed[0], &db.PendingPartitionRow{PartitionID: id, HeadOffset: 1, ReadyInSeconds: -1}, now)

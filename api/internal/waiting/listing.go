@@ -29,7 +29,7 @@ func (t *Tracker) listPending(groups []*Group) error {
 		// Only a full scan finds the earliest partitions. It is wasted on a backlog that is ready and larger than a list.
 		args.ConsumerGroups, args.ScanAll = append(args.ConsumerGroups, g.key.Group), append(args.ScanAll, g.state == listed || g.caughtUp)
 		if g.state == searching {
-			g.state, g.list = filling, newList()
+			g.state, g.list = filling, newList(g.settings.QueueID)
 		}
 		lists[i], resets[i] = g.list, g.resets
 	}

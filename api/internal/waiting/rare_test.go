@@ -173,7 +173,7 @@ func TestAPushIsNotDelayedByAnEarlierLockOnItsCursor(t *testing.T) {
 
 func TestAPushDuringAnEmptyClaimIsNotMistakenForALock(t *testing.T) {
 	t.Parallel()
-	l, id, now := newList(), uuid.New(), time.Now()
+	l, id, now := newList(uuid.Nil), uuid.New(), time.Now()
 	l.written(id, 0, now)
 	tried := l.take(1, now) // another server has consumed the message
 	l.written(id, 1, now)

@@ -11,6 +11,7 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
         WHEN 'first_hint' THEN 737005
         WHEN 'second_hint' THEN 737006
         WHEN 'job_checks' THEN 737007
+        WHEN 'arrival_bounds' THEN 737008
     END::bigint
 $$;
 

@@ -120,11 +120,12 @@ SELECT
     NULL::queen.log_timers AS timer,
     NULL::timestamptz AS canceled_at, -- of its timer
     NULL::uuid AS partition_id,
-    NULL::bigint AS "offset"
+    NULL::bigint AS "offset",
+    NULL::queen.arrivals AS arrival
 WHERE false;
 
--- A job whose reference has a time, and which is an item of a push; see _record_arrivals.
-CREATE OR REPLACE VIEW queen._arrival AS
+-- A job whose reference has a time, and which is an item of a push; see _record_places.
+CREATE OR REPLACE VIEW queen._timed_job AS
 SELECT NULL::integer AS item, NULL::bigint AS job_hash, NULL::timestamptz AS deliver_at,
     NULL::timestamptz AS scheduled_at -- when its timer was stored, if it had one
 WHERE false;

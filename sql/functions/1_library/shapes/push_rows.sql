@@ -127,3 +127,13 @@ SELECT
     NULL::boolean AS is_task,
     NULL::text AS referenced_partition -- as in push_row
 WHERE false;
+
+-- The arrivals with the same key and priority, and the locked partition to which they go.
+CREATE OR REPLACE VIEW queen._arrival_target AS
+SELECT
+    NULL::text AS key,
+    NULL::integer AS priority_base,
+    NULL::integer AS jobs,
+    NULL::uuid AS partition_id,
+    NULL::tid AS partition_tid
+WHERE false;

@@ -52,7 +52,7 @@ LANGUAGE sql VOLATILE AS $$
         SELECT FROM pg_catalog.pg_locks l
         WHERE l.locktype = 'relation' AND l.mode = 'RowExclusiveLock'
           AND l.database = (SELECT d.oid FROM pg_catalog.pg_database d WHERE d.datname = current_database())
-          AND l.relation IN ('queen.log_txns'::regclass, 'queen.lease_changes'::regclass,
+          AND l.relation IN ('queen.log_txns'::regclass, 'queen.arrivals'::regclass, 'queen.lease_changes'::regclass,
               'queen.queue_changes'::regclass, 'queen.log_timers'::regclass, 'queen.schedules'::regclass,
               'queen.system_state'::regclass, 'queen.job_checks'::regclass))
 $$;

@@ -1,6 +1,6 @@
 -- In the unordered queue of a task, a job with an id of its own and no key goes to a second pool, so that it waits for no
--- job with another id. The id then no longer tells its partition, and 2_log/push/job_ids.sql finds its duplicates. The first
--- pool cannot serve, because _append_pooled needs partitions whose ids only rise.
+-- job with another id. The id then no longer tells its partition, and 2_log/push/job_ids.sql finds its duplicates. In the first
+-- pool, such an id would make the generated ones after it more expensive to index.
 
 /*
  * Reports whether the queue with these columns takes such jobs into the pool. The ids from before it began to record them

@@ -1,8 +1,7 @@
 /*
  * Creates the missing queues and partitions of a push.
  *
- * Locks:     new queues in name order, then new partitions in (queue, name) order; waits for concurrent inserts.
- *            Then as _new_partition_lock.
+ * Locks:     new queues in name order, then as _create_partitions; waits for concurrent inserts.
  * Raises:    QN400 for an invalid name; as _check_new_partition.
  */
 CREATE OR REPLACE FUNCTION queen._provision(
@@ -13,7 +12,6 @@ CREATE OR REPLACE FUNCTION queen._provision(
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     v_queue text;
-    r_new record;
 BEGIN
     -- Names are checked only here: those that exist were checked when they were created.
     PERFORM queen._check_name(n, 'queue') FROM unnest(p_queues) n WHERE queen._is_bad_name(n);
@@ -22,13 +20,26 @@ BEGIN
     LOOP
         PERFORM queen._ensure_queue(v_queue, p_tenant_id);
     END LOOP;
+    PERFORM queen._create_partitions(array_agg(q.id), array_agg(g.part))
+    FROM unnest(p_queues, p_partitions) g (queue, part) CROSS JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q;
+END $$;
+
+/*
+ * Creates the missing ones among pairs of a queue and a valid name.
+ *
+ * Locks:     the new partitions in (queue, name) order; waits for concurrent inserts. Then as _new_partition_lock.
+ * Raises:    as _check_new_partition.
+ */
+CREATE OR REPLACE FUNCTION queen._create_partitions(p_queue_ids uuid[], p_names text[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    r_new record;
+BEGIN
     -- One name is enough for each queue, because no new partition is valid in a numbered one.
     FOR r_new IN
         WITH inserted AS (
             INSERT INTO queen.log_partitions (queue_id, name)
-            SELECT DISTINCT q.id, g.part COLLATE "C"
-            FROM unnest(p_queues, p_partitions) g (queue, part)
-            CROSS JOIN LATERAL queen._named_queue(p_tenant_id, g.queue) q
+            SELECT DISTINCT g.queue_id, g.name COLLATE "C" FROM unnest(p_queue_ids, p_names) g (queue_id, name)
             ORDER BY 1, 2
             ON CONFLICT (queue_id, name) DO NOTHING
             RETURNING id, queue_id, name

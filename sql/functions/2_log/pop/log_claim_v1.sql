@@ -1,7 +1,8 @@
 /*
  * Leases messages for a server's registered group: from the given partitions in order, or from any if there are none.
  * p_ready_seconds tells for how long the server has known each partition to be ready. One that another server has
- * served since then is left out, so that it waits for its next turn.
+ * served since then is left out, so that it waits for its next turn. Among the partitions, the id of the queue stands for its
+ * arrivals. They are moved first, and their partitions are tried last.
  *
  * p_lease_mode is shared (one lease and p_batch messages in total), separate (a lease and p_batch messages for each
  * partition), ahead (like separate; see _expire_lease) or none (like shared, with autoAck). With p_may_wait, a queue
@@ -17,7 +18,7 @@
  * p_refuse_jobs marks a handler of events, which must not take the jobs of a task that has a definition. Its group
  * gets the defaults of _group_policy.
  *
- * Locks:     as _pop, and then as _note_handler.
+ * Locks:     as _move_arrivals and _pop, and then as _note_handler.
  * Isolation: READ COMMITTED only.
  * Bounds:    as _choose_batches and _deliver.
  * Raises:    QN400 for mismatched arrays, an unknown mode or another isolation level; QN403 as _tenant; QN409 in the
@@ -58,6 +59,7 @@ BEGIN
     ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
         PERFORM queen._require_read_committed();
     ELSIF p_may_wait AND r_pop.min_pop_wait_time > 0 THEN
+        PERFORM queen._move_arrivals(r_pop.queue_id) WHERE r_pop.queue_id = ANY (p_partition_ids);
         RETURN;
     ELSIF p_refuse_jobs THEN
         IF r_pop.records_completions THEN
@@ -73,7 +75,17 @@ BEGIN
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
-    FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, nullif(p_partition_ids, '{}'), v_listed_at), '{}') LOOP
+    p_partition_ids := nullif(p_partition_ids, '{}');
+    IF r_pop.queue_id = ANY (p_partition_ids) THEN
+        v_listed_at := v_listed_at[:array_position(p_partition_ids, r_pop.queue_id) - 1]
+            || v_listed_at[array_position(p_partition_ids, r_pop.queue_id) + 1:];
+        p_partition_ids := array_remove(p_partition_ids, r_pop.queue_id);
+        p_partition_ids := p_partition_ids || ARRAY(
+            SELECT m.id FROM unnest((queen._move_arrivals(r_pop.queue_id)).partition_ids) m (id) WHERE m.id <> ALL (p_partition_ids));
+    ELSIF p_partition_ids IS NULL AND (r_pop.records_completions OR r_pop.unordered) THEN
+        PERFORM queen._move_arrivals(r_pop.queue_id);
+    END IF;
+    FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, p_partition_ids, v_listed_at), '{}') LOOP
         IF r_pop.has_journals THEN
             r_slice.journaled := queen._journaled_offsets(r_slice);
         END IF;

@@ -36,19 +36,23 @@ END $$;
 /*
  * Implements _pop for a queue with priorities. The result can have partitions that are not in p_ids.
  *
- * Locks:     as _pop.
+ * Locks:     as _move_arrivals and _pop.
  * Bounds:    the partitions of high and low priority. Before it delivers a low one, those that a round of _search visits.
  */
 CREATE OR REPLACE FUNCTION queen._pop_by_priority(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[])
 RETURNS queen.slice_row[]
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
-    v_ids uuid[] := queen._ready_with_prefix(r_pop, queen._spread_prefix('high'));
+    v_ids uuid[];
     v_low uuid[];
     v_slices queen.slice_row[];
     r_round queen._round;
 BEGIN
     r_pop.by_priority := true;
+    IF p_ids IS NOT NULL THEN -- the server may not have heard of an urgent arrival yet
+        PERFORM queen._move_arrivals(r_pop.queue_id);
+    END IF;
+    v_ids := queen._ready_with_prefix(r_pop, queen._spread_prefix('high'));
     IF v_ids IS NOT NULL THEN
         v_slices := queen._pop(r_pop, v_ids);
         IF v_slices IS NOT NULL OR queen._is_contended(r_pop, v_ids) THEN

@@ -31,12 +31,13 @@ END $$;
 
 /*
  * Validates a request and calls _load_queue. On the group's first pop it registers the group, after creating the queue
- * if necessary. A pop of one partition does neither, except that it registers a group that asks for conflation.
+ * if necessary. A pop of one partition does neither, except that it registers a group that asks for conflation. Before that, it
+ * moves the queue's arrivals, which are older than the subscription.
  *
  * p_waited_ms marks a repeated attempt of a waiting pop. It does not create a deleted queue again, and the messages
  * pushed since the wait began count as new.
  *
- * Locks:     as _record_return and _register_unless_busy.
+ * Locks:     as _move_arrivals, _record_return and _register_unless_busy.
  * Raises:    QN400 for an invalid name, and as _check_pop, _load_queue and _register_unless_busy.
  */
 CREATE OR REPLACE FUNCTION queen._subscribe(
@@ -50,6 +51,11 @@ LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     r_loaded queen._pop_request := queen._load_queue(r_pop, p_queue);
 BEGIN
+    IF r_loaded.records_completions OR r_loaded.unordered THEN
+        IF current_setting('transaction_isolation') = 'read committed' THEN
+            PERFORM queen._move_arrivals(r_loaded.queue_id);
+        END IF;
+    END IF;
     -- The names of a registered group were checked when it registered.
     IF r_loaded.conflates IS FALSE AND p_conflation IS NOT TRUE
        AND current_setting('transaction_isolation') = 'read committed' THEN

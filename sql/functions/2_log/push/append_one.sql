@@ -29,7 +29,6 @@ DECLARE
     v_is_own boolean; -- the id needs a row in job_ids
     v_id_hash uuid;
     v_referenced text;
-    r_pooled queen._appended;
     r_locked record;
     r_partition queen.log_partitions;
     v_tail bigint; -- the base offset of the last segment, if the partition's row is behind it
@@ -65,14 +64,6 @@ BEGIN
     END IF;
     IF v_ever_spread THEN
         IF p_partition = 'Default' THEN
-            IF NOT v_ordered AND coalesce(p_id, p_key, p_producer_sub) IS NULL AND p_trace_id IS NULL THEN
-                IF (strpos(p_headers, '"regent-priority"') > 0) IS NOT TRUE THEN
-                    r_pooled := queen._append_pooled(v_queue_id, p_payload, p_headers, p_nonce);
-                    IF r_pooled.at IS NOT NULL THEN
-                        RETURN r_pooled;
-                    END IF;
-                END IF;
-            END IF;
             IF NOT v_ordered OR v_spread + v_numbered > 0 THEN
                 p_nonce := p_nonce & queen._max_nonce();
                 v_number := queen._one_number(ROW(v_queue_id, p_tenant_id, p_queue, queen._spread_width(v_spread, v_ordered),

@@ -63,8 +63,8 @@ COMMENT ON FUNCTION queen.configure_queue_v1(text, jsonb, text, uuid, boolean) I
  * Creates or updates the queue row from parsed column values. p_options has them as they were given, and is NULL if
  * they come from the queue's task.
  *
- * Locks:     if the labels change, as _register_label_groups; then as configure_queue_v1, _configure_feed,
- *            _configure_order and _configure_encryption.
+ * Locks:     if the labels change, as _register_label_groups; then as configure_queue_v1, _move_all_arrivals,
+ *            _configure_feed, _configure_order and _configure_encryption.
  * Isolation: READ COMMITTED.
  * Bounds:    one row, and as _register_label_groups.
  * Raises:    QN400 for options that conflict with each other or with the queue; 40001, 55P03.
@@ -123,6 +123,9 @@ BEGIN
     ELSIF r_queue.kind = 'undecided' AND (r_queue.numbered_partitions > 0 OR r_queue.cleanup_policy <> 'delete') THEN
         -- The subtransaction of _decide_logs would leave a multixact on the row, which defeats the update in _adopt_partitions.
         UPDATE queen.queues q SET kind = 'log' WHERE q.id = r_queue.id;
+    END IF;
+    IF r_queue.ordered AND NOT r_before.ordered THEN -- the earlier jobs of a key must not follow the ordered ones
+        PERFORM queen._move_all_arrivals(r_queue.id);
     END IF;
     PERFORM queen._configure_feed(r_before, r_queue);
     PERFORM queen._configure_order(r_before, r_queue);

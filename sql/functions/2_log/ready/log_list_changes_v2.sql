@@ -1,6 +1,7 @@
 /*
  * Returns what the transactions that were not visible at p_position have committed in any queue. A position holds a
  * snapshot, so the result does not depend on clocks or on the order of commits, and each change is reported once.
+ * Arrivals appear as a write to a partition that has the id of their queue and no name, at their last position.
  * After any commit, it also reports the first check of a job that is due about now.
  *
  * The result is incomplete if there are more than p_max_rows segments, if the position is so old that changes may have
@@ -8,7 +9,7 @@
  * Only the reset of the statistics shows a crash that the postmaster has survived.
  *
  * Isolation: READ COMMITTED.
- * Bounds:    the new rows, and three index lookups for each transaction that was open at p_position.
+ * Bounds:    the new rows, and four index lookups for each transaction that was open at p_position.
  * Raises:    QN403 unless the session may act for the default tenant.
  */
 CREATE OR REPLACE FUNCTION queen.log_list_changes_v2(p_position text, p_max_rows integer)
@@ -65,6 +66,13 @@ BEGIN
         CROSS JOIN LATERAL (
             SELECT x.tenant_id, x.name, x.namespace, x.task FROM queen.queues x
             WHERE x.id = p.queue_id AND num_nulls(x.deleted_at) = 1 -- num_nulls rules out the partial indexes
+            OFFSET 0
+        ) q
+        UNION ALL
+        SELECT 'write', q.tenant_id, q.name, q.namespace, q.task, a.queue_id, '', a.last_position, ''
+        FROM queen._new_arrivals(v_open, v_from, pg_snapshot_xmax(pg_current_snapshot())) a
+        CROSS JOIN LATERAL (
+            SELECT x.tenant_id, x.name, x.namespace, x.task FROM queen.queues x WHERE x.id = a.queue_id AND num_nulls(x.deleted_at) = 1
             OFFSET 0
         ) q
         UNION ALL

@@ -2,7 +2,7 @@
  * Lists the pending partitions of several groups for a server, which then follows log_list_changes_v2 instead of
  * searching. Each group has up to p_max_rows, in the order of due_in_seconds. They are its earliest ones if its element
  * of p_scan_all is true, and otherwise any. Because the server's pops no longer do so, this also advances the scan
- * watermarks.
+ * watermarks. The id of a queue stands for its arrivals.
  *
  * Locks:     as _advance_watermark. Never waits.
  * Isolation: READ COMMITTED only.
@@ -32,6 +32,9 @@ BEGIN
         CONTINUE WHEN r_pop.conflates IS NULL;
         r_round := queen._load_round(r_pop, p_restart => true);
         v_now := clock_timestamp();
+        IF r_pop.records_completions OR r_pop.unordered THEN
+            RETURN QUERY SELECT i - 1, r_pop.queue_id, a.position, false, 0::float8, 0::float8, false FROM queen._arrivals(r_pop.queue_id) a LIMIT 1;
+        END IF;
         RETURN QUERY
         SELECT i - 1, n.partition_id, n.head_offset, n.leased, n.ready_in_seconds, n.due_in_seconds, n.caught_up
         FROM (

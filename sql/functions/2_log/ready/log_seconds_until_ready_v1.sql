@@ -74,6 +74,8 @@ BEGIN
             WHERE p.queue_id = p_queue_id AND p.name COLLATE "C" BETWEEN p_partition AND p_partition
               AND s.head_offset >= p.log_start
             ORDER BY p.name COLLATE "C");
+    ELSIF EXISTS (SELECT FROM queen._arrivals(p_queue_id)) THEN
+        RETURN 0;
     END IF;
     SELECT w.last_empty_scan_at, w.held INTO r_round.write_at, r_round.still_pending
     FROM queen.consumer_watermarks w WHERE w.queue_id = p_queue_id AND w.consumer_group = p_group;

@@ -3,8 +3,8 @@
  * so an action visits each job once, even if the job stays as it is or fails again. receipts.sql says when a repeated step
  * only returns its earlier result.
  *
- * Locks:     the step's advisory lock; then as _retry_runs, _cancel_runs, _cancel_timer_runs, _cancel_letter_runs, _redrive_runs
- *            or _rerun_runs. It waits at most 5 s for each. None in a dry run.
+ * Locks:     the step's advisory lock; as _move_all_arrivals; then as _retry_runs, _cancel_runs, _cancel_timer_runs, _cancel_letter_runs,
+ *            _redrive_runs or _rerun_runs. It waits at most 5 s for each. A dry run takes only those of _move_all_arrivals.
  * Isolation: READ COMMITTED only, except in a dry run.
  * Bounds:    p_limit jobs, or 200,000 in a dry run; as _select_jobs. To rewind or cancel dead letters, at most 100 or 5,000.
  * Raises:    as _parse_action_filter and _check_cancelable; QN503 for a redrive or rerun while pushes are paused; 55P03.
@@ -32,6 +32,10 @@ DECLARE
 BEGIN
     IF v_result IS NOT NULL THEN
         RETURN v_result;
+    END IF;
+    IF p_action = 'cancel' AND p_after IS NULL AND 'pending' = ANY (f.states) THEN
+        PERFORM queen._move_filtered_arrivals(f);
+        f.as_of := clock_timestamp();
     END IF;
     f.arrived_before := queen._clamp_time(least(p_before, r_after.began_at, f.as_of));
     IF p_action = 'rerun' AND p_before IS NOT NULL THEN

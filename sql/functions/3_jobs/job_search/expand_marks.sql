@@ -6,7 +6,7 @@ LANGUAGE plpgsql STABLE AS $$
 BEGIN
     m.batch := least(greatest(2 * m.batch, f.max_jobs), 2000);
     RETURN CASE m.kind WHEN 'partitions' THEN queen._expand_partitions(f, m, r_start) WHEN 'messages' THEN queen._expand_messages(f, m)
-        WHEN 'timers' THEN queen._expand_timers(f, m) ELSE queen._expand_letters(f, m) END;
+        WHEN 'arrivals' THEN queen._expand_arrivals(f, m) WHEN 'timers' THEN queen._expand_timers(f, m) ELSE queen._expand_letters(f, m) END;
 END $$;
 
 CREATE OR REPLACE FUNCTION queen._expand_partitions(f queen._job_filter, m queen._job_mark, r_start queen._job_mark)

@@ -39,11 +39,16 @@ BEGIN
     r := v_runs[cardinality(v_runs)];
     RETURN json_build_object(
         'jobs', ARRAY(
-            SELECT l.job FROM unnest(v_runs) u
-            CROSS JOIN LATERAL (SELECT x AS part FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state IS NOT NULL OFFSET 0) p
-            CROSS JOIN LATERAL queen._each_offset(u.offsets) o
-            CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, f.as_of) l (job)
-            ORDER BY u.name COLLATE "C", CASE WHEN v_phase = 3 THEN -o.at ELSE o.at END),
+            SELECT listed.job FROM unnest(v_runs) u
+            CROSS JOIN LATERAL (
+                SELECT a.position, queen._listed_arrival(p_queue, a, v_group) FROM queen._arrivals_at(u.queue_id, u.offsets) a
+                WHERE u.partition_id IS NULL
+                UNION ALL
+                SELECT o.at, l.job
+                FROM (SELECT x AS part FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state IS NOT NULL OFFSET 0) p
+                CROSS JOIN LATERAL queen._each_offset(u.offsets) o
+                CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, f.as_of) l (job)) listed (at, job)
+            ORDER BY u.name COLLATE "C", CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END),
         'next', CASE WHEN r.state IS NULL AND r.name IS NOT NULL THEN queen._page_cursor(p_state, r.at, r.name, '') END);
 END $$;
 COMMENT ON FUNCTION queen.list_jobs_v1(text, text, text, text, integer, text, uuid) IS

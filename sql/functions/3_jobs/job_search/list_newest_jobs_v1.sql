@@ -77,7 +77,7 @@ BEGIN
     m.is_stored := coalesce((r_page.subname::json ->> 0)::boolean, true);
     m.stamp := coalesce((r_page.subname::json ->> 1)::timestamptz, p_to, 'infinity');
     m.id := coalesce(r_page.name::uuid, queen._highest_id());
-    m.at := coalesce(r_page.rank, 0);
+    m.at := coalesce(r_page.rank, upper(queen._all_positions()));
     m.consumer_group := r_page.subname::json ->> 2;
     RETURN m;
 EXCEPTION WHEN data_exception OR statement_too_complex THEN

@@ -82,19 +82,23 @@ COMMENT ON FUNCTION queen.locate_jobs_v1(text, text, uuid) IS
 'Returns the references of up to 20 jobs that have an id, in all queues or in one. partial means that it could not examine '
 'every partition; locate_jobs_v2 then continues from next.';
 
--- Returns the jobs with an id that are scheduled or in job_ids, in one or all queues. The function is inlined.
+-- Returns the jobs with an id that are scheduled, arrivals or in job_ids, in one or all queues. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._indexed_jobs(p_tenant_id uuid, p_queue text, p_id text) RETURNS TABLE (reference text, partition_id uuid)
 LANGUAGE sql STABLE AS $$
     SELECT queen._listed_timer(t) ->> 'reference', NULL::uuid
     FROM (SELECT x FROM queen.log_timers x WHERE hashtextextended(x.transaction_id, 0) = hashtextextended(p_id COLLATE "C", 0) OFFSET 0) u (t)
     WHERE (t).tenant_id = p_tenant_id AND (t).transaction_id = p_id AND (p_queue IS NULL OR (t).queue = p_queue)
     UNION ALL
-    SELECT queen._encode_reference(q.name, queen._partition_name(k.partition_id), p_id, k."offset", NULL), k.partition_id
+    SELECT found.*
     FROM (
         SELECT n.id, p_queue FROM queen._named_queue(p_tenant_id, p_queue) n
         UNION ALL
         SELECT x.id, x.name FROM queen.queues x WHERE p_queue IS NULL AND x.tenant_id = p_tenant_id AND x.deleted_at IS NULL
     ) q (id, name)
-    CROSS JOIN LATERAL (SELECT * FROM queen.job_ids x WHERE x.hash = queen._id_hash(q.id, p_id) OFFSET 0) k
-    WHERE queen._has_job(k.partition_id, k."offset") AND queen._partition_name(k.partition_id) IS NOT NULL
+    CROSS JOIN LATERAL (
+        SELECT queen._arrival_reference(q.name, a), NULL::uuid FROM queen._arrival_with_id(q.id, p_id) a
+        UNION ALL
+        SELECT queen._encode_reference(q.name, queen._partition_name(k.partition_id), p_id, k."offset", p_deliver_at => NULL), k.partition_id
+        FROM (SELECT * FROM queen.job_ids x WHERE x.hash = queen._id_hash(q.id, p_id) OFFSET 0) k
+        WHERE queen._has_job(k.partition_id, k."offset") AND queen._partition_name(k.partition_id) IS NOT NULL) found
 $$;

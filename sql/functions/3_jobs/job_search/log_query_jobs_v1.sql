@@ -44,7 +44,7 @@ DECLARE
     r queen.job_row_v2;
 BEGIN
     -- The status is needed only for an output or progress, which most jobs lack. Some have those of another message.
-    IF j ->> 'state' <> 'scheduled' AND (j ->> 'state' IN ('dead_letter', 'unknown') OR j ->> 'replacedBy' IS NOT NULL
+    IF v_partition_id IS NOT NULL AND (j ->> 'state' IN ('dead_letter', 'unknown') OR j ->> 'replacedBy' IS NOT NULL
         OR queen._job_value(p_tenant_id, VARIADIC queen._output_keys(v_partition_id, v_offset, v_group)
             || queen._progress_key(v_partition_id, v_offset, v_group)) IS NOT NULL) THEN
         SELECT * INTO r FROM queen._message_jobs(v_partition_id, v_offset, NULL, v_group, clock_timestamp());
@@ -53,7 +53,7 @@ BEGIN
         'reference', j -> 'reference', 'id', queen._original_id(j ->> 'transactionId', j ->> 'headers'),
         'state', CASE WHEN j ? 'postponed' THEN 'postponed' ELSE replace(j ->> 'state', 'canceling', 'running') END,
         'key', queen._job_key(j ->> 'partition'),
-        'priority', queen._job_priority(j ->> 'partition', CASE WHEN j ->> 'state' = 'scheduled' THEN j ->> 'headers' END),
+        'priority', queen._job_priority(j ->> 'partition', CASE WHEN v_partition_id IS NULL THEN j ->> 'headers' END),
         'attempts', j -> 'attempts', 'lastError', j -> 'lastError', 'enqueuedAt', j -> 'createdAt', 'runAt', j -> 'runAt',
         'startedAt', j -> 'startedAt', 'finishedAt', j -> 'finishedAt', 'worker', j -> 'worker', 'parent', j -> 'parent',
         CASE WHEN queen._is_envelope(r.progress::text) THEN 'progressEnvelope' ELSE 'progressText' END, r.progress::text,
@@ -90,7 +90,7 @@ LANGUAGE sql STABLE AS $$
         WHEN NOT queen._is_default_or_spread(p_partition) THEN p_partition END
 $$;
 
--- A timer has its priority in its headers, and a message in the name of its partition.
+-- A timer or an arrival has its priority in its headers, and a message in the name of its partition.
 CREATE OR REPLACE FUNCTION queen._job_priority(p_partition text, p_timer_headers text) RETURNS text
 LANGUAGE sql STABLE AS $$
     SELECT ('{normal,high,low}'::text[])[1 + CASE WHEN p_partition = 'Default' THEN queen._priority_base(p_timer_headers)

@@ -6,6 +6,7 @@
 --   job         one job                                                                 its own
 --   partitions  the settled partitions of a queue, from an entry of their index on      the head of the first
 --   messages    the stored messages of a partition, from an offset downward             that of this message
+--   arrivals    the arrivals of a queue, from a position downward                       before all stored jobs
 --   timers      the timers of a queue                                                   that of the first
 --   letters     the dead letters of a queue whose messages are deleted                  after all stored jobs
 --   rest        the marks that _merge_marks has dropped; the page ends here             that of the first
@@ -86,6 +87,9 @@ BEGIN
             END IF;
             CONTINUE WHEN NOT r_start.is_stored;
             m.is_stored := true;
+            IF (r_start.stamp, r_start.id) = (coalesce(f.to_at, 'infinity'), queen._highest_id()) AND f.states && '{pending,canceled}' THEN
+                v_marks := v_marks || (queen._expand_arrivals(f, queen._mark(m, 'arrivals', r_start.stamp, r_start.id, r_start.at))).marks;
+            END IF;
             v_ids := queen._likely_partitions(f, q.id, v_group);
             IF v_ids IS NULL THEN
                 v_ids := (v_unsettled ->> q.id::text)::uuid[];

@@ -39,7 +39,8 @@ COMMENT ON FUNCTION queen.search_jobs_v1(jsonb, integer, text, uuid) IS
 'Scheduled jobs come first, then unfinished and then finished ones, each in order of '
 'queue and partition. Pass the result''s next as p_after until it is null, even after a result without jobs.';
 
--- Returns the elements of a list for a timer, or for jobs of a partition that have the same state. The function is inlined.
+-- Returns the elements of a list for a timer, or for arrivals or jobs of a partition that have the same state.
+-- The function is inlined.
 CREATE OR REPLACE FUNCTION queen._found_jobs(f queen._job_filter, p_queue text, p_group text, p_partition_id uuid, p_timer_key text,
     p_state text, p_offsets int8multirange)
 RETURNS TABLE (at bigint, job jsonb)
@@ -55,6 +56,10 @@ LANGUAGE sql STABLE AS $$
     FROM (
         SELECT NULL::bigint AS at, queen._listed_timer(t) AS job, t.payload, t.headers FROM queen.log_timers t
         WHERE p_state = 'scheduled' AND t.tenant_id = f.tenant_id AND t.queue = p_queue AND t.timer_key = p_timer_key
+        UNION ALL
+        SELECT a.position, queen._listed_arrival(p_queue, a, p_group), a.payload, a.headers
+        FROM queen._named_queue(f.tenant_id, p_queue) q, queen._arrivals_at(q.id, p_offsets) a
+        WHERE p_partition_id IS NULL AND p_state <> 'scheduled'
         UNION ALL
         SELECT m.at, l.job, m.payload, NULL
         FROM queen.log_partitions p, queen._job_payloads(p.id, p.log_start, p_group, p_state, p_offsets) m,

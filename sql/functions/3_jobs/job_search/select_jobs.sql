@@ -6,7 +6,7 @@
  * Returns the runs of jobs that match a filter from a position on. If more may follow, the last row is their position.
  * All unfinished states are found in one pass, so a job that changes between two calls is neither missed nor repeated.
  * An export finds the finished ones in that pass too, so that it keeps the order of a partition.
- * For the purpose change, all runs are timers, or have the same queue and group.
+ * For the purpose change, all runs are timers, or have the same queue and group; the action has moved the arrivals.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    f.max_jobs jobs, and f.budget.
@@ -62,6 +62,18 @@ BEGIN
                     RETURN;
                 END IF;
                 r.queue_id := r_queue.id;
+                IF f.purpose <> 'change' AND v_states && '{pending,canceled}' AND (r.name = '' AND r.at IS NULL OR r.name = queen._arrivals_name()) THEN
+                    FOR r IN SELECT * FROM queen._select_arrivals(f, v_states, r) LOOP
+                        f.max_jobs := f.max_jobs - coalesce(r.jobs, 0);
+                        f.budget := r.budget;
+                        CONTINUE WHEN r.name IS NULL;
+                        RETURN NEXT r;
+                        IF r.state IS NULL THEN
+                            RETURN;
+                        END IF;
+                    END LOOP;
+                    r.name := '';
+                END IF;
                 v_by_lease := CASE WHEN v_states = '{running}' AND f.purpose = 'list' AND f.partition IS NULL AND v_group IS NOT NULL
                     THEN queen._has_ranges(r_queue.id) AND NOT EXISTS (SELECT FROM queen._too_large_to_scan(r_queue.id)) ELSE false END;
                 FOR r IN

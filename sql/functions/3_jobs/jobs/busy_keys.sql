@@ -1,6 +1,7 @@
 -- A job with a key of partition_by holds that key's partition until its transaction ends, so two transactions with the same
 -- keys in different orders would deadlock. Such jobs are independent, and one without an id cannot be a duplicate. If its
 -- partition stays busy for a short time, it is therefore stored as a timer that is due at once, which needs no such lock.
+-- This concerns the jobs that cannot be arrivals: those of enqueue_many_v2, and large, unique or expiring ones.
 
 -- Lowers lock_timeout for the wait for a key, and returns the previous value. The wait is well below the default of
 -- deadlock_timeout. A transaction waits in vain only once, because it may have thousands of further jobs.

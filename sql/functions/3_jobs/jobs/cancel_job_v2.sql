@@ -1,7 +1,7 @@
 /*
  * Cancels a job in the caller's transaction. 2_log/progress/cancel_locks.sql describes how pops learn of it.
  *
- * Locks:     the timer rows or their outcomes, or as _block_delivery or _cancel_dead_letter; waits at most 5 s for each. At the
+ * Locks:     the arrival, the timer rows or their outcomes, or as _block_delivery or _cancel_dead_letter; waits at most 5 s for each. At the
  *            commit, as _apply_cancellation.
  * Isolation: READ COMMITTED only.
  * Bounds:    as get_job_v1.
@@ -25,6 +25,10 @@ DECLARE
     v_at timestamptz;
 BEGIN
     PERFORM queen._require_read_committed();
+    WHILE (r_place.arrival).id IS NOT NULL LOOP
+        PERFORM FROM queen._jobs_at(r_place, r_ref, p_group); -- checks the group's name
+        r_place := CASE WHEN NOT queen._cancel_arrival(r_place.arrival, p_group) THEN queen._find_job(v_tenant, r_ref) END;
+    END LOOP;
     -- Timers with different keys have the same reference if their ids and times are equal.
     WHILE (r_place.timer).queue IS NOT NULL LOOP
         DELETE FROM queen.log_timers t

@@ -2,7 +2,7 @@
  * Counts the jobs of a queue by their state in a group.
  *
  * Isolation: any; all reads use one snapshot.
- * Bounds:    the queue's timers, and as _states for each partition, except those in current ranges in
+ * Bounds:    the queue's timers and arrivals, and as _states for each partition, except those in current ranges in
  *            which the group has completed everything. Pending and completed messages are not read. With
  *            p_max_partitions, as _sample_partitions, and as many partitions with dead letters or outcomes.
  * Raises:    QN400 for an invalid argument; QN404 for an unknown queue; QN403 as _tenant.
@@ -61,11 +61,15 @@ BEGIN
                 - coalesce(sum(e.head_offset - e.log_start + 1 - e.removed_frames), 0) AS completed
             FROM exceptions e
         ),
-        counts AS (
+        stored AS (
             SELECT s.state, sum(CASE WHEN s.state = 'dead_letter' OR h.removed_frames = 0 OR NOT queen._is_compacted(h.id) THEN upper(u) - lower(u)
                 ELSE queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, lower(u) - 1)
                     - queen._owed(h.id, h.log_start, h.head_offset, h.removed_frames, upper(u) - 1) END) AS jobs
             FROM examined h, queen._listed_states(h.id, v_group, h.head_offset, v_now) s, unnest(s.offsets) u
+            GROUP BY 1),
+        counts AS (
+            SELECT c.state, sum(c.jobs) AS jobs
+            FROM (SELECT * FROM stored UNION ALL SELECT queen._arrival_state(a, v_group), 1 FROM queen._arrivals(v_queue_id) a) c
             GROUP BY 1)
         SELECT json_object_agg(n.state, CASE WHEN n.state = 'partial' THEN 'true' ELSE to_json(CASE
             WHEN n.state = 'scheduled' THEN queen.count_timers_v1(p_queue, NULL, p_tenant_id)

@@ -12,7 +12,10 @@ DECLARE
     v_tenant uuid := queen._tenant(p_tenant_id);
     j queen.job_row_v2 := queen._job_status(v_tenant, p_reference, p_group);
     q queen.queues := (SELECT x FROM queen.queues x WHERE x.id = (SELECT n.id FROM queen._named_queue(v_tenant, j.queue) n));
-    t queen.log_timers := CASE WHEN j.state = 'scheduled' THEN (queen._find_job(v_tenant, queen._parse_reference(p_reference))).timer END;
+    r_place queen._job_place := CASE WHEN j.partition_id IS NULL AND j.state <> 'unknown'
+        THEN queen._find_job(v_tenant, queen._parse_reference(p_reference)) END;
+    t queen.log_timers := CASE WHEN j.state = 'scheduled' THEN r_place.timer END;
+    a queen.arrivals := r_place.arrival;
     d queen.log_dlq := (SELECT x FROM queen.log_dlq x WHERE x.id = j.dead_letter_id);
     v_runs boolean := j.state IN ('running', 'canceling');
     c queen.log_consumers := CASE WHEN v_runs OR j.state = 'retrying'
@@ -26,9 +29,9 @@ BEGIN
     FROM queen._segment_at(j.partition_id, j."offset") s WHERE s.frames > 0 AND s.end_offset >= j."offset";
     q := queen._group_policy(q, j.consumer_group);
     RETURN json_strip_nulls(json_build_object(
-        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, d.payload)) END,
+        'task', coalesce(CASE WHEN q.records_completions THEN queen._django_task(coalesce(r_message.payload, t.payload, a.payload, d.payload)) END,
             j.queue),
-        'createdAt', queen._utc_ms(coalesce(r_message.created_at, t.updated_at)),
+        'createdAt', queen._utc_ms(coalesce(r_message.created_at, t.updated_at, a.enqueued_at)),
         'postponed', j.state = 'retrying' AND queen._is_postponed(j.run_at, c.lease_acquired_at, c.last_error_at, statement_timestamp()),
         'failedAt', queen._utc_ms(CASE WHEN j.last_error = c.last_error THEN c.last_error_at END),
         'stack', coalesce(d.stack, CASE WHEN j.last_error <> 'the lease expired' THEN c.last_stack END),
@@ -37,7 +40,7 @@ BEGIN
             WHERE e.partition_id = r_journal.partition_id AND e."offset" = r_journal."offset"
               AND (e."offset" <> -1 OR e.number = r_journal.number) AND e.kind NOT IN ('hook', 'rewind') LIMIT 1),
         'awaiting', queen._wait_document(queen._awaiting(j)),
-        'parent', coalesce(r_message.headers, t.headers, d.headers)::json ->> 'regent-parent',
+        'parent', coalesce(r_message.headers, t.headers, a.headers, d.headers)::json ->> 'regent-parent',
         -- An attempt that a crash or a stop has ended does not count toward the limit.
         'maxAttempts', greatest(j.attempts, q.retry_limit::bigint + 1 + greatest(j.attempts - c.batch_retry_count - v_runs::integer, 0))));
 END $$;

@@ -1,7 +1,7 @@
 /*
- * Stores one job in the caller's transaction. It is enqueue_many_v2 with a short path.
+ * Stores one job in the caller's transaction. It is enqueue_many_v2 with short paths. Most jobs become arrivals.
  *
- * Locks:     as enqueue_many_v2.
+ * Locks:     none for an arrival; otherwise as enqueue_many_v2.
  * Raises:    as enqueue_many_v2.
  */
 CREATE OR REPLACE FUNCTION queen.enqueue_v2(
@@ -13,15 +13,14 @@ CREATE OR REPLACE FUNCTION queen.enqueue_v2(
 LANGUAGE plpgsql VOLATILE SECURITY DEFINER
 SET search_path = queen, pg_catalog, pg_temp AS $$
 DECLARE
-    v_timeout text := queen._limit_lock_wait();
     v_tenant uuid := queen._current_tenant();
     v_payload text := p_payload;
     v_rules jsonb;
     v_queue_id uuid;
     v_ordered boolean;
     v_checks_own_calls boolean;
-    r queen._appended;
-    r_job queen.enqueued_job;
+    v_timeout text;
+    r_job queen.enqueued_job_v2;
 BEGIN
     <<short_path>>
     BEGIN
@@ -40,37 +39,25 @@ BEGIN
             EXIT short_path WHEN p_definition IS NOT NULL AND p_definition #> '{jobs,parameters}' IS NULL
                 AND queen._is_unclear_call(v_tenant, p_queue, v_payload, p_options -> 'headers');
         END IF;
-        IF p_options IS NOT NULL THEN
-            IF p_options ?| '{delayMs,deliverAt}' THEN
-                -- _store_jobs must see a job that may repeat or replace another.
-                EXIT short_path WHEN p_options ?| '{transactionId,debounceKey,unique,uniqueKey}'
-                    OR coalesce(p_options ->> 'delayMs', p_options ->> 'deliverAt') IS NULL;
-                r_job := queen._schedule_job(v_tenant, p_queue, (queen._parse_jobs(ARRAY[v_payload], p_options, NULL, 1))[1],
-                    false, NULL, nextval('queen.log_timers_id_seq'));
-                EXIT short_path;
-            END IF;
-        END IF;
         IF strpos(v_payload, E'\\u') > 0 THEN
             PERFORM queen._check_surrogates(ARRAY[p_payload]);
         END IF;
-        IF p_options IS NULL AND NOT v_ordered AND current_setting('transaction_isolation') = 'read committed' THEN
-            r := queen._append_pooled(v_queue_id, v_payload, NULL, queen._draw_nonce());
-            EXIT short_path WHEN r.at IS NOT NULL;
+        IF p_options IS NULL AND NOT v_ordered THEN
+            r_job := queen._add_arrival(v_queue_id, p_queue, v_payload, p_key => NULL, p_priority_base => 0, p_headers => NULL);
         END IF;
-        r_job := queen._append_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
-        IF r_job.duplicate THEN
-            r_job := CASE WHEN NOT queen._is_canceled_job(v_tenant, r_job.reference) THEN r_job END; -- _store_jobs may release its id
+        IF r_job.reference IS NULL THEN
+            r_job := queen._store_one_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
+        END IF;
+        IF r_job.reference IS NOT NULL THEN
+            RETURN NEXT r_job;
+            RETURN;
         END IF;
     END;
-    IF r.at IS NOT NULL THEN
-        RETURN NEXT ROW(0, queen._encode_reference(p_queue, r.partition, r.transaction_id, r.at, NULL), false,
-            r.transaction_id, false)::queen.enqueued_job_v2;
-    ELSIF r_job.reference IS NOT NULL THEN
-        RETURN NEXT ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
-    ELSIF v_queue_id IS NOT NULL THEN
+    v_timeout := queen._limit_lock_wait();
+    IF v_queue_id IS NOT NULL THEN
         v_rules := CASE WHEN p_definition IS NOT NULL THEN queen._own_rules(v_tenant, p_queue, p_options, p_definition) END;
         RETURN QUERY SELECT * FROM queen._store_jobs(v_tenant, p_queue,
-            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), NULL, NULL);
+            queen._parse_jobs(ARRAY[v_payload], jsonb_build_array(p_options), v_rules, 1), p_sealed => NULL, p_producer_sub => NULL);
     ELSE
         p_payload := CASE WHEN v_rules ? 'parameters' THEN v_payload::json ELSE p_payload END; -- the cast parses the text again
         RETURN QUERY SELECT * FROM queen.enqueue_many_v2(p_queue, ARRAY[p_payload], jsonb_build_array(p_options), p_definition);

@@ -60,11 +60,12 @@ BEGIN
     r.reference := CASE WHEN num_nonnulls(r_ref."offset", r_ref.stored_from) > 0 THEN p_reference
         WHEN r_place."offset" >= 0
             THEN queen.reference_v1(r_ref.queue, queen._partition_name(r_place.partition_id), r_ref.transaction_id, r_place."offset")
-        ELSE queen.reference_v1(r_ref.queue, r_ref.partition, r_ref.transaction_id, p_deliver_at => (r_place.timer).deliver_at) END;
+        ELSE queen.reference_v1(r_ref.queue, r_ref.partition, r_ref.transaction_id,
+            p_deliver_at => coalesce((r_place.timer).deliver_at, (r_place.arrival).enqueued_at)) END;
     RETURN r;
 END $$;
 
--- Returns the job at a place in each group, or only in p_group. There is no row unless its message has been stored.
+-- Returns the job at a place in each group, or only in p_group. There is no row unless it is a message or an arrival.
 CREATE OR REPLACE FUNCTION queen._jobs_at(r_place queen._job_place, r_ref queen._reference, p_group text) RETURNS SETOF queen.job_row_v2
 LANGUAGE plpgsql STABLE AS $$
 BEGIN
@@ -75,6 +76,8 @@ BEGIN
     IF r_place.partition_id IS NOT NULL THEN
         RETURN QUERY SELECT *
             FROM queen._message_jobs(r_place.partition_id, r_place."offset", r_ref.transaction_id, p_group, clock_timestamp());
+    ELSIF (r_place.arrival).id IS NOT NULL THEN
+        RETURN QUERY SELECT * FROM queen._arrival_jobs(r_place.arrival, r_ref.queue, p_group);
     END IF;
 END $$;
 

@@ -1,5 +1,5 @@
--- A reference with an offset names its message exactly. One with a time names a timer, or a push whose offset the server
--- did not know. When such a job is stored, log_timer_outcomes records where, because its id may be used again later.
+-- A reference with an offset names its message exactly. One with a time names a timer, an arrival, or a push whose offset the
+-- server did not know. When such a job is stored, log_timer_outcomes records where, because its id may be used again later.
 
 /*
  * Returns where the job of a reference is. One without a position names the next timer with its id, or else the newest
@@ -14,6 +14,12 @@ DECLARE
     r_sought queen._reference := r_ref;
 BEGIN
     IF r_ref."offset" IS NULL THEN
+        IF queen._id_position(r_ref.transaction_id) IS NOT NULL THEN
+            r.arrival := queen._find_arrival(p_tenant_id, r_ref);
+            IF (r.arrival).id IS NOT NULL THEN
+                RETURN r;
+            END IF;
+        END IF;
         r.timer := (
             SELECT t.timer
             FROM (

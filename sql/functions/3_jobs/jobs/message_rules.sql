@@ -191,9 +191,9 @@ BEGIN
         SELECT 0, 'duplicate', '{0}', m.partition_id, ARRAY[m.at], ARRAY[m.message_id]
         INTO r_row.grp, r_row.status, r_row.items, r_row.partition_id, r_row.item_offsets, r_row.item_ids
         FROM queen._message_of_job(r.tenant_id, r_stored.reference) m;
-        PERFORM queen._record_arrivals(ARRAY[r_row], '{1}',
+        PERFORM queen._record_places(ARRAY[r_row], '{1}',
             ARRAY[ROW(1, queen._job_hash(r.tenant_id, r.queue, r.partition, r_stored.transaction_id),
-            date_trunc('milliseconds', r.deliver_at), NULL)::queen._arrival], 'fired');
+            date_trunc('milliseconds', r.deliver_at), NULL)::queen._timed_job], 'fired');
         RETURN ROW('duplicate', r.queue, r.timer_key, r_stored.transaction_id, r_row.item_ids[1], r.deliver_at)::queen.timer_result_row;
     ELSIF r_timer.timer_key <> r.timer_key THEN
         RETURN ROW('duplicate', r.queue, r.timer_key, r_timer.transaction_id, r_timer.message_id,

@@ -1,8 +1,8 @@
 /*
  * Stores a signal in the caller's transaction. A job that waits for it is woken by a check after the commit.
  *
- * Locks:     the job's timer or that timer's dead letter FOR KEY SHARE, then as _add_entry; waits at most 5 s for each.
- * Isolation: any; above READ COMMITTED, a concurrent signal of the same name or the firing of the job's timer causes 40001.
+ * Locks:     the job's arrival, or its timer or that timer's dead letter FOR KEY SHARE, then as _add_entry; waits at most 5 s for each.
+ * Isolation: any; above READ COMMITTED, a concurrent signal of the same name or the job's entry into the log causes 40001.
  * Bounds:    as get_job_v2.
  * Raises:    QN404 for an unknown job; QN409 for one that has ended; as get_job_v2, _value_entry and _add_entry; 55P03.
  */
@@ -48,8 +48,8 @@ COMMENT ON FUNCTION queen.signal_job_v1(text, text, json, uuid) IS
 'On an encrypted queue, the value must be null.';
 
 /*
- * Returns the status of a job. If that has no message yet, it stays so until the transaction ends, so that the firing of its
- * timer, or the redrive of that timer's dead letter, finds the signal and moves it.
+ * Returns the status of a job. If that has no message yet, it stays so until the transaction ends, so that the move of its
+ * arrival, the firing of its timer, or the redrive of that timer's dead letter finds the signal and moves it.
  *
  * Raises:    QN409 for a timer whose message could not be recognized.
  */
@@ -72,6 +72,8 @@ BEGIN
             FOR KEY SHARE;
         ELSIF j.state = 'dead_letter' AND j."offset" IS NULL THEN
             PERFORM FROM queen.log_dlq d WHERE d.id = j.dead_letter_id FOR KEY SHARE;
+        ELSIF j.state = 'pending' AND j.partition_id IS NULL THEN
+            PERFORM WHERE queen._mark_signaled(queen._find_arrival(p_tenant_id, queen._parse_reference(p_reference)));
         ELSE
             RETURN j;
         END IF;

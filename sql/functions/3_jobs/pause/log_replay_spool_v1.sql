@@ -80,8 +80,8 @@ BEGIN
                 r_out.frames[v_at] := r_out.frames[v_at] + r_row.frames;
             END IF;
         END LOOP;
-        PERFORM queen._record_arrivals(v_rows, p_counts, array_agg(ROW(i, queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition,
-            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._arrival),
+        PERFORM queen._record_places(v_rows, p_counts, array_agg(ROW(i, queen._job_hash(queen._tenant(p_tenant_id), g.queue, g.partition,
+            p_transaction_ids[i]), coalesce(g.at, clock_timestamp()), NULL)::queen._timed_job),
                 CASE WHEN g.at IS NULL THEN 'spooled' ELSE 'fired' END)
         FROM unnest(p_queues, p_partitions, p_counts, queen._running_sums(p_counts), p_reference_times) g (queue,
             partition, items, last_item, at),

@@ -84,8 +84,8 @@ BEGIN
     END IF;
     -- An id that the timer has generated is never used again, so a search for it finds the right message. The job of a
     -- task gets a row all the same, from which a bulk cancellation learns when it was enqueued.
-    PERFORM queen._record_arrivals(v_rows, r.counts, array_agg(ROW(u.i, queen._job_hash(p_tenant_id, t.queue, t.partition, t.transaction_id),
-        d.at, t.updated_at)::queen._arrival), 'fired')
+    PERFORM queen._record_places(v_rows, r.counts, array_agg(ROW(u.i, queen._job_hash(p_tenant_id, t.queue, t.partition, t.transaction_id),
+        d.at, t.updated_at)::queen._timed_job), 'fired')
     FROM unnest(r.timers) WITH ORDINALITY u (id, i)
     CROSS JOIN LATERAL (
         SELECT x AS timer, x.* FROM queen.log_timers x

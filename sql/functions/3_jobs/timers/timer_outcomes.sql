@@ -26,7 +26,7 @@ $$;
  *
  * Locks:     the caller holds the partitions.
  */
-CREATE OR REPLACE FUNCTION queen._record_arrivals(p_rows queen.push_row[], p_counts integer[], p_arrivals queen._arrival[], p_state text)
+CREATE OR REPLACE FUNCTION queen._record_places(p_rows queen.push_row[], p_counts integer[], p_jobs queen._timed_job[], p_state text)
 RETURNS void
 LANGUAGE plpgsql VOLATILE STRICT AS $$
 DECLARE
@@ -46,12 +46,12 @@ BEGIN
     END LOOP;
     -- Retention has passed the original of some duplicates, and would not come back for their rows.
     INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset", scheduled_at)
-    SELECT a.job_hash, a.deliver_at, p_state, v_ids[a.item], v_offsets[a.item], a.scheduled_at FROM unnest(p_arrivals) a
+    SELECT a.job_hash, a.deliver_at, p_state, v_ids[a.item], v_offsets[a.item], a.scheduled_at FROM unnest(p_jobs) a
     WHERE (SELECT p.log_start <= v_offsets[a.item] OR queen._job_goes_on(p.id, v_offsets[a.item])
            FROM queen.log_partitions p WHERE p.id = v_ids[a.item])
     ON CONFLICT DO NOTHING;
     PERFORM queen._follow_fired(array_agg(f.job_hash), array_agg(v_ids[f.item]), array_agg(v_offsets[f.item]))
-    FROM (SELECT DISTINCT a.job_hash, a.item FROM unnest(p_arrivals) a WHERE p_state = 'fired' AND v_offsets[a.item] IS NOT NULL) f;
+    FROM (SELECT DISTINCT a.job_hash, a.item FROM unnest(p_jobs) a WHERE p_state = 'fired' AND v_offsets[a.item] IS NOT NULL) f;
 END $$;
 
 -- Returns how long after its time a canceled timer is remembered: a week, or as long as its queue keeps finished jobs.

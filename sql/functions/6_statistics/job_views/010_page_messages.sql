@@ -116,3 +116,20 @@ LANGUAGE sql STABLE AS $$
     ) m
     WHERE coalesce(m.kept, m.counted) >= p.first AND coalesce(m.kept, m.counted) <@ p_offsets
 $$;
+
+-- Returns a part of the columns for a run of arrivals.
+CREATE OR REPLACE FUNCTION queen._arrival_columns(p_part text, p_queue_id uuid, r_run queen._job_run) RETURNS queen._job_columns
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r queen._job_columns;
+BEGIN
+    SELECT array_agg(queen._django_task(a.payload)) FILTER (WHERE p_part = 'names'),
+        array_agg(queen._queryable(a.payload)) FILTER (WHERE p_part = 'payloads'),
+        array_agg(a.headers::json ->> 'regent-parent') FILTER (WHERE p_part = 'parents'),
+        array_agg(queen._arrival_reference(r_run.queue, a)) FILTER (WHERE p_part = 'messages'),
+        array_agg(queen._job_key(a.key)), array_agg(queen._job_priority('Default', a.headers)), array_agg(a.id::text), array_agg(a.enqueued_at),
+        array_agg(0), array_agg(CASE WHEN r_run.state = 'canceled' THEN a.canceled_at END)
+    INTO r.names, r.payloads, r.parents, r.refs, r.keys, r.priorities, r.ids, r.enqueued_at, r.attempts, r.finished_at
+    FROM queen._arrivals_at(p_queue_id, r_run.offsets) a;
+    RETURN r;
+END $$;

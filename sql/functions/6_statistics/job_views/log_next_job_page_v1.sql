@@ -1,5 +1,6 @@
 /*
  * Returns the next page of a task's jobs in one row of log_slice_task_v1. A page can be empty although another follows.
+ * A page of arrivals has no other jobs.
  *
  * Isolation: any; all reads use one snapshot.
  * Bounds:    250 jobs, whose outputs have at most 16 MiB; about 10 MB of payloads, or one larger segment.
@@ -15,6 +16,7 @@ DECLARE
         jsonb_build_object('queue', p_queue, 'kind', 'task', 'state', p_state, 'excludePostponed', p_state = 'retrying'),
         '{scheduled,pending,running,retrying,dead_letter,canceled,completed}');
     r_from queen._job_run := (queen._parse_job_cursor('jobs', p_after)).start;
+    v_runs queen._job_run[];
 BEGIN
     IF p_after IS NULL AND p_first_partition IS NOT NULL THEN
         r_from := queen._job_position(CASE WHEN p_state IN ('dead_letter', 'canceled', 'completed') THEN 3 ELSE 2 END, p_queue,
@@ -28,9 +30,15 @@ BEGIN
     f.reads_payloads := true;
     f.max_jobs := 250;
     f.budget := 10000;
+    v_runs := ARRAY(SELECT s FROM queen._select_jobs(f, r_from) s);
+    IF v_runs[1].name = queen._arrivals_name() AND v_runs[2].partition_id IS NOT NULL THEN
+        v_runs[2].state := NULL;
+        v_runs[2].jobs := NULL;
+        v_runs := v_runs[:2];
+    END IF;
     RETURN QUERY
     SELECT array_agg(s) FILTER (WHERE s.state IS NOT NULL), coalesce(sum(s.jobs), 0)::integer,
-        min(queen._job_cursor('jobs', s, NULL)) FILTER (WHERE s.state IS NULL)
-    FROM queen._select_jobs(f, r_from) s;
+        min(queen._job_cursor('jobs', s, p_before => NULL)) FILTER (WHERE s.state IS NULL)
+    FROM unnest(v_runs) s;
 END $$;
 COMMENT ON FUNCTION queen.log_next_job_page_v1(text, text, text, text, timestamptz, text) IS 'Finds the next jobs for the view jobs.';

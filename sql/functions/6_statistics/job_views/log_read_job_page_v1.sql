@@ -23,6 +23,8 @@ BEGIN
             AND ((SELECT p.queue_id FROM queen.log_partitions p WHERE p.id = u.partition_id) = v_queue_id) IS NOT TRUE
     ) THEN
         PERFORM queen._raise('QN403', 'the jobs are not those of a queue of this tenant', 'p_runs');
+    ELSIF p_runs[1].name = queen._arrivals_name() THEN
+        RETURN queen._arrival_columns(p_part, v_queue_id, p_runs[1]);
     END IF;
     CASE p_part
     WHEN 'names' THEN

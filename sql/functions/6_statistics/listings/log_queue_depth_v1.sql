@@ -79,6 +79,7 @@ BEGIN
         r.partitions_pending := greatest(r.partitions_pending, r_stored.partitions_pending);
         r.partitions_ready := least(r.partitions_pending, r.pending - r.processing - r.backing_off);
     END IF;
+    r.pending := r.pending + (SELECT a.messages FROM queen._count_arrivals(r_queue.id) a);
     RETURN json_build_object(
         'queue', r_queue.name,
         'group', v_group,

@@ -48,6 +48,7 @@ BEGIN
     PERFORM FROM queen.queues q
     WHERE q.tenant_id = p_tenant_id AND q.name = p_queue COLLATE "C" AND q.deleted_at IS NULL AND p_dry_run IS NOT TRUE
     FOR NO KEY UPDATE;
+    PERFORM queen._move_all_arrivals((queen._find_queue(p_queue, p_tenant_id)).id);
     RETURN queen._find_queue(p_queue, p_tenant_id);
 END $$;
 

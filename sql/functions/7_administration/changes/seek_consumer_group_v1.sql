@@ -53,6 +53,7 @@ BEGIN
     SELECT q.id INTO v_queue_id FROM queen.queues q
     WHERE q.tenant_id = v_tenant AND q.name = p_queue AND q.deleted_at IS NULL;
     PERFORM queen._refuse_in_task_group(v_queue_id, p_group, 'seek');
+    PERFORM queen._move_all_arrivals(v_queue_id);
     IF p_dry_run THEN
         PERFORM queen._require_no_reset(v_queue_id, p_group);
         PERFORM queen._check_seek_offsets(v_queue_id, p_group, p_partition, p_offset, p_expected_offset);

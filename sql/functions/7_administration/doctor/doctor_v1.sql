@@ -65,6 +65,7 @@ BEGIN
         UNION ALL SELECT * FROM queen._doctor_encryption(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_topic_keys(v_tenant)
         UNION ALL SELECT * FROM queen._doctor_change_capture(v_tenant)
+        UNION ALL SELECT * FROM queen._doctor_arrivals(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_timers(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_schedules(v_tenant, v_late)
         UNION ALL SELECT * FROM queen._doctor_workers(v_tenant)

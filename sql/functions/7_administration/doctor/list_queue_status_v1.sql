@@ -18,8 +18,9 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
     )
     SELECT
         q.name, coalesce(q.namespace, ''), coalesce(q.task, ''),
-        s.partitions, s.total, s.pending, s.processing, s.pending - s.processing, s.completed, s.dead,
-        s.oldest_pending_at, queen._age_seconds(s.oldest_pending_at), s.newest_message_at, s.size_bytes,
+        s.partitions, s.total + arrived.messages, s.pending + arrived.messages, s.processing, s.pending + arrived.messages - s.processing,
+        s.completed, s.dead, least(s.oldest_pending_at, arrived.oldest), queen._age_seconds(least(s.oldest_pending_at, arrived.oldest)),
+        greatest(s.newest_message_at, arrived.newest), s.size_bytes + arrived.bytes,
         coalesce(c.retained_bytes, 0), coalesce(c.ingested_per_second, 0), coalesce(c.processed_per_second, 0),
         c.last_computed_at, q.created_at, q.id, h.consumer_group, coalesce(h.messages, 0)
     FROM chosen q
@@ -27,6 +28,7 @@ SET search_path = queen, pg_catalog, pg_temp AS $$
         SELECT u.* FROM queen._current_counts(ARRAY(SELECT x.id FROM chosen x), statement_timestamp()) n
         CROSS JOIN LATERAL unnest(n.queues) u
     ) s ON s.queue_id = q.id
+    CROSS JOIN LATERAL queen._count_arrivals(q.id) arrived
     LEFT JOIN queen.stats c ON c.stat_type = 'queue' AND c.stat_key = q.id::text COLLATE "C"
     LEFT JOIN queen._held_by(ARRAY(SELECT x.queue FROM chosen x), true) h ON h.queue_id = q.id
     ORDER BY q.name

@@ -32,15 +32,17 @@ DECLARE
     -- operator.
     v_holder text := pg_catalog.concat('run_maintenance_v1/', pg_catalog.pg_backend_pid());
 BEGIN
-    FOR v_step IN 1 .. greatest(p_max_steps, 1) LOOP
-        BEGIN
-            SELECT s.done INTO v_done FROM queen.log_mark_clock_v1() s;
-        EXCEPTION WHEN disk_full THEN
-            RAISE WARNING 'the disk is full: %', sqlerrm; -- continue, because retention may make room
-            v_done := true;
-        END;
-        COMMIT;
-        EXIT WHEN v_done;
+    FOREACH v_function IN ARRAY ARRAY['log_mark_clock_v1', 'log_move_arrivals_step_v1'] LOOP
+        FOR v_step IN 1 .. greatest(p_max_steps, 1) LOOP
+            BEGIN
+                EXECUTE pg_catalog.format('SELECT s.done FROM queen.%I() s', v_function) INTO v_done;
+            EXCEPTION WHEN disk_full THEN
+                RAISE WARNING 'the disk is full: %', sqlerrm; -- continue, because retention may make room
+                v_done := true;
+            END;
+            COMMIT;
+            EXIT WHEN v_done;
+        END LOOP;
     END LOOP;
     FOR v_step IN 1 .. p_max_steps LOOP
         BEGIN

@@ -25,6 +25,8 @@ BEGIN
         SELECT q.partitions, q.total, q.pending, q.size_bytes, cardinality(c.groups)::bigint AS groups
         INTO r FROM queen._current_counts(ARRAY[r_queue.id], statement_timestamp()) c, unnest(c.queues) q;
     END IF;
+    SELECT r.total + a.messages, r.pending + a.messages, r.size_bytes + a.bytes INTO r.total, r.pending, r.size_bytes
+    FROM queen._count_arrivals(r_queue.id) a;
     IF r_queue.kind = 'task' THEN
         v_jobs := queen.count_jobs_v1(p_queue, NULL, r_queue.tenant_id);
     END IF;

@@ -79,7 +79,7 @@ LANGUAGE sql STABLE AS $$
                 'log_cleanup_partitions_step_v1', 'log_compact_due_v1', 'log_compact_step_v1', 'log_count_matching_jobs_v1',
                 'log_expire_kv_step_v1', 'log_expire_stream_state_step_v1', 'log_export_v1', 'log_feed_step_v1', 'log_find_jobs_v1',
                 'log_fire_timers_step_v1', 'log_fold_partition_events_step_v1', 'log_forget_groups_step_v1',
-                'log_index_times_step_v1', 'log_list_canceled_v1', 'log_list_feeds_v1', 'log_mark_clock_v1',
+                'log_index_times_step_v1', 'log_list_canceled_v1', 'log_list_feeds_v1', 'log_mark_clock_v1', 'log_move_arrivals_step_v1',
                 'log_purge_dead_letters_step_v1', 'log_purge_hashes_step_v1', 'log_purge_metrics_step_v1',
                 'log_purge_traces_step_v1', 'log_query_jobs_v1', 'log_queue_depth_v1', 'log_queue_stats_all_v1',
                 'log_reclaim_step_v1', 'log_refresh_all_stats_v1', 'log_refresh_kv_usage_step_v1', 'log_refresh_retained_bytes_v1',

@@ -1,0 +1,115 @@
+-- What the status, a cancellation and a signal do for a job that is still an arrival; see 2_log/arrivals. A cancellation or a
+-- signal only marks its row, so that its transaction holds nothing that another job needs.
+
+-- Returns the arrival that a reference names, or NULL fields.
+CREATE OR REPLACE FUNCTION queen._find_arrival(p_tenant_id uuid, r_ref queen._reference) RETURNS queen.arrivals
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    r_arrival queen.arrivals;
+BEGIN
+    SELECT a.* INTO r_arrival FROM queen._named_queue(p_tenant_id, r_ref.queue) q, queen._arrival_with_id(q.id, r_ref.transaction_id) a
+    WHERE coalesce(a.key, 'Default') = r_ref.partition AND (r_ref.stored_from <> date_trunc('milliseconds', a.enqueued_at)) IS NOT TRUE;
+    RETURN r_arrival;
+END $$;
+
+-- The function is inlined.
+CREATE OR REPLACE FUNCTION queen._arrival_reference(p_queue text, r_arrival queen.arrivals) RETURNS text
+LANGUAGE sql STABLE AS $$
+    SELECT queen._encode_reference(p_queue, r_arrival.key, r_arrival.id::text, p_offset => NULL, p_deliver_at => r_arrival.enqueued_at)
+$$;
+
+-- Returns the _job_hash of an arrival, under which its signals are stored.
+CREATE OR REPLACE FUNCTION queen._arrival_hash(r_queue queen.queues, r_arrival queen.arrivals) RETURNS bigint
+LANGUAGE sql STABLE AS $$
+    SELECT queen._job_hash(r_queue.tenant_id, r_queue.name, coalesce(r_arrival.key, 'Default'), r_arrival.id::text)
+$$;
+
+-- Does for an arrival what _message_jobs does for a message.
+CREATE OR REPLACE FUNCTION queen._arrival_jobs(r_arrival queen.arrivals, p_queue text, p_group text) RETURNS SETOF queen.job_row_v2
+LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    v_groups text[] := ARRAY(
+        SELECT g.consumer_group FROM queen._read_positions(p_partition_id => NULL, p_queue_id => r_arrival.queue_id) g WHERE p_group IS NULL);
+    r_job queen.job_row_v2;
+BEGIN
+    r_job.queue := p_queue;
+    r_job.partition := coalesce(r_arrival.key, 'Default');
+    r_job.attempts := 0;
+    r_job.limited := false;
+    FOREACH r_job.consumer_group IN ARRAY coalesce(nullif(v_groups, '{}'), ARRAY[p_group]) LOOP
+        r_job.state := queen._arrival_state(r_arrival, r_job.consumer_group);
+        r_job.finished_at := CASE WHEN r_job.state = 'canceled' THEN r_arrival.canceled_at END;
+        RETURN NEXT r_job;
+    END LOOP;
+END $$;
+
+/*
+ * Cancels an arrival for a group, or for all if that is NULL. Returns false if it has been moved meanwhile.
+ *
+ * Locks:     its row; waits for a transaction that is moving it.
+ * Raises:    as _check_cancelable.
+ */
+CREATE OR REPLACE FUNCTION queen._cancel_arrival(r_arrival queen.arrivals, p_group text) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._check_cancelable(r_arrival.queue_id, p_partition_id => NULL, p_group => p_group);
+    UPDATE queen.arrivals a
+    SET canceled_for = array_append(array_remove(a.canceled_for, coalesce(p_group, '')), coalesce(p_group, '')),
+        canceled_at = coalesce(a.canceled_at, clock_timestamp())
+    WHERE (a.queue_id, a.position, a.id) = (r_arrival.queue_id, r_arrival.position, r_arrival.id);
+    RETURN FOUND;
+END $$;
+
+/*
+ * Records that an arrival gets a signal. Returns false if it has been moved meanwhile.
+ *
+ * Locks:     its row; waits for a transaction that is moving it.
+ */
+CREATE OR REPLACE FUNCTION queen._mark_signaled(r_arrival queen.arrivals) RETURNS boolean
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    UPDATE queen.arrivals a SET signaled = true
+    WHERE (a.queue_id, a.position, a.id) = (r_arrival.queue_id, r_arrival.position, r_arrival.id);
+    RETURN FOUND;
+END $$;
+
+/*
+ * Lets the cancellations, signals and references of arrivals follow them into the segments p_rows, which have them in this order.
+ *
+ * A reference finds its job by the id, and after the deduplication window among the segments that follow its time. If the job was not
+ * moved promptly, there may be too many of those, so its place is recorded like that of a timer's message.
+ *
+ * Locks:     the caller holds the partitions. _cancellation_lock in shared mode.
+ */
+CREATE OR REPLACE FUNCTION queen._follow_arrivals(r_queue queen.queues, p_arrivals queen.arrivals[], p_rows queen.push_row[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_partition_ids uuid[];
+    v_offsets bigint[];
+BEGIN
+    SELECT array_agg(segment.partition_id), array_agg(segment.base_offset + frame.number) INTO v_partition_ids, v_offsets
+    FROM unnest(p_rows) segment CROSS JOIN LATERAL generate_series(0, segment.frames - 1) frame (number);
+    INSERT INTO queen.log_timer_outcomes (job_hash, deliver_at, state, partition_id, "offset")
+    SELECT queen._arrival_hash(r_queue, moved.arrival), date_trunc('milliseconds', (moved.arrival).enqueued_at), 'fired', moved.partition_id, moved.at
+    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
+    WHERE NOT (moved.arrival).enqueued_at <@ queen._prompt_arrivals(p_rows[1].created_at) OR r_queue.numbered_partitions > 0
+    ON CONFLICT DO NOTHING;
+    PERFORM queen._follow_fired(array_agg(queen._arrival_hash(r_queue, moved.arrival)), array_agg(moved.partition_id), array_agg(moved.at))
+    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved
+    WHERE (moved.arrival).signaled;
+    INSERT INTO queen.log_cancellations (partition_id, "offset", queue_id, consumer_group, canceled_at)
+    SELECT moved.partition_id, moved.at, r_queue.id, unnest((moved.arrival).canceled_for), (moved.arrival).canceled_at
+    FROM (SELECT unnest(p_arrivals) AS arrival, unnest(v_partition_ids) AS partition_id, unnest(v_offsets) AS at) moved;
+    IF FOUND THEN
+        -- A pop that has already found no cancellation in the queue must look again; see cancel_locks.sql.
+        PERFORM pg_advisory_xact_lock_shared(queen._cancellation_lock(r_queue.id));
+        PERFORM nextval('queen.cancellation_count'), queen._record_task_event(r_queue.id, 'changed');
+    END IF;
+END $$;
+
+-- Deletes the signals of arrivals whose queue has been deleted.
+CREATE OR REPLACE FUNCTION queen._drop_arrival_signals(r_queue queen.queues, p_arrivals queen.arrivals[]) RETURNS void
+LANGUAGE plpgsql VOLATILE AS $$
+BEGIN
+    PERFORM queen._follow_ended_timer(queen._arrival_hash(r_queue, a), r_letter => NULL) FROM unnest(p_arrivals) a WHERE a.signaled;
+END $$;

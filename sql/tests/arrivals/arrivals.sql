@@ -1,0 +1,143 @@
+-- Which jobs become arrivals, how long their references work, and what lists show while they move.
+BEGIN;
+\ir ../lib/refusal.sql
+CREATE FUNCTION pg_temp.arrives(p_queue text, p_payload json, p_options jsonb DEFAULT NULL) RETURNS boolean LANGUAGE plpgsql AS $$
+DECLARE
+    v_id text := (SELECT j.transaction_id FROM queen.enqueue_v2(p_queue, p_payload, p_options) j);
+BEGIN
+    RETURN EXISTS (SELECT FROM queen.arrivals a WHERE a.id::text = v_id);
+END $$;
+CREATE FUNCTION pg_temp.state(p_reference text) RETURNS text RETURN (SELECT j.state FROM queen.get_job_v2(p_reference) j);
+
+DO $$
+DECLARE
+    v_options jsonb;
+BEGIN
+    PERFORM queen.define_job_queue_v1('plain', '{}'), queen.define_job_queue_v1('ordered', '{"ordered": true}'),
+        queen.define_job_queue_v1('latest', '{"conflation": true}');
+    FOREACH v_options IN ARRAY ARRAY[NULL, '{"priority": "high"}', '{"headers": {"a": "b"}}', '{"partition": "k"}',
+        '{"partition": "Default"}']::jsonb[] LOOP
+        ASSERT pg_temp.arrives('plain', '1', v_options), v_options;
+        ASSERT NOT pg_temp.arrives('plain', to_json(repeat('x', 5000)), v_options), v_options;
+    END LOOP;
+    FOREACH v_options IN ARRAY ARRAY['{"transactionId": "x"}', '{"unique": true}', '{"delayMs": 5}', '{"expiresMs": 5000}',
+        '{"partition": "Default-2000"}', jsonb_build_object('headers', jsonb_build_object('a', repeat('x', 5000)))::text]::jsonb[] LOOP
+        ASSERT NOT pg_temp.arrives('plain', '1', v_options), v_options;
+    END LOOP;
+    ASSERT NOT pg_temp.arrives('ordered', '1') AND NOT pg_temp.arrives('ordered', '1', '{"partition": "k"}');
+    ASSERT NOT pg_temp.arrives('latest', '1', '{"partition": "k"}');
+    ASSERT pg_temp.refusal($q$SELECT queen.enqueue_v2('plain', '"\ud800"')$q$) LIKE 'QN400 %';
+    ASSERT pg_temp.refusal($q$SELECT queen.enqueue_v2('plain', '1', '{"partition": "a\nb"}')$q$) LIKE 'QN400 %partition%';
+    ASSERT pg_temp.refusal($q$SELECT queen.enqueue_v2('plain', '1', '{"headers": {"a": 1}}')$q$) LIKE 'QN400 headers %';
+
+    -- A transaction that has used up its positions goes on without arrivals.
+    PERFORM set_config('regent.arrivals', '65535', true);
+    ASSERT pg_temp.arrives('plain', '1') AND NOT pg_temp.arrives('plain', '1') AND NOT pg_temp.arrives('plain', '1', '{"partition": "k"}');
+    PERFORM set_config('regent.arrivals', '100', true);
+END $$;
+
+-- A reference works after the deduplication index has expired, however many segments lie between its time and its job.
+DO $$
+DECLARE
+    v_prompt text;
+    v_late queen.arrivals;
+    v_late_reference text;
+    v_partition uuid;
+BEGIN
+    PERFORM queen.define_job_queue_v1('old', '{}');
+    v_prompt := (SELECT j.reference FROM queen.enqueue_v2('old', '1', '{"partition": "k"}') j);
+    ASSERT pg_temp.state(v_prompt) = 'pending';
+    PERFORM queen.log_move_arrivals_step_v1();
+    v_partition := (SELECT j.partition_id FROM queen.get_job_v2(v_prompt) j);
+
+    PERFORM queen.enqueue_v2('old', '2', '{"partition": "k"}');
+    UPDATE queen.arrivals a SET enqueued_at = a.enqueued_at - interval '1 hour', id = queen._arrival_id(a.enqueued_at - interval '1 hour', a.position)
+    RETURNING * INTO v_late;
+    v_late_reference := queen._arrival_reference('old', v_late);
+    PERFORM queen.push_v1('old', to_json(n), 'k') FROM generate_series(1, 5100) n;
+    PERFORM queen.log_move_arrivals_step_v1();
+    PERFORM queen.push_v1('old', to_json(n), 'k') FROM generate_series(1, 5100) n;
+
+    UPDATE queen.log_partitions p SET txns_start = 20000 WHERE p.id = v_partition;
+    ASSERT (SELECT j."offset" FROM queen.get_job_v2(v_prompt) j) = 0;
+    ASSERT (SELECT j."offset" FROM queen.get_job_v2(v_late_reference) j) = 5101;
+    UPDATE queen.log_partitions p SET txns_start = 0 WHERE p.id = v_partition;
+END $$;
+
+-- Neither list misses a job that is moved between two of its pages.
+DO $$
+DECLARE
+    v_list text;
+    v_page jsonb;
+    v_seen integer[];
+    v_queue text;
+BEGIN
+    FOREACH v_list IN ARRAY ARRAY['search_jobs_v1', 'list_newest_jobs_v1'] LOOP
+        FOR v_moved_after IN 1..3 LOOP
+            v_queue := v_list || v_moved_after;
+            PERFORM queen.define_job_queue_v1(v_queue, '{}');
+            PERFORM queen.enqueue_many_v2(v_queue, '{1,2,3}', '{"partition": "z"}');
+            PERFORM queen.enqueue_v2(v_queue, to_json(n), jsonb_build_object('partition', 'k' || n % 2)) FROM generate_series(4, 8) n;
+            v_page := NULL;
+            v_seen := NULL;
+            FOR i IN 1..20 LOOP
+                EXECUTE format('SELECT queen.%I($1, 2, $2)', v_list) INTO v_page USING jsonb_build_object('queue', v_queue), v_page ->> 'next';
+                v_seen := v_seen || ARRAY(SELECT (j ->> 'payloadPreview')::integer FROM jsonb_array_elements(v_page -> 'jobs') j);
+                EXIT WHEN v_page ->> 'next' IS NULL;
+                PERFORM queen.log_move_arrivals_step_v1() WHERE i = v_moved_after;
+            END LOOP;
+            ASSERT v_seen @> '{1,2,3,4,5,6,7,8}', format('%s: %s', v_queue, v_seen);
+        END LOOP;
+    END LOOP;
+END $$;
+
+-- The newest job comes first before and after the move, and the filters on time apply.
+DO $$
+DECLARE
+    v_between timestamptz;
+    v_newest text := $q$SELECT string_agg(j ->> 'payloadPreview', '') FROM jsonb_array_elements(queen.list_newest_jobs_v1($1)::jsonb -> 'jobs') j$q$;
+    v_listed text;
+BEGIN
+    PERFORM queen.define_job_queue_v1('times', '{}');
+    PERFORM queen.enqueue_v2('times', '1', '{"partition": "z"}');
+    v_between := clock_timestamp();
+    PERFORM queen.enqueue_v2('times', '2', '{"partition": "a"}');
+    PERFORM queen.enqueue_v2('times', '3');
+    EXECUTE v_newest INTO v_listed USING jsonb_build_object('queue', 'times', 'to', v_between);
+    ASSERT v_listed = '1', v_listed;
+    EXECUTE v_newest INTO v_listed USING jsonb_build_object('queue', 'times', 'from', v_between);
+    ASSERT v_listed = '32', v_listed;
+    FOR i IN 1..2 LOOP
+        EXECUTE v_newest INTO v_listed USING jsonb_build_object('queue', 'times');
+        ASSERT v_listed = '321', v_listed;
+        PERFORM queen.log_move_arrivals_step_v1();
+    END LOOP;
+END $$;
+
+-- The view has each of more arrivals than fit into a page once, beside the stored jobs.
+DO $$
+BEGIN
+    PERFORM queen.define_job_queue_v1('many', '{}');
+    PERFORM queen.enqueue_many_v2('many', '{0}', jsonb_build_object('partition', 'k' || n)) FROM generate_series(1, 20) n;
+    PERFORM queen.enqueue_v2('many', to_json(n)) FROM generate_series(1, 600) n;
+    ASSERT (SELECT (count(*), count(DISTINCT j.id), sum(j.payload::integer)) FROM queen.jobs j WHERE j.task = 'many') = (620::bigint, 620::bigint, 180300::bigint);
+END $$;
+
+-- The signals of a deleted task's arrival are deleted with it, and the doctor reports arrivals that nothing moves.
+DO $$
+DECLARE
+    v_reference text;
+BEGIN
+    PERFORM queen.log_move_arrivals_step_v1();
+    PERFORM queen.define_job_queue_v1('gone', '{}');
+    v_reference := (SELECT j.reference FROM queen.enqueue_v2('gone', '1') j);
+    PERFORM queen.signal_job_v1(v_reference, 'go');
+    ASSERT NOT EXISTS (SELECT FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals');
+    UPDATE queen.arrivals SET enqueued_at = enqueued_at - interval '1 hour';
+    ASSERT (SELECT d.object || ': ' || d.finding FROM queen.doctor_v1() d WHERE d.check_name = 'arrivals') LIKE 'queue gone: 1 job has not entered %';
+    PERFORM queen.delete_queue_v1('gone');
+    ASSERT pg_temp.state(v_reference) = 'unknown';
+    PERFORM queen.log_move_arrivals_step_v1();
+    ASSERT NOT EXISTS (SELECT FROM queen.arrivals) AND NOT EXISTS (SELECT FROM queen.job_journal);
+END $$;
+ROLLBACK;
