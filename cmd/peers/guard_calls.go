@@ -119,7 +119,8 @@ func runGuardedCalls(ctx context.Context, conn *pgx.Conn, rounds int, count coun
 		for _, q := range queues {
 			steps := []func(context.Context) error{q.pushAsServer("push", nil), q.consume, q.pushInTransaction, q.consume}
 			if q.name == "task" { // a client library has applied the task's rules, which a plain push must look up
-				steps = append(steps, q.pushAsServer("enqueue", []bool{true}), q.consume)
+				steps = append(steps[:3], q.consumeArrivals("an arrival", 1), q.pushAsServer("enqueue", []bool{true}), q.consume,
+					q.enqueueArrivals, q.consumeArrivals("30 arrivals", 30))
 			}
 			for _, step := range steps {
 				if err := step(ctx); err != nil {
@@ -154,36 +155,66 @@ func (q guardedQueue) pushInTransaction(ctx context.Context) error {
 	})
 }
 
+func (q guardedQueue) enqueueArrivals(ctx context.Context) error {
+	_, err := q.conn.Exec(ctx, `SELECT queen.enqueue_v2($1, $2) FROM generate_series(1, 30)`, q.name, q.payload)
+	return err
+}
+
 // consume claims and completes the queue's only pending message.
 func (q guardedQueue) consume(ctx context.Context) error {
-	queries, tenant := db.New(q.conn), uuid.MustParse(defaultTenant)
 	var partition uuid.UUID
 	if err := q.conn.QueryRow(ctx, `SELECT id FROM queen._partition_states($2)
 		WHERE queue_id = (SELECT id FROM queen.queues WHERE name = $1) AND head_offset > coalesce(committed, -1)`,
 		q.name, consumerGroup).Scan(&partition); err != nil {
 		return fmt.Errorf("find the pushed message: %w", err)
 	}
-	var slices []db.SliceRow
-	if err := q.count(q.name+": claim", func() (err error) {
-		slices, err = queries.Claim(ctx, db.ClaimParams{
-			Queue: q.name, ConsumerGroup: consumerGroup, PartitionIds: []uuid.UUID{partition}, ReadySeconds: []float64{0},
-			Batch: 100, MaxPartitions: 100, LeaseMode: "separate", TenantID: tenant, Workers: []string{"worker"}, UnorderedBatch: 1,
-		})
-		if err == nil && len(slices) != 1 {
-			err = fmt.Errorf("the claim has returned %d slices", len(slices))
-		}
-		return err
-	}); err != nil {
+	slice, err := q.claim(ctx, "claim", partition, 1)
+	if err != nil {
 		return err
 	}
 	return q.count(q.name+": completion", func() error {
-		rows, err := queries.Complete(ctx, db.CompleteParams{
-			PartitionIds: []uuid.UUID{partition}, ConsumerGroups: []string{consumerGroup}, LeaseIds: []string{slices[0].LeaseID},
-			Offsets: []int64{slices[0].LastOffset}, SkipLocked: true, TenantID: tenant,
+		rows, err := db.New(q.conn).Complete(ctx, db.CompleteParams{
+			PartitionIds: []uuid.UUID{partition}, ConsumerGroups: []string{consumerGroup}, LeaseIds: []string{slice.LeaseID},
+			Offsets: []int64{slice.LastOffset}, SkipLocked: true, TenantID: uuid.MustParse(defaultTenant),
 		})
 		if err == nil && (len(rows) != 1 || rows[0].Completed != 1) {
 			err = fmt.Errorf("the completion has returned %+v", rows)
 		}
 		return err
 	})
+}
+
+// consumeArrivals claims the queue's arrivals, for which a server offers the queue's id, and completes them.
+func (q guardedQueue) consumeArrivals(name string, jobs int) func(context.Context) error {
+	return func(ctx context.Context) error {
+		var queueID uuid.UUID
+		if err := q.conn.QueryRow(ctx, `SELECT id FROM queen.queues WHERE name = $1`, q.name).Scan(&queueID); err != nil {
+			return err
+		}
+		slice, err := q.claim(ctx, "claim of "+name, queueID, jobs)
+		if err == nil {
+			_, err = q.conn.Exec(ctx, `SELECT queen.ack_lease_v1(lease_id, consumer_group) FROM queen.log_open_messages WHERE partition_id = $1`,
+				slice.PartitionID)
+		}
+		return err
+	}
+}
+
+// claim offers one partition, and expects one slice with that many messages.
+func (q guardedQueue) claim(ctx context.Context, name string, partition uuid.UUID, messages int) (slice db.SliceRow, err error) {
+	err = q.count(q.name+": "+name, func() error {
+		slices, err := db.New(q.conn).Claim(ctx, db.ClaimParams{
+			Queue: q.name, ConsumerGroup: consumerGroup, PartitionIds: []uuid.UUID{partition}, ReadySeconds: []float64{0},
+			Batch: 100, MaxPartitions: 100, LeaseMode: "separate", TenantID: uuid.MustParse(defaultTenant), Workers: []string{"worker"},
+			UnorderedBatch: 1,
+		})
+		if err != nil {
+			return err
+		} else if len(slices) != 1 || len(slices[0].Payloads) != messages {
+			return fmt.Errorf("the claim has returned %+v", slices)
+		}
+		slice = slices[0]
+		return nil
+	})
+	return slice, err
 }

@@ -31,7 +31,7 @@ func (h *base) moveArrivals(ctx context.Context) error {
 			return err
 		})
 		if dberr.Disconnected(err) || errors.Is(err, pool.ErrNoConnection) {
-			return h.fail(ctx, err)
+			return h.fail(ctx, "move arrivals", err)
 		} else if err != nil {
 			break
 		}

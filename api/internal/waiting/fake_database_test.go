@@ -36,6 +36,8 @@ type fakeDatabase struct {
 	queues      map[string][]*fakePartition
 	unordered   map[string]bool             // by queue
 	controls    map[[2]string]*fakeControls // by queue and group
+	arrivals    map[string][]fakeArrival    // by queue
+	afterMove   func(*fakePartition)
 	changes     []fakeChange
 	unchanged   chan struct{} // nil unless changes are announced
 	deaf        bool          // announcements are lost
@@ -75,12 +77,19 @@ type fakeChange struct {
 	partition          fakePartition
 }
 
+// fakeArrival is a job that will be moved to a partition.
+type fakeArrival struct {
+	target      *fakePartition
+	committedAt time.Time
+}
+
 var errDown = errors.New("the database is down")
 
 func newFakeDatabase(seed uint64) *fakeDatabase {
 	return &fakeDatabase{
 		random: rand.New(rand.NewPCG(seed, 1)), partitions: map[uuid.UUID]*fakePartition{}, queues: map[string][]*fakePartition{},
 		unordered: map[string]bool{}, controls: map[[2]string]*fakeControls{}, calls: map[string]int{},
+		arrivals: map[string][]fakeArrival{}, afterMove: func(*fakePartition) {},
 	}
 }
 
@@ -131,6 +140,37 @@ func (d *fakeDatabase) addPartition(queue string) *fakePartition {
 func (d *fakeDatabase) push(p *fakePartition) {
 	p.head, p.writtenAt = p.head+1, time.Now()
 	d.record("write", p, "")
+}
+
+func fakeQueueID(queue string) uuid.UUID { return uuid.NewMD5(uuid.Nil, []byte(queue)) }
+
+// arrive commits an arrival, and returns its position. Positions are in no order.
+func (d *fakeDatabase) arrive(target *fakePartition) int64 {
+	position := d.random.Int64N(1 << 40)
+	d.arrivals[target.queue] = append(d.arrivals[target.queue], fakeArrival{target, time.Now()})
+	d.record("write", &fakePartition{id: fakeQueueID(target.queue), queue: target.queue, head: position}, "")
+	return position
+}
+
+// moveArrivals returns the partitions that have received the arrivals of a queue. The feed no longer reports those.
+func (d *fakeDatabase) moveArrivals(queue string) (targets []*fakePartition) {
+	if len(d.arrivals[queue]) == 0 {
+		return nil
+	}
+	for i, c := range d.changes {
+		if c.partition.id == fakeQueueID(queue) {
+			d.changes[i].kind = "moved"
+		}
+	}
+	for _, a := range d.arrivals[queue] {
+		d.push(a.target)
+		d.afterMove(a.target)
+		if !slices.Contains(targets, a.target) {
+			targets = append(targets, a.target)
+		}
+	}
+	delete(d.arrivals, queue)
+	return targets
 }
 
 func (d *fakeDatabase) record(kind string, p *fakePartition, group string) {
@@ -360,20 +400,25 @@ func (d *fakeDatabase) partitionsOf(s Source) []*fakePartition {
 
 func (d *fakeDatabase) Subscribe(_ context.Context, args db.SubscribeParams) ([]db.SubscriptionRow, error) {
 	d.calls["subscribe"]++
-	return []db.SubscriptionRow{{HasControls: d.controls[[2]string{args.Queue, args.ConsumerGroup}] != nil}}, nil
+	return []db.SubscriptionRow{{QueueID: fakeQueueID(args.Queue), HasControls: d.controls[[2]string{args.Queue, args.ConsumerGroup}] != nil}}, nil
 }
 
 func (d *fakeDatabase) Claim(_ context.Context, args db.ClaimParams) ([]db.SliceRow, error) {
 	d.calls["claim"]++
 	from := d.queues[args.Queue]
+	var moved []*fakePartition
+	if len(args.PartitionIds) == 0 || slices.Contains(args.PartitionIds, fakeQueueID(args.Queue)) {
+		moved = d.moveArrivals(args.Queue)
+	}
 	if len(args.PartitionIds) > 0 {
 		from = nil
 		for i, id := range args.PartitionIds {
 			// A partition that has been served since the server saw it ready waits for its next turn.
-			if p := d.partitions[id]; time.Since(p.cursor(args.ConsumerGroup).claimedAt).Seconds() > args.ReadySeconds[i] {
+			if p := d.partitions[id]; p != nil && time.Since(p.cursor(args.ConsumerGroup).claimedAt).Seconds() > args.ReadySeconds[i] {
 				from = append(from, p)
 			}
 		}
+		from = append(from, slices.DeleteFunc(moved, func(p *fakePartition) bool { return slices.Contains(args.PartitionIds, p.id) })...)
 	}
 	return d.deliver(from, args.ConsumerGroup, args.LeaseMode != NoLease, int(args.MaxPartitions), args.UnorderedBatch > 0), nil
 }
@@ -404,6 +449,9 @@ func (d *fakeDatabase) ListPendingV2(_ context.Context, args db.ListPendingV2Par
 			}
 		}
 		slices.SortStableFunc(own, func(a, b db.PendingPartitionRow) int { return cmp.Compare(a.DueInSeconds, b.DueInSeconds) })
+		if len(d.arrivals[queue]) > 0 {
+			rows = append(rows, db.PendingPartitionRow{Item: int32(i), PartitionID: fakeQueueID(queue)})
+		}
 		rows = append(rows, own[:min(len(own), int(args.MaxRows))]...)
 	}
 	return rows, nil
@@ -424,6 +472,8 @@ func (d *fakeDatabase) SecondsUntilReady(_ context.Context, args db.SecondsUntil
 			d.rowsRead++
 			if refused := d.refusal(p.queue, group, false).Seconds; refused > 0 && !math.IsInf(refused, 1) {
 				seconds = min(seconds, refused, 0.75)
+			} else if refused == 0 && !source.Pinned && len(d.arrivals[p.queue]) > 0 {
+				seconds = min(seconds, 0)
 			} else if rows := p.state(group, 0); refused == 0 && rows != nil {
 				seconds = min(seconds, rows[0].DueInSeconds)
 			}
@@ -445,6 +495,9 @@ func (d *fakeDatabase) ListChangesV2(_ context.Context, position string, _ int32
 	_, err := fmt.Sscan(position, &crashes, &seen)
 	row.Position, row.Complete = fmt.Sprint(d.crashes, len(d.changes)), err == nil && crashes == d.crashes
 	for _, c := range d.changes[seen:] {
+		if c.kind == "moved" {
+			continue
+		}
 		row.Kinds, row.TenantIds, row.Queues = append(row.Kinds, c.kind), append(row.TenantIds, uuid.Nil), append(row.Queues, c.queue)
 		row.Namespaces, row.Tasks, row.ConsumerGroups = append(row.Namespaces, "n"), append(row.Tasks, "t"), append(row.ConsumerGroups, c.group)
 		row.PartitionIds, row.Partitions = append(row.PartitionIds, c.partition.id), append(row.Partitions, c.partition.name)

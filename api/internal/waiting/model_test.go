@@ -141,6 +141,22 @@ func (m *model) push(p *fakePartition, _ string) {
 	}
 }
 
+// arrive enqueues a job in a transaction. The model has no maintenance, so only a pop can move it.
+func (m *model) arrive(p *fakePartition, _ string) {
+	position := m.db.arrive(p)
+	m.log("arrival for %s/%s", p.queue, p.name)
+	if pick(m, m.pushes...) == "with a hint" {
+		m.report(func() { m.Hinted(fakeQueueID(p.queue), position) })
+	}
+}
+
+func (m *model) moved(p *fakePartition) {
+	m.log("move to %s/%s", p.queue, p.name)
+	for _, group := range m.groups {
+		m.happened(subject{p.queue, group, p}, m.afterPush())
+	}
+}
+
 // consume ends the leases of a pop in any way, or lets them expire.
 func (m *model) consume(pop testPop, rows []db.SliceRow, here bool) {
 	for _, row := range rows {
@@ -380,25 +396,30 @@ func (d *fakeDatabase) unblockedAt(p *fakePartition, group string) time.Time {
 	return due
 }
 
-// deadline returns by when a pop must have been served, given that a partition is available to it.
-func (m *model) deadline(pop testPop, p *fakePartition) time.Time {
-	subjects, times := []subject{{p.queue, pop.Group, p}, {p.queue, "", nil}}, []time.Time{m.db.unblockedAt(p, pop.Group)}
-	if controls := m.db.controls[[2]string{p.queue, pop.Group}]; controls != nil {
-		subjects, times = append(subjects, subject{p.queue, pop.Group, nil}), append(times, controls.nextTokenAt)
-		for _, other := range m.db.queues[p.queue] {
+// deadline returns by when a pop must have been served, given that a partition of a queue is available to it. Without a
+// partition, the queue has an arrival that the server must know of by knownBy.
+func (m *model) deadline(pop testPop, p *fakePartition, queue string, knownBy time.Time) time.Time {
+	subjects, times := []subject{{queue, "", nil}}, []time.Time{}
+	if p != nil {
+		subjects, times = append(subjects, subject{queue, pop.Group, p}), append(times, m.db.unblockedAt(p, pop.Group))
+	}
+	controls := m.db.controls[[2]string{queue, pop.Group}]
+	if controls != nil {
+		subjects, times = append(subjects, subject{queue, pop.Group, nil}), append(times, controls.nextTokenAt)
+		for _, other := range m.db.queues[queue] {
 			for _, holder := range other.cursor(pop.Group).holders() {
 				times = append(times, holder.blockedUntil)
 			}
 		}
 	}
-	other, deadline := afterOtherChange, m.db.downUntil.Add(afterOutage)
+	other, deadline := afterOtherChange, later(knownBy, m.db.downUntil.Add(afterOutage))
 	if pop.isDirect() || pop.watches || m.smallLists {
 		other = withoutList
 	}
 	for _, s := range subjects {
 		deadline, times = later(deadline, m.eventsOf(s).knownBy), append(times, m.eventsOf(s).otherAt)
 	}
-	if len(subjects) > 2 { // if a slot is freed just after it has refused a claim, the partitions seem to be locked
+	if controls != nil { // if a slot is freed just after it has refused a claim, the partitions seem to be locked
 		deadline = deadline.Add(firstRetry)
 	}
 	for _, at := range times {
@@ -420,9 +441,16 @@ func (m *model) checkWaitingPops() {
 	slack := 24*m.db.latency + time.Millisecond
 	for pop, began := range m.pops {
 		for _, p := range m.db.partitionsOf(pop.Source) {
-			if m.db.isDeliverable(p, pop.Group, !pop.autoAck) && time.Since(later(began, m.deadline(*pop, p))) > slack {
+			if m.db.isDeliverable(p, pop.Group, !pop.autoAck) && time.Since(later(began, m.deadline(*pop, p, p.queue, time.Time{}))) > slack {
 				m.fail("%+v has waited since %s, although %s/%s is available", *pop, began.Format("04:05.000000"), p.queue, p.name)
 				return
+			}
+			arrivals := m.db.arrivals[p.queue]
+			if len(arrivals) > 0 && !pop.Pinned && m.db.refusal(p.queue, pop.Group, !pop.autoAck).Seconds == 0 {
+				if time.Since(later(began, m.deadline(*pop, nil, p.queue, arrivals[0].committedAt.Add(m.afterPush())))) > slack {
+					m.fail("%+v has waited since %s, although %s has an arrival", *pop, began.Format("04:05.000000"), p.queue)
+					return
+				}
 			}
 		}
 	}
@@ -458,6 +486,9 @@ func runModel(t *testing.T, seed uint64) {
 		m.setControls, m.outage, m.startWaiting), m.push, m.startWaiting, m.startWaiting)
 	if m.db.random.IntN(3) == 0 {
 		m.steps = append(m.steps, m.switchOrder)
+	}
+	if m.db.random.IntN(2) == 0 {
+		m.steps, m.db.afterMove = append(m.steps, m.arrive, m.arrive, m.arrive), m.moved
 	}
 	if m.db.random.IntN(2) == 0 {
 		m.db.announce(true)

@@ -72,6 +72,9 @@ func (s *testServer) attempt(p testPop, immediate bool) (rows []db.SliceRow, err
 	if p.isDirect() {
 		err = s.db.Call(s.ctx, func(context.Context, db.Querier) error {
 			s.db.calls["claim"]++
+			for _, partition := range s.db.partitionsOf(p.Source) {
+				s.db.moveArrivals(partition.queue)
+			}
 			rows = s.db.deliver(s.db.partitionsOf(p.Source), p.Group, !p.autoAck, 2, false)
 			return nil
 		})

@@ -43,6 +43,9 @@ SET plan_cache_mode = force_generic_plan;
 SET track_functions = 'pl';
 SET plpgsql.extra_errors = 'all';
 SET application_name = 'test';
+-- The position of an arrival must not depend on its transaction. Only the operations that reset the counter store arrivals.
+CREATE OR REPLACE FUNCTION queen._first_position(p_xid xid8) RETURNS bigint STABLE RETURN extract(epoch FROM queen.now()) * 1000 * 65536;
+SET regent.arrivals = 65536;
 DO $$
 DECLARE
     r record;
@@ -63,7 +66,6 @@ BEGIN
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);
     END LOOP;
-    EXECUTE replace(pg_get_functiondef('enqueue_v2'::regproc), '{delayMs,deliverAt}', '{}');
 END $$`
 
 // listTables returns a query for the rows that the current transaction has written to any table, or for all rows if its
@@ -164,7 +166,7 @@ var shortPathOperations = []shortPathOperation{
 		ARRAY[NULL, $headers, NULL]::jsonb[])`},
 	{3, nil, `SELECT enqueue_many_v1($queue, '{1,$n}', jsonb_build_array(jsonb_build_object('partition', $partition, 'uniqueKey', $key),
 		jsonb_build_object('partition', $partition, 'transactionId', $id, 'expiresMs', 1 + 50 * $small)))`},
-	{6, []string{"_store_jobs", "_lock_pooled"}, `SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}'),
+	{6, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}'),
 		enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('headers', $priority::jsonb))), current_setting('regent.pooled_partitions', true)`},
 	{4, []string{"_store_jobs"}, `SELECT enqueue_v2('task', '$n', jsonb_strip_nulls(jsonb_build_object('transactionId', $id, 'headers', $headers::jsonb,
 		CASE WHEN $bool THEN 'partition' ELSE 'priority' END, CASE WHEN $bool THEN 'high' END)), '{"jobs": {}}')`},
@@ -173,6 +175,18 @@ var shortPathOperations = []shortPathOperation{
 		log_enqueue_v2('task', '{$n}', '{"expiresMs": 50}'::jsonb || $job::jsonb, false, $key, NULL, NULL)`},
 	{2, []string{"_store_jobs"}, `SET TRANSACTION ISOLATION LEVEL REPEATABLE READ;
 		SELECT enqueue_v2('task', '$n', nullif($job::jsonb, '{}'), '{"jobs": {}}'), enqueue_v2('task', '$n', '{"partition": "$n"}', '{"jobs": {}}')`},
+	// A worker's claim of arrivals. Their ids can lie below those of the previous ones.
+	{12, []string{"_move_arrivals"}, `SET LOCAL regent.arrivals = 0;
+		SELECT define_job_queue_v1('arrivals', '{"retryLimit": $small}'), pop_v1('arrivals', 100, $group, p_max_partitions => 0) WHERE $rarely;
+		SELECT enqueue_v2('arrivals', to_json(i), NULL, '{}') FROM generate_series(1, (1 + $small) * least($batch, 6)) i;
+		UPDATE arrivals SET headers = $headers, key = CASE WHEN $rarely THEN $key END, signaled = nullif($rarely AND $bool, false),
+			(id, enqueued_at) = (SELECT _arrival_id(at, position), at FROM (SELECT now() - $small * $batch * interval '9 ms') t (at))
+		WHERE position % 2 = 0;
+		SELECT log_subscribe_v1('arrivals', $group);
+		SELECT log_claim_v1('arrivals', $group, ARRAY[q.id], '{0}', 1, CASE WHEN $rarely THEN 1 ELSE 100 END, replace($mode, 'none', 'ahead'), $seconds,
+			p_workers => CASE WHEN $bool THEN ARRAY(SELECT repeat('w', i % 3) FROM generate_series(1, 100) i) END, p_isolate_crashes => $bool,
+			p_unordered_batch => 1)
+		FROM queues q WHERE q.name = 'arrivals'`},
 	{3, nil, `SELECT enqueue_v2(name, '$n', NULL, '{}') FROM queues WHERE name = $queue AND records_completions AND tenant_id = _current_tenant()`},
 	{1, nil, `INSERT INTO clock_marks VALUES (now() + '300 us', '1'); SELECT enqueue_v2('task', '$n', NULL, '{"jobs": {}}')`},
 	// A push while the clock is behind an earlier reading.

@@ -18,7 +18,7 @@ const arrivalHelpers = `
 CREATE TEMP TABLE twins (queue text, n integer, reference text, id text);
 CREATE FUNCTION pg_temp.ref(p_queue text, p_n integer) RETURNS text RETURN (SELECT reference FROM twins WHERE queue = p_queue AND n = p_n);
 CREATE FUNCTION pg_temp.number(p_reference text) RETURNS integer RETURN (
-	SELECT t.n FROM twins t, queen.get_job_v2(p_reference) j WHERE t.id = j.transaction_id AND j.state <> 'unknown');
+	SELECT t.n FROM twins t WHERE t.id = (SELECT j.transaction_id FROM queen.get_job_v2(p_reference) j WHERE j.state <> 'unknown'));
 -- Returns the elements of all pages of a call, whose last argument is $1.
 CREATE FUNCTION pg_temp.pages(p_call text, p_member text DEFAULT 'jobs') RETURNS SETOF jsonb LANGUAGE plpgsql AS $$
 DECLARE

@@ -10,14 +10,17 @@ import (
 	"regent.local/regent/db/internal/enginetest"
 )
 
-// waysWithKey has the ways to enqueue a job with the key $1 and no id in an application's transaction. Each returns its reference.
+const largePayload = `to_json(repeat('x', 5000))`
+
+// waysWithKey has the ways to enqueue a job with the key $1 and no id in an application's transaction, other than as an
+// arrival. Each returns its reference.
 var waysWithKey = map[string]string{
-	"enqueue_v2": `SELECT reference FROM queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text, 'headers', '{"a": "b"}'::jsonb), '{}')`,
-	"unique":     `SELECT reference FROM queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text, 'uniqueKey', random()::text))`,
-	"expiring":   `SELECT reference FROM queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text, 'expiresMs', 600000), '{}')`,
+	"large":    `SELECT reference FROM queen.enqueue_v2('q', ` + largePayload + `, jsonb_build_object('partition', $1::text, 'headers', '{"a": "b"}'::jsonb), '{}')`,
+	"unique":   `SELECT reference FROM queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text, 'uniqueKey', random()::text))`,
+	"expiring": `SELECT reference FROM queen.enqueue_v2('q', '1', jsonb_build_object('partition', $1::text, 'expiresMs', 600000), '{}')`,
 	"enqueue_many_v2": `SELECT reference FROM queen.enqueue_many_v2('q', '{1,2,3}', jsonb_build_array(jsonb_build_object('partition', $1::text),
 		jsonb_build_object('partition', random()::text), jsonb_build_object('partition', $1::text)))`,
-	"enqueue_v1": `SELECT queen.enqueue_v1('q', '1', $1, p_headers => 'null')`,
+	"enqueue_v1": `SELECT queen.enqueue_v1('q', ` + largePayload + `, $1, p_headers => 'null')`,
 }
 
 // A test that is slow cannot make these transactions deadlock, because neither waits for long.
@@ -65,7 +68,7 @@ func TestCrossedKeysBothCommit(t *testing.T) {
 func TestOnlyTheJobsOfABusyKeyAreScheduled(t *testing.T) {
 	r := enginetest.NewRace(t, defineTask)
 	r.A.Exec(t, enginetest.Begin)
-	r.A.Exec(t, waysWithKey["enqueue_v2"], "a")
+	r.A.Exec(t, waysWithKey["large"], "a")
 	r.B.Exec(t, `SET lock_timeout = '7s'`)
 	r.B.Exec(t, enginetest.Begin)
 	r.B.Exec(t, waysWithKey["enqueue_many_v2"], "a")
@@ -117,9 +120,9 @@ func TestABusyKeyIsAwaitedWhereATimerWouldNotDo(t *testing.T) {
 			}
 			r := enginetest.NewRace(t, fmt.Sprintf(`SELECT queen.define_job_queue_v1('q', '%s'); %s`, definition, c.setUp))
 			r.A.Exec(t, enginetest.Begin)
-			r.A.Exec(t, waysWithKey["enqueue_v2"], "a")
+			r.A.Exec(t, waysWithKey["large"], "a")
 			r.B.Exec(t, `SET lock_timeout = '10ms'`)
-			for _, enqueue := range []string{`enqueue_v2('q', '1', '{"partition": "a"%s}', '{}')`, `enqueue_many_v1('q', '{1}', '{"partition": "a"%s}')`} {
+			for _, enqueue := range []string{`enqueue_v2('q', ` + largePayload + `, '{"partition": "a"%s}', '{}')`, `enqueue_many_v1('q', '{1}', '{"partition": "a"%s}')`} {
 				r.B.Go(`SELECT queen.` + fmt.Sprintf(enqueue, c.options))
 				r.Fails(r.B, "55P03")
 			}

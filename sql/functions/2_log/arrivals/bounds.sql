@@ -54,7 +54,8 @@ BEGIN
         UNION ALL
         SELECT int8range(least(v_recent, queen._first_position(pg_snapshot_xmax(pg_current_snapshot()))), NULL)
     ), replaced AS (
-        DELETE FROM queen.arrival_bounds b WHERE b.xid >= least(r_last.xid, pg_current_xact_id()) AND b.xid <> pg_current_xact_id()
+        DELETE FROM queen.arrival_bounds b
+        WHERE b.xid >= CASE WHEN r_last.is_valid THEN least(r_last.xid, pg_current_xact_id()) ELSE '0' END AND b.xid <> pg_current_xact_id()
     )
     INSERT INTO queen.arrival_bounds AS b (xid, row_xid, positions)
     SELECT pg_current_xact_id(), xid(pg_current_xact_id()), range_agg(p.positions) * queen._possible_positions() FROM possible p

@@ -48,6 +48,7 @@ DECLARE
         p_max_partitions, p_lease_seconds, p_lease_mode = 'none', p_workers => p_workers), p_queue);
     v_now timestamptz := clock_timestamp();
     v_listed_at timestamptz[];
+    v_slices queen.slice_row[];
     r_slice queen.slice_row;
 BEGIN
     IF (p_lease_mode IN ('shared', 'separate', 'ahead', 'none')) IS NOT TRUE THEN
@@ -75,17 +76,17 @@ BEGIN
     r_pop.lease_ahead := p_lease_mode = 'ahead' AND p_isolate_crashes IS NOT TRUE;
     r_pop.lease_shared := p_isolate_crashes;
     r_pop.unordered_batch := CASE WHEN p_unordered_batch > 0 AND p_max_partitions > 0 THEN p_unordered_batch END;
-    p_partition_ids := nullif(p_partition_ids, '{}');
     IF r_pop.queue_id = ANY (p_partition_ids) THEN
-        v_listed_at := v_listed_at[:array_position(p_partition_ids, r_pop.queue_id) - 1]
-            || v_listed_at[array_position(p_partition_ids, r_pop.queue_id) + 1:];
-        p_partition_ids := array_remove(p_partition_ids, r_pop.queue_id);
-        p_partition_ids := p_partition_ids || ARRAY(
-            SELECT m.id FROM unnest((queen._move_arrivals(r_pop.queue_id)).partition_ids) m (id) WHERE m.id <> ALL (p_partition_ids));
-    ELSIF p_partition_ids IS NULL AND (r_pop.records_completions OR r_pop.unordered) THEN
-        PERFORM queen._move_arrivals(r_pop.queue_id);
+        v_slices := queen._pop_with_arrivals(r_pop, p_partition_ids, v_listed_at);
+    ELSIF cardinality(p_partition_ids) > 0 THEN
+        v_slices := queen._pop(r_pop, p_partition_ids, v_listed_at);
+    ELSE
+        IF r_pop.records_completions OR r_pop.unordered THEN
+            PERFORM queen._move_arrivals(r_pop.queue_id);
+        END IF;
+        v_slices := queen._pop(r_pop, p_ids => NULL);
     END IF;
-    FOREACH r_slice IN ARRAY coalesce(queen._pop(r_pop, p_partition_ids, v_listed_at), '{}') LOOP
+    FOREACH r_slice IN ARRAY coalesce(v_slices, '{}') LOOP
         IF r_pop.has_journals THEN
             r_slice.journaled := queen._journaled_offsets(r_slice);
         END IF;
@@ -99,3 +100,25 @@ COMMENT ON FUNCTION queen.log_claim_v1(text, text, uuid[], double precision[], i
     boolean, uuid, text[], boolean, integer, boolean) IS
 'Leases the next messages of the given partitions, or of any, for a group that log_subscribe_v1 has registered. '
 'Returns slices of segments, in offset order within each partition.';
+
+-- Does what _pop does for a list that includes the id of the queue, which stands for its arrivals.
+CREATE OR REPLACE FUNCTION queen._pop_with_arrivals(r_pop queen._pop_request, p_ids uuid[], p_listed_at timestamptz[])
+RETURNS queen.slice_row[]
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_slices queen.slice_row[];
+    v_place integer;
+    v_moved_to uuid[];
+BEGIN
+    IF cardinality(p_ids) = 1 AND r_pop.unordered AND r_pop.conflates IS FALSE AND r_pop.separate_leases AND r_pop.unordered_batch = 1
+       AND queen._is_plain(r_pop) AND NOT queen._has_priorities(r_pop.queue_id) THEN
+        v_slices := queen._claim_arrivals(r_pop);
+        IF v_slices IS NOT NULL THEN
+            RETURN v_slices;
+        END IF;
+    END IF;
+    v_place := array_position(p_ids, r_pop.queue_id);
+    v_moved_to := (queen._move_arrivals(r_pop.queue_id)).partition_ids;
+    -- _pop ignores the second occurrence of a partition.
+    RETURN queen._pop(r_pop, p_ids[:v_place - 1] || p_ids[v_place + 1:] || v_moved_to, p_listed_at[:v_place - 1] || p_listed_at[v_place + 1:]);
+END $$;

@@ -26,7 +26,6 @@ BEGIN
     BEGIN
         IF p_definition IS NULL THEN
             v_rules := queen._job_rules(v_tenant, p_queue);
-            EXIT short_path WHEN v_rules IS NULL;
             p_options := queen._apply_job_rules(p_options, v_rules);
             IF v_rules ? 'parameters' THEN
                 SELECT c.payload, c.options INTO v_payload, p_options FROM queen._apply_parameters(v_rules, v_payload, p_options) c;
