@@ -54,6 +54,7 @@ BEGIN
     PERFORM queen.enqueue_v1('default', p::json, 'p') FROM unnest(ARRAY['{"task": "shop.s\u00e9nd", "kwargs": {"user": 7}}',
         '{"task": "shop.bill", "args": ["' || repeat('é', 300) || '"]}', '{"task": "shop.bill"}', '{"task": "\u0000", "args": []}']) p;
     PERFORM pg_temp.is(pg_temp.listed('{"queue": "default"}', 'task'), 'shop.sénd shop.bill default default', 'names');
+    PERFORM queen.log_move_arrivals_step_v1();
     PERFORM pg_temp.is(pg_temp.listed('{"task": "shop.sénd"}', 'offset'), '0', 'by name');
     PERFORM pg_temp.is(pg_temp.listed('{"match": {"kwargs": {"user": 7}}}', 'task'), 'shop.sénd', 'by argument');
     j := pg_temp.found('{"task": "shop.bill"}');

@@ -130,6 +130,7 @@ BEGIN
     FOR r IN SELECT * FROM (VALUES (3, true, 0, 3), (2, false, 2, 3), (0, true, 0, 5), (4, true, 0, 9), (0, false, 4, 9), (1, true, 0, 10))
         v (pushed, refresh, reported, total) LOOP
         PERFORM queen.enqueue_v1('t', '1') FROM generate_series(1, r.pushed);
+        PERFORM queen.log_move_arrivals_step_v1();
         PERFORM queen.log_refresh_all_stats_v1(true) WHERE r.refresh;
         PERFORM queen.log_flush_metrics_v1(gen_random_uuid(), 'server ' || r.reported, 1, 1, jsonb_build_object('push_messages', r.reported), '{}',
             jsonb_build_array(jsonb_build_object('tenant_id', queen._tenant(NULL), 'queue', 't', 'push_messages', r.reported)));

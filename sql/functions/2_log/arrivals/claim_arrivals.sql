@@ -43,6 +43,7 @@ BEGIN
             ORDER BY x.position FOR UPDATE SKIP LOCKED) free
         LIMIT v_max_jobs + 1) a;
     IF r_jobs.frames = 0 THEN
+        PERFORM queen._touch_group(r_pop.queue_id, r_pop.consumer_group, r_pop.lease_seconds);
         RETURN '{}';
     ELSIF r_jobs.frames > v_max_jobs OR NOT r_jobs.are_plain THEN
         RETURN NULL;

@@ -48,7 +48,8 @@ BEGIN
                 FROM (SELECT x AS part FROM queen.log_partitions x WHERE x.id = u.partition_id AND u.state IS NOT NULL OFFSET 0) p
                 CROSS JOIN LATERAL queen._each_offset(u.offsets) o
                 CROSS JOIN LATERAL queen._listed_job(p_queue, p.part, o.at, v_group, f.as_of) l (job)) listed (at, job)
-            ORDER BY u.name COLLATE "C", CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END),
+            ORDER BY queen._sorted_name(u.name, CASE WHEN u.partition_id IS NULL THEN listed.job ->> 'partition' END) COLLATE "C",
+                CASE WHEN v_phase = 3 THEN -listed.at ELSE listed.at END),
         'next', CASE WHEN r.state IS NULL AND r.name IS NOT NULL THEN queen._page_cursor(p_state, r.at, r.name, '') END);
 END $$;
 COMMENT ON FUNCTION queen.list_jobs_v1(text, text, text, text, integer, text, uuid) IS

@@ -124,7 +124,7 @@ BEGIN
     records := ARRAY(
         SELECT queen._exported_job(j.job)::json
         FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
-        ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C", j.at);
+        ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C", j.at);
     IF v_runs[cardinality(v_runs)].state IS NULL THEN
         next := queen._job_cursor('job export', v_runs[cardinality(v_runs)], NULL);
     END IF;

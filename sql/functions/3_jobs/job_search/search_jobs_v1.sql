@@ -25,7 +25,7 @@ BEGIN
         'jobs', ARRAY(
             SELECT j.job
             FROM unnest(v_runs) u, queen._found_jobs(f, u.queue, u.consumer_group, u.partition_id, u.name, u.state, u.offsets) j
-            ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", u.name COLLATE "C",
+            ORDER BY u.phase, u.queue COLLATE "C", u.consumer_group COLLATE "C", queen._sorted_name(u.name, j.job ->> 'partition') COLLATE "C",
                 CASE WHEN u.phase = 3 THEN -j.at ELSE j.at END),
         'notes', queen._filter_notes(f, v_runs[1].state IS NOT NULL),
         'next', CASE WHEN v_runs[cardinality(v_runs)].state IS NULL THEN queen._job_cursor('jobs', v_runs[cardinality(v_runs)], NULL) END);

@@ -7,6 +7,13 @@ LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
     SELECT E'\x01'
 $$;
 
+-- Returns the name by which a job of a run is sorted within a page. An arrival stands where it will be. The function is inlined.
+CREATE OR REPLACE FUNCTION queen._sorted_name(p_run_name text, p_partition text) RETURNS text
+LANGUAGE sql IMMUTABLE PARALLEL SAFE AS $$
+    SELECT CASE WHEN p_run_name <> queen._arrivals_name() THEN p_run_name
+        WHEN p_partition = 'Default' THEN queen._spread_name(queen._last_pooled()) ELSE p_partition END
+$$;
+
 -- Returns the time by which filters select an arrival. The function is inlined.
 CREATE OR REPLACE FUNCTION queen._arrival_time(r_arrival queen.arrivals, p_group text) RETURNS timestamptz
 LANGUAGE sql IMMUTABLE AS $$
