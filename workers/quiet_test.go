@@ -181,7 +181,7 @@ func runLoops(t *testing.T, conn *pgx.Conn) {
 	q := db.New(conn)
 	execScript(t, conn, frequentTasksDue)
 	for _, loop := range []*workers.Loop{
-		workers.Settle(q, quiet), workers.DeadLetters(q, quiet), workers.Reclaim(q, quiet), workers.StreamExpiry(q, quiet),
+		workers.Settle(q, quiet), workers.Arrivals(q, quiet), workers.DeadLetters(q, quiet), workers.Reclaim(q, quiet), workers.StreamExpiry(q, quiet),
 		workers.Compaction(q, time.Second, quiet), workers.Retention(q, workers.RetentionConfig{}, quiet),
 		workers.Stats(conn, time.Hour, quiet), workers.RetainedBytes(conn, time.Hour, quiet),
 		workers.Timers(q, workers.TimerConfig{}, nil, quiet), workers.KVExpiry(q, time.Second, 1000, quiet),

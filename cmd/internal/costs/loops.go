@@ -20,6 +20,7 @@ func newLoops(pool *pgxpool.Pool, server *api.Server, cfg api.Config) map[string
 	q, log := db.New(pool), slog.New(slog.DiscardHandler)
 	return map[string]*workers.Loop{
 		"Settle":        workers.Settle(q, log),
+		"Arrivals":      workers.Arrivals(q, log),
 		"DeadLetters":   workers.DeadLetters(q, log),
 		"Reclaim":       workers.Reclaim(q, log),
 		"Compaction":    workers.Compaction(q, cfg.CompactEvery, log),

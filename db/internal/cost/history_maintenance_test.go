@@ -46,6 +46,7 @@ var maintenanceHistory = []historyTopic{{
 	calls: []historyCall{
 		{name: "mark the clock", sql: `SELECT queen.log_mark_clock_v1()`},
 		{name: "settle heads", sql: `SELECT queen.log_settle_heads_step_v1(10)`},
+		{name: "move arrivals", sql: `SELECT queen.log_move_arrivals_step_v1()`},
 		{name: "list feeds", sql: `SELECT queen.log_list_feeds_v1()`},
 		{name: "find encrypted queues", sql: `SELECT queen.log_find_encrypted_v1('{jobs}', ARRAY[gen_random_uuid()], NULL)`},
 		{name: "key hashing", sql: `SELECT queen.log_get_key_hashing_v1('jobs', '{k}', NULL)`},

@@ -61,7 +61,7 @@ DO $$
 DECLARE
     v_function regproc;
 BEGIN
-    FOREACH v_function IN ARRAY '{_store_one_job,_append_one,_common_number,_is_plain,_complete_one}'::regproc[] LOOP
+    FOREACH v_function IN ARRAY '{_store_one_job,_delay_one_job,_append_one,_common_number,_is_plain,_complete_one}'::regproc[] LOOP
         EXECUTE format('CREATE OR REPLACE FUNCTION queen.%s(%s) RETURNS %s RETURN %s', v_function,
             pg_get_function_arguments(v_function), pg_get_function_result(v_function),
             CASE v_function WHEN '_is_plain'::regproc THEN 'false' ELSE 'NULL::' || pg_get_function_result(v_function) END);

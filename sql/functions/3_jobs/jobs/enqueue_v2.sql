@@ -44,7 +44,11 @@ BEGIN
         IF p_options IS NULL AND NOT v_ordered THEN
             r_job := queen._add_arrival(v_queue_id, p_queue, v_payload, p_key => NULL, p_priority_base => 0, p_headers => NULL);
         END IF;
-        IF r_job.reference IS NULL THEN
+        IF r_job.reference IS NOT NULL THEN
+            NULL;
+        ELSIF p_options ?| '{delayMs,deliverAt}' THEN
+            r_job := queen._delay_one_job(v_tenant, p_queue, v_payload, p_options);
+        ELSE
             r_job := queen._store_one_job(v_tenant, p_queue, v_queue_id, v_ordered, v_payload, p_options);
         END IF;
         IF r_job.reference IS NOT NULL THEN

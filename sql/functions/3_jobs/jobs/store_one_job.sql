@@ -1,9 +1,8 @@
 /*
- * The short path of enqueue_v2 for a job whose queue and payload it has checked. The job becomes a timer, an arrival or a
- * message. Returns NULL, having stored nothing, if it needs _store_jobs: if it is unique or expiring, if it may repeat or replace a
- * delayed or canceled job, or if its options are invalid.
+ * The short path of enqueue_v2 for a job whose queue and payload it has checked. The job becomes an arrival or a message. Returns
+ * NULL, having stored nothing, if it is unique or expiring, if it repeats a canceled job, or if its options are invalid.
  *
- * Locks:     none for an arrival; otherwise as push_v2 or schedule_v2.
+ * Locks:     none for an arrival; otherwise as push_v2.
  */
 CREATE OR REPLACE FUNCTION queen._store_one_job(p_tenant_id uuid, p_queue text, p_queue_id uuid, p_ordered boolean, p_payload text, p_options jsonb)
 RETURNS queen.enqueued_job_v2
@@ -17,9 +16,8 @@ DECLARE
     r_job queen.enqueued_job_v2;
 BEGIN
     -- The comparison finds other options, and values of other types.
-    IF p_options <> jsonb_strip_nulls(jsonb_build_object('partition', v_key, 'transactionId', v_id, 'priority', v_priority, 'headers', v_given)) THEN
-        RETURN queen._delay_one_job(p_tenant_id, p_queue, p_payload, p_options);
-    ELSIF v_key = '' OR v_given ?| '{regent-expires-at,regent-priority,regent-unique-key}' THEN
+    IF p_options <> jsonb_strip_nulls(jsonb_build_object('partition', v_key, 'transactionId', v_id, 'priority', v_priority,
+        'headers', v_given)) OR v_key = '' OR v_given ?| '{regent-expires-at,regent-priority,regent-unique-key}' THEN
         RETURN NULL;
     ELSIF v_id IS NOT NULL THEN
         IF octet_length(v_id) NOT BETWEEN 1 AND 65535 OR v_id ~ E'[\\x01-\\x1f\\x7f]' THEN
@@ -45,23 +43,6 @@ BEGIN
     END IF;
     RETURN CASE WHEN r_job.reference IS NOT NULL THEN r_job
         ELSE queen._append_one_job(p_tenant_id, p_queue, coalesce(v_key, 'Default'), p_payload, p_options ->> 'transactionId', v_headers) END;
-END $$;
-
--- The part of _store_one_job for a job with further options, which must be a delay and none that lets it repeat or replace another.
-CREATE OR REPLACE FUNCTION queen._delay_one_job(p_tenant_id uuid, p_queue text, p_payload text, p_options jsonb) RETURNS queen.enqueued_job_v2
-LANGUAGE plpgsql VOLATILE AS $$
-DECLARE
-    v_timeout text;
-    r_job queen.enqueued_job;
-BEGIN
-    IF p_options ?| '{transactionId,debounceKey,unique,uniqueKey}' OR coalesce(p_options ->> 'delayMs', p_options ->> 'deliverAt') IS NULL THEN
-        RETURN NULL;
-    END IF;
-    v_timeout := queen._limit_lock_wait();
-    r_job := queen._schedule_job(p_tenant_id, p_queue, (queen._parse_jobs(ARRAY[p_payload], p_options, NULL, 1))[1],
-        false, NULL, nextval('queen.log_timers_id_seq'));
-    v_timeout := set_config('lock_timeout', v_timeout, true);
-    RETURN ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
 END $$;
 
 -- The part of _store_one_job that appends the job to a partition.
@@ -97,4 +78,21 @@ BEGIN
         END IF;
     END IF;
     RETURN ROW(0, v_reference, (r_row.status = 'duplicate') IS TRUE, r_appended.transaction_id, false)::queen.enqueued_job_v2;
+END $$;
+
+-- The short path of enqueue_v2 for a delayed job. Returns NULL, having stored nothing, if it may repeat or replace another.
+CREATE OR REPLACE FUNCTION queen._delay_one_job(p_tenant_id uuid, p_queue text, p_payload text, p_options jsonb) RETURNS queen.enqueued_job_v2
+LANGUAGE plpgsql VOLATILE AS $$
+DECLARE
+    v_timeout text;
+    r_job queen.enqueued_job;
+BEGIN
+    IF p_options ?| '{transactionId,debounceKey,unique,uniqueKey}' OR coalesce(p_options ->> 'delayMs', p_options ->> 'deliverAt') IS NULL THEN
+        RETURN NULL;
+    END IF;
+    v_timeout := queen._limit_lock_wait();
+    r_job := queen._schedule_job(p_tenant_id, p_queue, (queen._parse_jobs(ARRAY[p_payload], p_options, NULL, 1))[1],
+        false, NULL, nextval('queen.log_timers_id_seq'));
+    v_timeout := set_config('lock_timeout', v_timeout, true);
+    RETURN ROW(0, r_job.reference, r_job.duplicate, r_job.transaction_id, false)::queen.enqueued_job_v2;
 END $$;
