@@ -25,6 +25,40 @@ CREATE TABLE queen.api_keys (
 );
 CREATE UNIQUE INDEX api_keys_tenant_id_name_key ON queen.api_keys USING btree (tenant_id, name) WHERE (revoked_at IS NULL);
 
+-- The positions at which arrivals can exist, so that a search need not pass the deleted rows. Only the last row counts.
+CREATE TABLE queen.arrival_bounds (
+    -- The transaction that has written the row.
+    xid xid8 NOT NULL,
+    -- The xmin with which the row was written. A copy in another cluster has another, and is ignored.
+    row_xid xid NOT NULL,
+    positions int8multirange NOT NULL,
+    CONSTRAINT arrival_bounds_pkey PRIMARY KEY (xid)
+) WITH (autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=100, vacuum_truncate=off);
+
+-- The jobs that enqueue_v2 has stored, until a pop or maintenance moves them into the log.
+CREATE TABLE queen.arrivals (
+    queue_id uuid NOT NULL,
+    -- The id of the job. It begins with enqueued_at and ends with position.
+    id uuid NOT NULL,
+    -- 65,536 times xid, plus the number of earlier arrivals of that transaction.
+    "position" bigint NOT NULL,
+    xid xid8 NOT NULL,
+    enqueued_at timestamp with time zone NOT NULL,
+    -- 0 for normal, 3000 for high and 6000 for low priority.
+    priority_base integer NOT NULL,
+    -- The name of its partition, or NULL if any will do.
+    key text COLLATE "C",
+    headers text,
+    payload text NOT NULL,
+    -- The groups for which it is canceled. An empty name stands for all.
+    canceled_for text[] COLLATE "C",
+    canceled_at timestamp with time zone,
+    -- True if job_journal has signals for it, which must follow it into the log.
+    signaled boolean,
+    CONSTRAINT arrivals_pkey PRIMARY KEY (queue_id, "position", id)
+) WITH (toast_tuple_target=8160, autovacuum_vacuum_scale_factor=0, autovacuum_vacuum_threshold=5000, autovacuum_vacuum_cost_delay=0, vacuum_truncate=off);
+CREATE INDEX arrivals_xid_idx ON queen.arrivals USING btree (xid) WITH (deduplicate_items=off);
+
 -- The result of each step of an action by filters that has changed jobs, so that a repeated step changes nothing.
 CREATE TABLE queen.bulk_receipts (
     tenant_id uuid NOT NULL,

@@ -15,7 +15,7 @@ var showsLog = map[string]bool{
 	"count-matching-jobs": true, "export-jobs": true, "export-messages": true, "get-consumer-group": true, "get-queue": true,
 	"get-queue-depth": true, "get-queue-status": true, "get-retention-preview": true, "list-jobs": true, "list-lagging-partitions": true,
 	"list-limited-partitions": true, "list-messages": true, "list-partitions": true, "list-queues": true, "query-jobs": true,
-	"refresh-stats": true, "search-jobs": true, "search-messages": true,
+	"partitions-changed": true, "refresh-stats": true, "search-jobs": true, "search-messages": true,
 }
 
 // maxArrivalSteps limits the delay of a request behind a backlog of arrivals, which maintenance is moving too.

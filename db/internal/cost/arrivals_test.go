@@ -11,7 +11,6 @@ import (
 
 // An old snapshot keeps the rows of all moved arrivals, and an open transaction could still add one below them.
 func TestMovedArrivalsCostNothingBesideAnOldTransaction(t *testing.T) {
-	t.Parallel()
 	d := dbtest.New(t)
 	conn, old := d.Conn(t), d.Conn(t)
 	enginetest.ExecAll(t, conn, `SELECT queen.define_job_queue_v1('q', '{}'), queen.log_subscribe_v1('q', '__QUEUE_MODE__')`)

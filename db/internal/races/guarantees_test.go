@@ -86,7 +86,10 @@ func TestGuaranteeLimitsHoldAcrossAllWorkers(t *testing.T) {
 func TestGuaranteeNothingUnfinishedIsDeletedByDefault(t *testing.T) {
 	r := enginetest.NewRace(t, defineQ)
 	r.A.Exec(t, `SELECT queen.push_many_v1('events', '{1,1,1,1,1}')`)
-	r.A.Exec(t, `SELECT queen.enqueue_v1('q', '1') FROM generate_series(1, 5)`)
+	for range 5 { // jobs that enter the log together are deleted together
+		r.A.Exec(t, `SELECT queen.enqueue_v1('q', '1')`)
+		r.A.Exec(t, moveArrivals)
+	}
 	r.A.Exec(t, `SELECT queen.pop_v1('events', 5, p_auto_ack => true)`)
 	r.A.Exec(t, `SELECT queen.ack_v1(partition_id, ARRAY[transaction_id], lease_id, NULL, ('{failed,completed,dlq}'::text[])["offset" + 1])
 		FROM queen.pop_v1('q', 4) WHERE "offset" < 3`)

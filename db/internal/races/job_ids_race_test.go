@@ -305,7 +305,7 @@ func TestConcurrentTransactionsDoNotDeadlock(t *testing.T) {
 					}
 					return nil
 				})
-			}, func(int) { r.Exec(fireDue) })
+			}, func(int) { r.Exec(fireDue + "; " + moveArrivals) })
 			require.EqualValues(t, 2*clients*rounds, enginetest.Scalar[int64](t, r.DB, `SELECT sum(frames) FROM queen.log_segments`))
 			r.Check()
 		})

@@ -28,6 +28,9 @@ BEGIN
     SELECT coalesce(array_agg(i.reference), '{}'), coalesce(array_agg(i.partition_id) FILTER (WHERE i.partition_id IS NOT NULL), '{}')
     INTO v_found, v_done
     FROM (SELECT * FROM queen._indexed_jobs(v_tenant, p_queue, p_transaction_id) LIMIT c_max_jobs) i;
+    IF EXISTS (SELECT FROM queen._named_queue(v_tenant, p_queue) q, queen._arrival_with_id(q.id, p_transaction_id)) THEN
+        RETURN json_build_object('references', v_found, 'partial', false, 'next', NULL); -- no stored job has its id
+    END IF;
     <<ways>>
     FOR v_way IN 1..3 LOOP
         CONTINUE WHEN v_way = 2 AND v_time IS NULL;

@@ -34,6 +34,10 @@ SELECT coalesce((SELECT m.payload::text FROM queen.read_v2(i.queue, i.partition,
                 'null')
 FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, partition text, at bigint)"""
 
+_ARRIVAL = """
+SELECT coalesce(queen.log_find_jobs_v1(jsonb_build_object('queue', i.queue), i.id) #>> '{jobs,0,payloadText}', 'null')
+FROM json_to_record(CAST($1 AS text)::json) AS i (queue text, id text)"""
+
 _DEAD_LETTER = """
 SELECT coalesce((SELECT d.payload FROM queen.get_dead_letter_v1(i.id) AS d), 'null')
 FROM json_to_record(CAST($1 AS text)::json) AS i (id uuid)"""
@@ -82,6 +86,8 @@ def _find(reference: str, group: str) -> Operation[tuple[Job, Any]]:
         job = yield from _statements.job("get_job_v1", reference, group)  # the timer has just fired
     if job.state.value != "unknown" and job.offset is not None:
         payload = yield from query(_MESSAGE, queue=job.queue, partition=job.partition, at=job.offset)
+    elif job.state.value in ("pending", "canceled"):  # it has not been moved into the log yet
+        payload = yield from query(_ARRIVAL, queue=job.queue, id=job.transaction_id)
     if payload is None and job.dead_letter_id:  # it outlives its message
         payload = yield from query(_DEAD_LETTER, id=str(job.dead_letter_id))
     return job, payload
