@@ -59,6 +59,9 @@ type Loop struct {
 
 	// restUntil returns until when the loop need not run if nothing changes. A loop without it never rests.
 	restUntil func(ctx context.Context, last run) time.Time
+	// askEvery, if set, lets the loop also rest while changes are not announced, by calling restUntil at this interval.
+	// That must read the database, and cost less than a run.
+	askEvery time.Duration
 }
 
 // stepTimeout bounds a step of maintenance. Each is bounded in rows, so one that

@@ -48,7 +48,13 @@ func (l *Loop) unchanged() <-chan struct{} {
 func (l *Loop) pause(loopCtx context.Context, last run, unchanged <-chan struct{}) {
 	ctx, cancel := l.untilDue(loopCtx, min(restPerRun*time.Since(last.began), l.Every))
 	defer cancel()
-	if !wait(ctx, l.Every+l.jitter()) || unchanged == nil {
+	if !wait(ctx, l.Every+l.jitter()) {
+		return
+	}
+	if unchanged == nil {
+		if l.askEvery > 0 && last.worked == 0 {
+			l.pollWhileResting(loopCtx, ctx, last)
+		}
 		return
 	}
 	select {
@@ -67,6 +73,17 @@ func (l *Loop) pause(loopCtx context.Context, last run, unchanged <-chan struct{
 	case <-time.After(rest):
 	}
 	wait(ctx, l.jitter()) // a change ends the rests of all loops, which would otherwise each take a connection
+}
+
+// pollWhileResting rests although changes are not announced. Any change can bring the end of the rest forward, so it
+// asks for that again at each interval. It also returns when announcements begin.
+func (l *Loop) pollWhileResting(loopCtx, pauseCtx context.Context, last run) {
+	for l.unchanged() == nil && time.Since(last.began) < longestRest {
+		rest := time.Until(l.restUntil(loopCtx, last))
+		if !wait(pauseCtx, min(rest, l.askEvery)) || rest <= l.askEvery {
+			return
+		}
+	}
 }
 
 // untilDue returns a context that ends when Due reports work, but not before least has passed.

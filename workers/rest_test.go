@@ -15,13 +15,14 @@ import (
 	"regent.local/regent/workers"
 )
 
-// quietDatabase has at most one timer and one task, and announces changes. The clock is simulated.
+// quietDatabase has at most one timer, one check and one task, and announces changes. The clock is simulated.
 type quietDatabase struct {
 	db.Querier
 	mu               sync.Mutex
 	unchanged        chan struct{}
 	calls            int
 	timerAt, firedAt time.Time
+	checkAt          time.Time // zero if no check is requested
 	heldUntil        time.Time
 	claimedAt        time.Time
 }
@@ -60,6 +61,12 @@ func (d *quietDatabase) FireTimersStep(context.Context, db.FireTimersStepParams)
 }
 
 func (d *quietDatabase) CheckJobsStep(context.Context, int32) (db.StepRow, error) {
+	d.locked(func() {
+		d.calls++
+		if !d.checkAt.After(time.Now()) {
+			d.checkAt = time.Time{}
+		}
+	})
 	return db.StepRow{Done: true}, nil
 }
 
@@ -68,6 +75,9 @@ func (d *quietDatabase) SecondsUntilTimer(context.Context) (seconds float64, _ e
 		d.calls++
 		if seconds = math.Inf(1); d.firedAt.IsZero() {
 			seconds = time.Until(d.timerAt).Seconds()
+		}
+		if !d.checkAt.IsZero() {
+			seconds = min(seconds, time.Until(d.checkAt).Seconds())
 		}
 	})
 	return seconds, nil
@@ -90,7 +100,7 @@ func TestRestingTimersFireAsSoonAsPolledOnes(t *testing.T) {
 		d := &quietDatabase{}
 		defer d.start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, quiet))()
 		time.Sleep(time.Minute)
-		d.locked(func() { require.LessOrEqual(t, d.calls, 12) })
+		d.locked(func() { require.LessOrEqual(t, d.calls, 18) })
 		for i, delay := range []time.Duration{0, 50 * time.Millisecond, 3 * time.Second, time.Minute, 0, time.Second} {
 			d.locked(func() {
 				if i == 4 { // the listening connection is lost
@@ -102,6 +112,53 @@ func TestRestingTimersFireAsSoonAsPolledOnes(t *testing.T) {
 			time.Sleep(delay + time.Second)
 			d.locked(func() { require.WithinRange(t, d.firedAt, d.timerAt, d.timerAt.Add(110*time.Millisecond), delay) })
 		}
+	})
+}
+
+// Nothing announces changes at moderate rates, or without LISTEN.
+func TestPollingForTimersAndChecksMakesFewCalls(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d := &quietDatabase{}
+		defer workers.Start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, quiet))()
+		time.Sleep(time.Minute)
+		d.locked(func() { require.LessOrEqual(t, d.calls, 60*11/2) })
+	})
+}
+
+func TestPollingFindsTimersAndChecksThatNothingReports(t *testing.T) {
+	t.Parallel()
+	const look = 200 * time.Millisecond
+	for offset := time.Duration(0); offset < look; offset += look / 20 {
+		synctest.Test(t, func(t *testing.T) {
+			d := &quietDatabase{}
+			defer workers.Start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond}, nil, quiet))()
+			for _, delay := range []time.Duration{0, look / 2, look, time.Second, time.Minute} {
+				allowed := max(delay+110*time.Millisecond, look) + time.Millisecond // a run is followed by a pause
+				time.Sleep(time.Second + offset)
+				d.locked(func() { d.schedule(delay) })
+				time.Sleep(allowed)
+				d.locked(func() { require.NotZero(t, d.firedAt, "a timer after %s", delay) })
+
+				time.Sleep(time.Second + offset)
+				d.locked(func() { d.checkAt = time.Now().Add(delay) })
+				time.Sleep(allowed)
+				d.locked(func() { require.Zero(t, d.checkAt, "a check after %s", delay) })
+			}
+		})
+	}
+}
+
+func TestAReportedCheckNeedNotWaitForThePoll(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		d, due := &quietDatabase{}, make(chan struct{})
+		defer workers.Start(t.Context(), workers.Timers(d, workers.TimerConfig{Every: 100 * time.Millisecond, ChecksDue: due}, nil, quiet))()
+		time.Sleep(time.Second)
+		d.locked(func() { d.checkAt = time.Now() })
+		due <- struct{}{}
+		synctest.Wait()
+		d.locked(func() { require.Zero(t, d.checkAt) })
 	})
 }
 

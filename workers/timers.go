@@ -24,6 +24,10 @@ type TimerConfig struct {
 // checkBatch is the number of children, and of other jobs with steps, that one transaction checks.
 const checkBatch = 200
 
+// idleSlack is the most that the loop adds to its interval while nothing is due. It delays only a timer that is due
+// almost as soon as it is committed, and a check that ChecksDue does not report.
+const idleSlack = 100 * time.Millisecond
+
 // Timers returns the loop that fires due timers and schedules, and wakes the jobs whose signal has arrived or whose children
 // have ended. Any number of servers may run it. observe, if not nil, receives the results of each step after its commit;
 // a server passes its TimersFired method.
@@ -53,6 +57,7 @@ func Timers(q db.Querier, cfg TimerConfig, observe func([]db.TimerFireRow), log 
 	})
 	loop.MaxBackoff = max(cfg.Every, time.Second) // every pause makes due timers later
 	loop.restUntil, loop.Due = untilTimerOrCheck(q), cfg.ChecksDue
+	loop.askEvery = cfg.Every + min(cfg.Every, idleSlack)
 	return loop
 }
 
