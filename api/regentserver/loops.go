@@ -10,14 +10,15 @@ import (
 
 	"regent.local/regent/api"
 	"regent.local/regent/api/internal/components"
+	"regent.local/regent/api/internal/pool"
 	"regent.local/regent/db"
 	"regent.local/regent/workers"
 )
 
 // startLoops starts the maintenance loops. The function that it returns stops
 // them and waits for the running steps.
-func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) (stop func()) {
-	q := db.New(pool)
+func startLoops(ctx context.Context, conns *pgxpool.Pool, server *api.Server, cfg api.Config, log *slog.Logger) (stop func()) {
+	q := db.New(conns)
 	loops := []*workers.Loop{workers.Settle(q, log), workers.DeadLetters(q, log), workers.Reclaim(q, log), workers.Compaction(q, cfg.CompactEvery, log)}
 	loops = append(loops, workers.RetentionWalk(q, cfg.RetentionWalk, log), workers.Retention(q, workers.RetentionConfig{
 		Every: cfg.RetentionEvery, BatchSize: cfg.RetentionBatch, Parallelism: cfg.RetentionParallelism, DueCap: cfg.RetentionDueCap,
@@ -25,7 +26,7 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		TraceDays: cfg.TraceRetentionDays,
 	}, log))
 	if cfg.Sweeper {
-		loops = append(loops, sweeperLoops(pool, server, cfg, log)...)
+		loops = append(loops, sweeperLoops(conns, server, cfg, log)...)
 	}
 	if keyring := components.Of(server).Keyring; keyring.HasKey() {
 		encrypt := func(tenant uuid.UUID, output string) string { return keyring.For(tenant).Encrypt(output) }
@@ -41,8 +42,8 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		})
 	}
 	loops = append(loops, workers.StreamExpiry(q, log), workers.TimeIndex(q, log), workers.Feeds(q, server.WatchFeed, log))
-	loops = append(loops, workers.Stats(pool, cfg.StatsEvery, log), workers.RetainedBytes(pool, cfg.RetainedEvery, log),
-		workers.Metrics(q, server, cfg.MetricsFlush, log))
+	loops = append(loops, workers.Stats(pool.Affinity{Pool: conns, Key: statsKey}, cfg.StatsEvery, log),
+		workers.RetainedBytes(conns, cfg.RetainedEvery, log), workers.Metrics(q, server, cfg.MetricsFlush, log))
 	for _, loop := range loops {
 		loop.Unchanged = components.Of(server).Notifier.Unchanged
 		loop.Failed = components.Of(server).Pool.NoteFailure
@@ -53,6 +54,9 @@ func startLoops(ctx context.Context, pool *pgxpool.Pool, server *api.Server, cfg
 		flushLast(context.WithoutCancel(ctx), q, server, log)
 	}
 }
+
+// statsKey marks the connections that have the plans of the statistics refresh.
+const statsKey = "regent.stats"
 
 // spoolTimeout bounds one replaying call; the statement timeout comes first.
 const spoolTimeout = 2 * time.Minute
