@@ -10,6 +10,7 @@ import (
 
 const (
 	// hintedInterval replaces PollInterval while hints suffice. A push without a hint can then wait this long, once.
+	// Any push may lack one, and the manual allows no longer wait.
 	hintedInterval = 50 * time.Millisecond
 	// Hints suffice for hintsLast after a push that had one, which is less than the request that it has renewed lasts.
 	// They do not suffice for distrustHints after a push that had none.

@@ -63,6 +63,28 @@ func TestAHintedPushCostsOneClaimAndNoWait(t *testing.T) {
 	}
 }
 
+// The manual promises 50 ms, and a push has no hint whenever two open transactions have one.
+func TestAPushWithoutAHintIsFoundWhileOthersHaveHints(t *testing.T) {
+	t.Parallel()
+	for earlier := 200; earlier < 208; earlier++ {
+		synctest.Test(t, func(t *testing.T) {
+			s := newTestServer(newFakeDatabase(1), 0)
+			defer s.stop()
+			hinted, unhinted := s.db.addPartition("a"), s.db.addPartition("b")
+			received := s.waitLater(wholeQueue("b", "g"))
+			for range earlier {
+				s.pushFromSQL(t, hinted, true)
+			}
+			s.db.locked(func() { s.db.push(unhinted) })
+			for pushed := time.Now(); time.Since(pushed) < 49*time.Millisecond; {
+				s.pushFromSQL(t, hinted, true)
+			}
+			time.Sleep(time.Millisecond)
+			require.Len(t, received, 1)
+		})
+	}
+}
+
 func TestAHintForANewPartitionCostsOneReadOfTheFeed(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
