@@ -59,9 +59,12 @@ test('a lease is renewed while a handler works', async () => {
 
 test('a batcher makes few pushes', async () => {
   const q = queue('batcher');
-  const batcher = new Batcher(regent, q, 50, 20);
-  await Promise.all(Array.from({ length: 120 }, (_, i) => batcher.push({ value: i })));
-  await batcher.close();
+  let pushes = 0;
+  const counting = new Regent(process.env.REGENT_URL, { fetch: (request) => (request.url.endsWith('/push') && pushes++, fetch(request)) });
+  const batcher = new Batcher(counting, q, 50, 60_000);
+  const stored = Array.from({ length: 120 }, (_, i) => batcher.push({ value: i }));
+  await Promise.all([...stored, batcher.close()]);
+  assert.equal(pushes, 3);
   const depth = await api.getQueueDepth({ client: regent.client, path: { queue: q } });
   assert.equal(depth.data.pending, 120);
 });
