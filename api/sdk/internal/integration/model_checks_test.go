@@ -253,8 +253,7 @@ func checkMaxAbandoned(h *history, report reporter) {
 	}
 }
 
-// In Go, a worker of tasks joins the errors of its loops.
-var abandonedError = regexp.MustCompile(`(?is)^(\*regent\.AbandonedError|\*errors\.joinError|HandlersAbandoned): .*end the process`)
+var abandonedError = regexp.MustCompile(`(?is)^(\*regent\.AbandonedError|HandlersAbandoned): .*end the process`)
 
 // checkErrors: consume ends with SystemExit after sys.exit, and with an error that names the calls that still run.
 func checkErrors(h *history, report reporter) {

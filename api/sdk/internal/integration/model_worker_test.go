@@ -105,7 +105,22 @@ func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
+	if abandoned, ok := soleCause(err).(*regent.AbandonedError); ok {
+		return fmt.Sprintf("%T: %v", abandoned, err)
+	}
 	return fmt.Sprintf("%T: %v", err, err)
+}
+
+// soleCause unwraps an error as far as it has one cause. A worker of tasks joins the errors of its loops, and no other
+// error may hide beside the expected one.
+func soleCause(err error) error {
+	if joined, ok := err.(interface{ Unwrap() []error }); ok && len(joined.Unwrap()) == 1 {
+		return soleCause(joined.Unwrap()[0])
+	}
+	if cause := errors.Unwrap(err); cause != nil {
+		return soleCause(cause)
+	}
+	return err
 }
 
 func (w *modelWorker) consume(ctx context.Context, consumer int) error {
