@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
@@ -28,7 +29,7 @@ func TestCostsGrowAsListed(t *testing.T) {
 	large := countAll(t, size{Jobs: 2000 * factor, Tasks: 10, Documents: factor})
 	for _, p := range probes() {
 		// An index that is one level deeper makes a lookup read three buffers instead of two.
-		allowed := map[string]float64{"flat": 1.5, "linear": 1.5 * factor}[p.growth]
+		allowed := map[string]float64{"flat": 1.5, "capped": 1.5, "linear": 1.5 * factor}[p.growth]
 		if p.growth == "timed" || p.growth == "varies" {
 			continue
 		}
@@ -57,11 +58,27 @@ func countAll(t *testing.T, installation size) map[probe]cost {
 		if p.growth != "timed" {
 			var c cost
 			require.NoError(t, s.reportWorker(t.Context()))
+			if p.growth == "capped" {
+				limitCounting(t, s, "20")
+			}
 			assert.NoError(t, s.run(t.Context(), p, func(work func() error) error { return s.countWork(t.Context(), &c, work) }), p)
+			if p.growth == "capped" {
+				limitCounting(t, s, "DEFAULT")
+			}
 			costs[p] = c
 		}
 	}
 	return costs
+}
+
+// limitCounting sets the number of partitions beyond which a queue is too large to count, in present and future sessions.
+func limitCounting(t *testing.T, s *site, partitions string) {
+	t.Helper()
+	database := pgx.Identifier{s.pool.Config().ConnConfig.Database}.Sanitize()
+	require.NoError(t, s.query(t.Context(), `ALTER DATABASE `+database+` SET regent.max_counted_partitions TO `+partitions))
+	_, err := s.buffers(t.Context()) // the sessions would otherwise report their reads during the next probe
+	require.NoError(t, err)
+	s.pool.Reset()
 }
 
 // withoutProbe lists what needs none, because it reads no stored data or only the row that it changes.

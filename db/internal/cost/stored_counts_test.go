@@ -55,6 +55,7 @@ func TestReadsDoNotGrowWithPendingPartitions(t *testing.T) {
 		"list_consumer_groups_v1()",
 		"log_queue_depth_v1('q1')",
 		"log_queue_depth_v1('q1', 'unknown')",
+		"get_queue_deletion_preview_v1('q1')",
 		"seek_consumer_group_v1('q1', 'g', p_to_end => true, p_dry_run => true)",
 		"seek_consumer_group_v1('q1', 'g', p_timestamp => 'epoch', p_dry_run => true)",
 		fmt.Sprintf("list_partitions_v1('q1', 'g', p_sort => 'age', p_limit => 10, p_max_partitions => %d)", limit),

@@ -49,7 +49,7 @@ BEGIN
         SELECT x.*, least(coalesce(t.retrying, 0), x.pending - x.processing) AS retrying,
             least(coalesce(t.backing_off, 0), x.pending - x.processing) AS backing_off
         FROM queen._backlog(r_queue.id, v_group, v_pending_only AND v_is_subscribed,
-            CASE WHEN v_approximate THEN greatest(least(p_max_partitions, 1000), 1) END) x
+            CASE WHEN v_approximate THEN greatest(least(p_max_partitions, 1000, queen._sample_size()), 1) END) x
         LEFT JOIN LATERAL (
             SELECT * FROM queen._count_retrying(x.partition_id, x.queue_id, v_group, x.next_offset, x.head_offset)
             WHERE x.pending > x.processing AND EXISTS (
