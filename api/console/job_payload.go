@@ -11,6 +11,8 @@ import (
 	"regent.local/regent/api/wire"
 )
 
+const payloadGone = "The payload is no longer stored."
+
 // jobRecord reads the payload of a job from its dead letter, its message or its timer.
 func jobRecord(r *request, j wire.Job) (record wire.Record, encrypted bool, err error) {
 	switch {
@@ -20,8 +22,10 @@ func jobRecord(r *request, j wire.Job) (record wire.Record, encrypted bool, err 
 	case j.Offset != nil:
 		state, err := findMessage(r, orZero(j.PartitionID), fmt.Sprint(*j.Offset))
 		return messageRecord(state.Message), state.Message.IsEncrypted, err
+	case j.State == "pending":
+		return arrivalRecord(r, j)
 	case j.State != "scheduled":
-		return record, false, notFound("The payload is no longer stored.")
+		return record, false, notFound(payloadGone)
 	}
 	for _, key := range timerKeys(r, j) {
 		t, err := get[pendingTimer](r, apiPath("timers/%s/%s", j.Queue, key), nil)
@@ -36,6 +40,17 @@ func jobRecord(r *request, j wire.Job) (record wire.Record, encrypted bool, err 
 		}
 	}
 	return record, false, notFound("The payload is in one of the queue's timers until the job is due.")
+}
+
+// arrivalRecord reads the payload of a job that had no offset when its status was read, because it had only just been committed.
+func arrivalRecord(r *request, j wire.Job) (record wire.Record, encrypted bool, err error) {
+	query := wire.JobQuery{ID: j.TransactionID}
+	query.Queue = j.Queue
+	page, err := post[wire.StoredJobPage](r, apiPath("jobs/query"), query)
+	if err != nil || len(page.Jobs) == 0 {
+		return record, false, cmp.Or(err, notFound(payloadGone))
+	}
+	return wire.DecodeRecord([]byte(page.Jobs[0].PayloadText), nil, page.Jobs[0].Headers), false, nil
 }
 
 // timerKeys returns the keys that the timer of a scheduled job may have, because its status does not name it. Tasks derive

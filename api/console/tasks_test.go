@@ -49,6 +49,14 @@ func TestTaskPagesSpeakOfJobs(t *testing.T) {
 	require.Equal(t, http.StatusNotFound, s.get("task?queue=orders").Code)
 }
 
+func TestAJobThatHasJustBeenCommittedShowsItsPayload(t *testing.T) {
+	s := newSite(t)
+	s.defineTask("emails")
+	var reference string
+	require.NoError(t, s.db.Pool.QueryRow(t.Context(), `SELECT reference FROM queen.enqueue_v2('emails', '{"user": 7}')`).Scan(&reference))
+	require.Contains(t, s.text("job?panel=payload&reference="+url.QueryEscape(reference)), `"user": 7`)
+}
+
 func TestTheGroupOfATaskCannotBeMovedOrDeleted(t *testing.T) {
 	s := newSite(t)
 	s.enqueue("emails", object{"payload": 1, "partition": "anna"}, object{"payload": 2, "delayMs": 3_600_000})
