@@ -55,7 +55,7 @@ BEGIN
         -- Jobs that arrive during an action stay. A seek brings back no message of a redriven job that was canceled.
         PERFORM pg_temp.is(pg_temp.bulk('cancel', f, 2, p_between => format('SELECT queen.enqueue_v1(%L, ''50'', ''p'')', q)), '3 3 0 0', q);
         PERFORM pg_temp.is((pg_temp.job(q, 41)).state, 'canceled', q), pg_temp.is(pg_temp.listed(f || '{"state": "pending"}'), '50 50', q);
-        PERFORM pg_temp.old_seek(q, '2000-01-01');
+        PERFORM queen.log_move_arrivals_step_v1(), pg_temp.old_seek(q, '2000-01-01');
         PERFORM pg_temp.is(pg_temp.listed(f || '{"state": "pending"}'), '9 20 50 50', q || ' after a seek');
     END LOOP;
 
